@@ -299,17 +299,20 @@ public final class GroupsBenchmark {
       byte[] command,
       AtomicLong completed,
       AtomicLong failed,
-      Runnable onFailure) {
+      Runnable search) {
     leader
         .propose(command)
         .whenComplete(
             (response, problem) -> {
               if (problem == null) {
-                completed.incrementAndGet();
-                proposeTo(leader, command, completed, failed, onFailure);
+                if (completed.incrementAndGet() % 1000 == 0) { // the leader may have changed
+                  search.run();
+                } else {
+                  proposeTo(leader, command, completed, failed, search);
+                }
               } else { // there may be no leader for a while
                 failed.incrementAndGet();
-                CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(onFailure);
+                CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(search);
               }
             });
   }
