@@ -116,7 +116,9 @@ public final class Wire {
       boolean isRefused = reason.matches(".*fatal alert.*certificate.*");
       return "TLS handshake failed: "
           + (isRefused
-              ? "the other side refused the certificate of this process. Its log names the reason"
+              ? "the other side refused the certificate of this process. Its log names the reason ("
+                  + reason
+                  + ")"
               : reason);
     }
     if (cause instanceof UnknownHostException) {
