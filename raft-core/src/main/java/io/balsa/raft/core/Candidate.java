@@ -27,6 +27,7 @@ final class Candidate extends RoleState {
   private final Set<NodeId> denied = new HashSet<>();
   private long ticks;
   private long ticksLeft;
+  private boolean hasHeardOfLeader;
 
   private Candidate(Raft raft, boolean pre, boolean transfer, long round) {
     super(raft);
@@ -86,9 +87,6 @@ final class Candidate extends RoleState {
     if (--ticksLeft > 0) {
       return;
     }
-    if (denied.isEmpty()) {
-      raft.setOthersHaveLeader(false);
-    }
     if (raft.mayCampaign()) {
       raft.becomePreCandidate("the election was not decided in time");
     } else {
@@ -110,9 +108,18 @@ final class Candidate extends RoleState {
   @Override
   void onPreVoteReply(NodeId from, Message.PreVoteReply m) {
     if (pre && m.round() == round) {
-      raft.setOthersHaveLeader(m.hasLeader());
+      if (m.hasLeader()) {
+        hasHeardOfLeader = true;
+        raft.setOthersHaveLeader(true);
+      }
       count(from, m.granted());
     }
+  }
+
+  /** A single response does not show that there is no leader: its sender may be cut off, too. */
+  @Override
+  void onEnd() {
+    raft.setOthersHaveLeader(hasHeardOfLeader);
   }
 
   @Override

@@ -317,6 +317,18 @@ class ElectionFailuresTest {
   }
 
   @Test
+  void remembersThatOthersHaveLeaderAlthoughAnotherVoterIsCutOff() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3", "n4", "n5").elect("n1");
+    cluster.cut("n1", "n4").cut("n1", "n5");
+    Raft cutOff = cluster.raft("n5");
+    cluster.roundsUntil(4 * ET, cutOff::othersHaveLeader);
+    for (int i = 0; i < 10 * ET; i++) {
+      cluster.round();
+      assertThat(cutOff.othersHaveLeader()).isTrue();
+    }
+  }
+
+  @Test
   void el15_candidateVotesForItself() {
     Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").elect("n1");
     cluster.partition("n1").forgetLeader("n3").timeout("n2").stabilize();
