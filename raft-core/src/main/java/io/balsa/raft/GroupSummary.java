@@ -2,6 +2,8 @@ package io.balsa.raft;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.model.UnreachablePeer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +20,18 @@ import org.jspecify.annotations.Nullable;
 public record GroupSummary(
     String name, Role role, @Nullable NodeId leader, boolean isResting, String problem) {
 
-  static GroupSummary of(String name, RaftNode<?> node, String missingNode) {
+  static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
     NodeStatus status = node.status();
     String problem = status.health().problem();
     if (problem.isEmpty() && !status.ready().ok()) {
       problem = status.ready().reason();
     } else if (problem.isEmpty() && status.role() == Role.LEADER) {
-      problem = missingNode;
+      problem =
+          missingNodes.stream()
+              .filter(peer -> status.configuration().member(peer.id()) != null)
+              .map(peer -> "no connection to " + peer.id() + ": " + peer.reason())
+              .findFirst()
+              .orElse("");
     }
     return new GroupSummary(name, status.role(), status.leader(), node.isResting(), problem);
   }

@@ -73,7 +73,7 @@ public final class RaftHost implements AutoCloseable {
             transport,
             electionTimeout,
             link::tick,
-            () -> nodes.values().forEach(RaftNode::checkListeners));
+            isSilent -> nodes.values().forEach(node -> node.checkListeners(isSilent)));
   }
 
   /**
@@ -140,7 +140,7 @@ public final class RaftHost implements AutoCloseable {
   private List<GroupSummary> summaries() {
     List<GroupSummary> summaries = new ArrayList<>();
     nodes.forEach(
-        (name, node) -> summaries.add(GroupSummary.of(name, node, link.missingNode(name))));
+        (name, node) -> summaries.add(GroupSummary.of(name, node, link.missingNodes(name))));
     return summaries;
   }
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The first calls to a new listener report the current state. Each later call reports a
  *       change.
- *   <li>The node calls one method of a listener at a time, on a separate thread or on the
- *       {@linkplain RaftNode.Builder#callbackExecutor callbackExecutor}.
+ *   <li>The node calls one method of a listener at a time, on one of its own threads.
  *   <li>If a listener blocks, the node still calls the other listeners. If a listener throws an
  *       exception, the node logs it and continues.
  *   <li>After an {@link OutOfMemoryError}, for example because no thread can be started, the node

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,13 +23,18 @@ import java.util.function.Consumer;
  *       from one tick of the event loop to the next, other workers take over: first one, and twice
  *       as many at each further tick at which all are blocked. So some hundred blocked callbacks
  *       delay the others for a few ticks only. Afterwards, the threads of idle workers end.
- *   <li>With an executor of the service, each future is completed by its own task.
+ *   <li>With an executor of the service, each future is completed by its own task. Listeners do not
+ *       use that executor, so that they learn of a lost leadership while it is blocked.
  * </ul>
  */
 final class CallbackExecutor implements Executor {
 
   /** The maximum number of workers that take over at one tick. */
   private static final int MAX_REPLACEMENTS = 64;
+
+  private static final String STALLED =
+      "the callbackExecutor has begun no task for two election timeouts, so futures of this node do"
+          + " not complete. Check whether its threads are blocked, and that it discards no tasks";
 
   private final NodeSettings settings;
   private final EventRecorder events;
@@ -44,6 +50,18 @@ final class CallbackExecutor implements Executor {
 
   /** Confined to the event loop: the ticks since other workers had to take over. */
   private long ticksInOrder;
+
+  /** The tasks that the executor of the service has accepted, and those that it has begun. */
+  private final AtomicLong accepted = new AtomicLong();
+
+  private final AtomicLong begun = new AtomicLong();
+
+  /**
+   * Confined to the event loop: the begun tasks at the last tick, and the ticks without another.
+   */
+  private long begunAtLastTick;
+
+  private long ticksStalled;
 
   private int workersStarted;
   private boolean lacksThreads;
@@ -86,7 +104,13 @@ final class CallbackExecutor implements Executor {
   /** Runs a task that completes a future; any thread may call this. */
   @Override
   public void execute(Runnable completion) {
-    tasks.add(completion);
+    Executor chosen = settings.callbackExecutor();
+    executeOnWorker(chosen == null ? completion : () -> dispatch(chosen, completion));
+  }
+
+  /** Runs a task on a thread of the node; any thread may call this. */
+  void executeOnWorker(Runnable task) {
+    tasks.add(task);
     if (stopped) {
       completeRest();
     } else if (current.thread != Thread.currentThread()) { // otherwise, its poll runs the task
@@ -101,7 +125,7 @@ final class CallbackExecutor implements Executor {
     ThreadState before = ThreadState.ofCurrentThread();
     Runnable completion;
     while ((completion = tasks.poll()) != null) {
-      dispatch(completion);
+      complete(completion);
       before.restore();
     }
   }
@@ -111,7 +135,7 @@ final class CallbackExecutor implements Executor {
    *
    * @param ticks the number of ticks since the last call
    * @param limit after how many ticks a callback counts as blocked
-   * @return a thread that a callback blocks, or null
+   * @return the reason why callbacks wait, or an empty string
    */
   String tick(long ticks, long limit) {
     String thread = null;
@@ -133,7 +157,22 @@ final class CallbackExecutor implements Executor {
       replacements = Math.min(2 * replacements, MAX_REPLACEMENTS);
       ticksInOrder = 0;
     }
-    return thread;
+    if (thread != null) {
+      return "a callback blocks thread " + thread + "; run long tasks on another executor";
+    }
+    return ticksStalled(ticks) >= limit ? STALLED : "";
+  }
+
+  private long ticksStalled(long ticks) {
+    long now = begun.get();
+    ticksStalled = now == begunAtLastTick && accepted.get() > now ? ticksStalled + ticks : 0;
+    begunAtLastTick = now;
+    return ticksStalled;
+  }
+
+  /** Returns whether no callback runs, or waits for the executor of the service. */
+  boolean isIdle() {
+    return busyThreads() == 0 && accepted.get() == begun.get();
   }
 
   /** Returns the number of threads that run a callback now; thread-safe. */
@@ -183,24 +222,22 @@ final class CallbackExecutor implements Executor {
   }
 
   /** The executor of the user may block, or run the task at once on the thread of the worker. */
-  private void dispatch(Runnable completion) {
-    Executor chosen = settings.callbackExecutor();
-    if (chosen != null) {
-      try {
-        chosen.execute(
-            () -> {
-              ThreadState before = ThreadState.ofCurrentThread();
-              complete(completion);
-              before.restore();
-            });
-        return;
-      } catch (RuntimeException | OutOfMemoryError e) {
-        // Under load, this concerns each callback.
-        events.debug(
-            Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
-      }
+  private void dispatch(Executor chosen, Runnable completion) {
+    try {
+      chosen.execute(
+          () -> {
+            begun.incrementAndGet();
+            ThreadState before = ThreadState.ofCurrentThread();
+            complete(completion);
+            before.restore();
+          });
+      accepted.incrementAndGet();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // Under load, this concerns each callback.
+      events.debug(
+          Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
+      completion.run();
     }
-    complete(completion);
   }
 
   private void complete(Runnable completion) {
@@ -236,7 +273,7 @@ final class CallbackExecutor implements Executor {
           try {
             Runnable completion = tasks.poll();
             if (completion != null) {
-              dispatch(completion);
+              complete(completion);
             }
           } finally {
             calls.end();

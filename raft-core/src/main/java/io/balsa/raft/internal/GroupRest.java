@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
@@ -40,6 +41,7 @@ final class GroupRest {
   private final NodeContext context;
   private final LogClock clock;
   private final OpenRequests requests;
+  private final HealthMonitor health;
   private final int electionTicks;
   private final long tickNanos;
 
@@ -50,10 +52,11 @@ final class GroupRest {
   private long restsSince;
   private long restNanos;
 
-  GroupRest(NodeContext context, LogClock clock, OpenRequests requests) {
+  GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health) {
     this.context = context;
     this.clock = clock;
     this.requests = requests;
+    this.health = health;
     electionTicks = context.settings().raftOptions().electionTicks();
     tickNanos = context.settings().tickNanos();
   }
@@ -91,7 +94,8 @@ final class GroupRest {
     return log.isQuiet()
         && requests.needNoTicks()
         && context.sessions().isEmpty()
-        && context.callbacks().busyThreads() == 0;
+        && context.callbacks().isIdle()
+        && !health.needsTicks();
   }
 
   /**

@@ -33,6 +33,11 @@ abstract sealed class LogState permits OpenLog, ClosedLog {
     return false;
   }
 
+  /** Returns the reason why this node cannot take or download a snapshot, or an empty string. */
+  String snapshotProblem() {
+    return "";
+  }
+
   /** Returns the term in which this node leads, or 0. */
   long leadershipTerm() {
     return 0;

@@ -116,6 +116,9 @@ public final class NodeLoop {
   private volatile NodeStatus status;
   private volatile long publishedAt;
 
+  /** Whether the thread of the event loops was silent for long since the latest poll. */
+  private volatile boolean isHostSilent;
+
   /**
    * Creates the event loop for an open log.
    *
@@ -139,12 +142,12 @@ public final class NodeLoop {
     requests = new RequestRouter(context, membership, reads);
     decisions = new DecisionLogger(events, measurements);
     jfr = new JfrPublisher(settings.node(), measurements);
-    listeners = new ListenerNotifier(events, context.callbacks());
+    listeners = new ListenerNotifier(events, context.callbacks()::executeOnWorker);
     blockedTicks = 2L * options.electionTicks();
     health =
         new HealthMonitor(
             events, context.applier().userCode, context.disk(), context.link(), blockedTicks);
-    rest = new GroupRest(context, clock, requests.openRequests);
+    rest = new GroupRest(context, clock, requests.openRequests, health);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
     open(store);
@@ -184,7 +187,8 @@ public final class NodeLoop {
   }
 
   private boolean isSilent() {
-    return !rest.isResting() // first, because the last status is old until the rest ends
+    return (!rest.isResting()
+            || isHostSilent) // first, because the last status is old until the rest ends
         && Math.abs(environment.nanoTime() - publishedAt)
             > SILENCE * settings.electionTimeout().toNanos()
         && status.role() != Role.STOPPED;
@@ -194,10 +198,18 @@ public final class NodeLoop {
    * Informs the listeners that do not know the latest state. Ends the leadership for them while the
    * event loop is silent, because the other nodes have a new leader by then. When the event loop
    * continues, it publishes its own state again. Called periodically by a thread for callbacks.
+   *
+   * @param isHostSilent whether the host has no ticks, so that a node at rest could not wake
    */
-  public void checkListeners() {
+  public void checkListeners(boolean isHostSilent) {
+    if (isHostSilent) {
+      this.isHostSilent = true;
+    }
     if (isSilent()) {
       listeners.update(0, status());
+    }
+    if (isHostSilent) {
+      mailbox.wakeReader(); // the poll publishes the state again
     }
     listeners.repeat();
   }
@@ -215,6 +227,7 @@ public final class NodeLoop {
     if (rest.isResting()) {
       publishedAt = environment.nanoTime(); // the rest, which may end now, was no silence
     }
+    isHostSilent = false;
     Throwable thrown = error;
     boolean hasEnded = log.hasEnded();
     if (thrown != null && !hasEnded) {
@@ -354,7 +367,7 @@ public final class NodeLoop {
     }
     lastTickAt += behind * settings.tickNanos();
     long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
-    String blockedThread = context.callbacks().tick(ticks, blockedTicks);
+    String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       return;
@@ -363,7 +376,7 @@ public final class NodeLoop {
       measurements.resumed(passed);
     }
     clock.pass(ticks * settings.tickNanos());
-    check(nanoTime, ticks, blockedThread);
+    check(nanoTime, ticks, callbackProblem);
     requests.retry(log);
     rest.tick(log, now); // after everything that can append entries, and before the next heartbeat
     for (long i = 0; i < ticks && !rest.isResting(); i++) {
@@ -373,14 +386,15 @@ public final class NodeLoop {
   }
 
   /** Looks for everything that depends on the time, or that no event reports. */
-  private void check(long nanoTime, long ticks, String blockedThread) {
+  private void check(long nanoTime, long ticks, String callbackProblem) {
     jfr.tick(nanoTime, status);
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
     health.tick(
         ticks,
-        blockedThread,
+        callbackProblem,
         context.applier().state.sessions().problem(),
-        requests.cutOffReason(log, now));
+        requests.cutOffReason(log, now),
+        log.snapshotProblem());
     if (query != null && !health.canApply()) {
       query.blocksNode();
     }

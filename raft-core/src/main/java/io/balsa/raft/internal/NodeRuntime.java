@@ -110,7 +110,7 @@ public final class NodeRuntime {
     writerRunner = environment.runner(settings.threadName("log"), 0);
     readerRunner = environment.serviceRunner(settings.threadName("read"), 0);
     applierRunner = environment.serviceRunner(settings.threadName("apply"), 0);
-    snapshotRunner = environment.serviceRunner(settings.threadName("snapshot"), 0);
+    snapshotRunner = environment.snapshotRunner(settings.threadName("snapshot"));
     mailbox = new Mailbox<>(loopRunner);
     Mailbox<LogWriter.Task> writerTasks = new Mailbox<>(writerRunner);
     Mailbox<DiskReader.Task> readerTasks = new Mailbox<>(readerRunner);
@@ -224,7 +224,7 @@ public final class NodeRuntime {
   /** Starts all threads, or none if the machine has no thread left. */
   private void start(DiskReader reader) {
     try {
-      callbacks.start(loop::checkListeners);
+      callbacks.start(() -> loop.checkListeners(false));
       writerRunner.start(ownTask(writer::poll));
       readerRunner.start(ownTask(reader::poll));
       applierRunner.start(ownTask(applier::poll));

@@ -111,6 +111,11 @@ final class OpenLog extends LogState {
   }
 
   @Override
+  String snapshotProblem() {
+    return download.problem().isEmpty() ? snapshotScheduler.problem() : download.problem();
+  }
+
+  @Override
   long leadershipTerm() {
     return raft.leadershipTerm();
   }
@@ -211,7 +216,7 @@ final class OpenLog extends LogState {
         && raft.configuration().isSimple()
         && context.applier().appliedIndex() == last
         && undecided.isEmpty()
-        && !snapshotScheduler.hasFailed()
+        && snapshotScheduler.isIdle()
         && download.status() == null
         && context.snapshotRate().isIdle();
   }

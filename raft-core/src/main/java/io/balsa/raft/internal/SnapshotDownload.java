@@ -56,6 +56,11 @@ final class SnapshotDownload {
   private long timeout;
   private long retryAt;
 
+  private String problem = "";
+
+  /** The index of the latest snapshot whose download has begun. */
+  private long neededIndex;
+
   /**
    * A piece is requested again after {@code minTimeout} ticks, or after twice the time of the
    * previous piece. The time doubles with each repetition, because the link may be slow.
@@ -84,10 +89,6 @@ final class SnapshotDownload {
     }
     current = fetch;
     if (!same) {
-      events.info(
-          Kind.SNAPSHOT,
-          "downloading snapshot %s with %d bytes"
-              .formatted(fetch.snapshot().last(), fetch.snapshot().bytes()));
       begin();
     } else {
       repeatOverdueRequest(now);
@@ -124,12 +125,19 @@ final class SnapshotDownload {
   }
 
   private void begin() {
+    SnapshotMetadata snapshot = current.snapshot();
+    if (problem.isEmpty()) {
+      events.info(
+          Kind.SNAPSHOT,
+          "downloading snapshot %s with %d bytes".formatted(snapshot.last(), snapshot.bytes()));
+    }
+    neededIndex = snapshot.index();
     sender = leader;
     complete = false;
     nextOffset = UNKNOWN;
     received = 0;
     timeout = minTimeout;
-    context.snapshots().put(new SnapshotWorker.Task.Receive(log, current.snapshot()));
+    context.snapshots().put(new SnapshotWorker.Task.Receive(log, snapshot));
   }
 
   private void setTimeout(long ticks) {
@@ -198,7 +206,11 @@ final class SnapshotDownload {
 
   /** The download begins again after a pause, because the disk may be full. */
   void onFailed(Throwable cause, long now) {
-    events.warn(Kind.SNAPSHOT, "could not download a snapshot; trying again: " + cause);
+    String text = "could not download a snapshot; trying again: " + cause;
+    if (problem.isEmpty()) { // the cause can name another file each time
+      events.warn(Kind.SNAPSHOT, text);
+    }
+    problem = text;
     retryAt = now + PAUSE * minTimeout;
     current = null;
     complete = false;
@@ -210,6 +222,12 @@ final class SnapshotDownload {
       current = null;
       complete = false;
     }
+    problem = index >= neededIndex ? "" : problem;
+  }
+
+  /** Returns the latest failure while this node still needs a snapshot, or an empty string. */
+  String problem() {
+    return problem;
   }
 
   /** Returns the progress, or null if there is no download. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,8 +43,12 @@ final class SnapshotScheduler {
    */
   private static final int PAUSE = 10;
 
-  /** The time after which an unfinished snapshot is reported, in election timeouts. */
-  private static final int LONG = 100;
+  /** The time after which a snapshot that does not grow is reported, in election timeouts. */
+  private static final int STALL = 30;
+
+  private static final String STALLED =
+      ("a snapshot has not grown for " + STALL + " election timeouts, and the log grows meanwhile.")
+          + " If a thread dump shows that the SnapshotWriter does not return, restart the node";
 
   /**
    * A log of this many times the due size is compacted even if a follower is loading the latest
@@ -87,13 +92,20 @@ final class SnapshotScheduler {
 
   private boolean capturesImage;
   private boolean capturing;
-  private long reportsAt;
+
+  /** The bytes of all snapshots that were written, and the tick at which they last changed. */
+  private final AtomicLong written = new AtomicLong();
+
+  private long writtenBefore;
+  private long grewAt;
   private LoopEvent.Captured captured;
   private long bytes;
   private long capturedBytes;
   private long servesUntil;
   private long failedUntil;
-  private boolean hasFailed;
+
+  /** The reason why the latest snapshot has failed or does not end, or an empty string. */
+  private String problem = "";
 
   SnapshotScheduler(Raft raft, LogStore log, NodeContext context) {
     this.raft = raft;
@@ -200,7 +212,7 @@ final class SnapshotScheduler {
       captured = null;
     }
     if (capturing) {
-      reportLongCapture(now);
+      reportStall(now);
       return;
     }
     boolean isSuspended = applier.isSuspended(); // then, the applied index is final
@@ -211,13 +223,15 @@ final class SnapshotScheduler {
     boolean replace = isCorrupt() || imageWanted;
     if (applied <= index() && !(replace && applied == index())) {
       if (isSuspended || applier.submittedIndex() == applied) {
+        problem = ""; // a snapshot of the leader may have replaced the failed one
         succeed(requests);
       }
       return;
     }
-    if (!requests.isEmpty() || now >= failedUntil && (replace || hasFailed || isDue(now))) {
+    if (!requests.isEmpty()
+        || now >= failedUntil && (replace || !problem.isEmpty() || isDue(now))) {
       capturing = true;
-      reportsAt = now + (long) LONG * raft.electionTicks();
+      grewAt = now;
       capturesImage = imageWanted || !state.isOnDisk();
       imageWanted = false;
       currentRequests.addAll(requests);
@@ -228,25 +242,23 @@ final class SnapshotScheduler {
   }
 
   /** The state machine may never return from the method that writes its state. */
-  private void reportLongCapture(long now) {
-    if (now >= reportsAt) {
-      reportsAt = Long.MAX_VALUE;
-      report(
-          ("a snapshot is not complete after %d election timeouts, and the log grows meanwhile."
-                  + " If the stack of thread %s does not change, restart the node")
-              .formatted(LONG, context.settings().threadName("snapshot")),
-          null);
+  private void reportStall(long now) {
+    long present = written.get();
+    if (present != writtenBefore) {
+      writtenBefore = present;
+      grewAt = now;
+      problem = problem.equals(STALLED) ? "" : problem;
+    } else if (now - grewAt >= (long) STALL * raft.electionTicks()) {
+      report(STALLED, null);
     }
   }
 
-  /**
-   * The status of the node contains the problem until the next snapshot is complete. A repeated
-   * problem is logged once.
-   */
-  private void report(String problem, Throwable cause) {
-    if (context.disk().setSnapshotProblem(problem)) {
-      events.warn(Kind.SNAPSHOT, problem, cause);
+  /** Logs a repeated problem once. */
+  private void report(String text, Throwable cause) {
+    if (!text.equals(problem)) {
+      events.warn(Kind.SNAPSHOT, text, cause);
     }
+    problem = text;
   }
 
   private long index() {
@@ -283,7 +295,7 @@ final class SnapshotScheduler {
     }
     UUID id = new UUID(random.nextLong(), random.nextLong());
     SnapshotMetadata plan = raft.planSnapshot(id, event.index());
-    context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image()));
+    context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image(), written));
   }
 
   /**
@@ -298,15 +310,19 @@ final class SnapshotScheduler {
     corrupt = event.snapshot().id();
   }
 
-  /** Returns whether the latest snapshot has failed, so that this node tries again soon. */
-  boolean hasFailed() {
-    return hasFailed;
+  /** Returns the reason why this node has no recent snapshot, or an empty string. */
+  String problem() {
+    return problem;
+  }
+
+  /** Returns whether no snapshot is in progress, and none has to be repeated. */
+  boolean isIdle() {
+    return !capturing && problem.isEmpty();
   }
 
   void onTaken(SnapshotMetadata snapshot) {
     capturing = false;
-    hasFailed = false;
-    context.disk().setSnapshotProblem("");
+    problem = "";
     bytes -= capturedBytes;
     if (capturesImage) {
       recordImage(snapshot);
@@ -333,7 +349,6 @@ final class SnapshotScheduler {
   void onFailed(Throwable cause, long now) {
     capturing = false;
     failedUntil = now + (long) PAUSE * raft.electionTicks();
-    hasFailed = true;
     report("could not take a snapshot, so the log continues to grow: " + cause, cause);
     fail(
         currentRequests,

@@ -15,6 +15,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes this node's snapshots and receives those of other nodes. Both take long, so they have
@@ -34,8 +35,9 @@ final class SnapshotWorker {
     /** Returns the log to which the snapshots belong. */
     LogStore log();
 
-    /** Writes a captured state. The size in {@code plan} is not known yet. */
-    record Take(LogStore log, SnapshotMetadata plan, SnapshotWriter image) implements Task {}
+    /** Writes a captured state, and counts its bytes. The size in {@code plan} is not known yet. */
+    record Take(LogStore log, SnapshotMetadata plan, SnapshotWriter image, AtomicLong written)
+        implements Task {}
 
     /** Begins to receive a snapshot, or resumes it. */
     record Receive(LogStore log, SnapshotMetadata snapshot) implements Task {}
@@ -120,7 +122,7 @@ final class SnapshotWorker {
         task.log
             .snapshots()
             .create(plan.id(), plan.last(), plan.configurationIndex(), plan.configuration())) {
-      OutputStream out = new BufferedOutputStream(new Stoppable(image), BUFFER);
+      OutputStream out = new BufferedOutputStream(new Stoppable(image, task.written), BUFFER);
       ThreadState thread = ThreadState.ofCurrentThread();
       try {
         task.image.writeTo(out);
@@ -171,8 +173,11 @@ final class SnapshotWorker {
 
   /** A stream that fails after {@link #stop}, so that a large state does not delay the end. */
   private final class Stoppable extends FilterOutputStream {
-    Stoppable(OutputStream out) {
+    private final AtomicLong written;
+
+    Stoppable(OutputStream out, AtomicLong written) {
       super(out);
+      this.written = written;
     }
 
     @Override
@@ -181,6 +186,7 @@ final class SnapshotWorker {
         throw new InterruptedIOException("the node is closed");
       }
       out.write(bytes, offset, length);
+      written.addAndGet(length);
     }
 
     /** The state machine may close its stream. The snapshot is complete only after that. */

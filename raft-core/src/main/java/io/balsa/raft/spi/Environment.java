@@ -42,6 +42,17 @@ public interface Environment {
   }
 
   /**
+   * Creates a runner that writes snapshots, which can take minutes. By default, such a runner is a
+   * {@linkplain #serviceRunner runner for code of the service}.
+   *
+   * @param name the name of the runner, unique among all nodes of the process
+   * @return a runner that has not been started, and polls only when woken
+   */
+  default Runner snapshotRunner(String name) {
+    return serviceRunner(name, 0);
+  }
+
+  /**
    * Returns the number of processors, for the number of threads that groups of a host share.
    *
    * @return the number of processors of this machine, unless overridden

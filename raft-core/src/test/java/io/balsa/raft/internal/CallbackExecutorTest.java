@@ -46,7 +46,7 @@ class CallbackExecutorTest {
       ticks++;
     }
     assertThat(ticks).isLessThan(15);
-    assertThat(callbacks.tick(1, 1)).as("a blocked thread").startsWith("callbacks-");
+    assertThat(callbacks.tick(1, 1)).as("a blocked thread").contains("thread callbacks-");
     released.countDown();
     callbacks.stop();
   }

@@ -9,7 +9,22 @@ import org.junit.jupiter.api.Test;
 class DiskMonitorTest {
   private long nanos;
   private final NodeSettings settings = TestSettings.of(() -> nanos);
-  private final DiskMonitor disk = TestSettings.disk(() -> nanos);
+  private final DiskMonitor disk =
+      new DiskMonitor(
+          TestSettings.events(),
+          settings.electionTimeout(),
+          settings.tickNanos(),
+          () -> nanos,
+          this::inspect);
+  private boolean isLogThreadFree = true;
+  private int inspections;
+
+  private void inspect() {
+    if (isLogThreadFree) {
+      inspections++;
+      disk.endWrite();
+    }
+  }
 
   private void pass(long millis) {
     long ticks = millis * 1_000_000 / settings.tickNanos();
@@ -52,5 +67,25 @@ class DiskMonitorTest {
       disk.endWrite();
     }
     assertThat(disk.problem()).isEmpty();
+  }
+
+  /** The groups of a host share the log thread. */
+  @Test
+  void writeOfAnotherGroupThatHangsIsAProblem() {
+    pass(1_000);
+    isLogThreadFree = false;
+    pass(5_000);
+    assertThat(disk.problem()).startsWith("the disk is slow");
+  }
+
+  @Test
+  void continuesAfterTheClockHasGoneBack() {
+    disk.beginWrite();
+    pass(1_000);
+    disk.endWrite();
+    nanos -= 3_600_000_000_000L;
+    pass(11_000);
+    assertThat(disk.problem()).isEmpty();
+    assertThat(inspections).isEqualTo(3);
   }
 }

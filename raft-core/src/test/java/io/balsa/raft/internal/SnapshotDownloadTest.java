@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Effects;
+import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -28,6 +29,7 @@ class SnapshotDownloadTest {
   private static final int MIN_TIMEOUT = 10;
   private static final byte[] PIECE = new byte[100];
 
+  private final EventRecorder events = TestSettings.events();
   private final KeptPackets packets = new KeptPackets();
   private final Mailbox<SnapshotWorker.Task> disk = new Mailbox<>(new IdleRunner());
   private final SnapshotDownload download =
@@ -35,7 +37,7 @@ class SnapshotDownloadTest {
           new NoStore(),
           new NodeContext(
               TestSettings.of(Configuration.NONE),
-              TestSettings.events(),
+              events,
               TestSettings.measurements(),
               null,
               packets,
@@ -184,5 +186,19 @@ class SnapshotDownloadTest {
     assertThat(begins(LATER)).isTrue();
     download.advanceCommitIndex(LATER.index());
     assertThat(begins(SNAPSHOT)).isTrue();
+  }
+
+  @Test
+  void lastingFailureIsLoggedOnceAndNamedUntilTheLogHasReachedTheSnapshot() {
+    for (int i = 0; i < 10; i++) {
+      assertThat(begins(SNAPSHOT)).isTrue();
+      download.onFailed(new IOException("Disk quota exceeded"), now);
+      download.advanceCommitIndex(SNAPSHOT.index() - 1);
+      now += 100 * MIN_TIMEOUT;
+    }
+    assertThat(events.latest()).as("the begin and the failure").hasSize(2);
+    assertThat(download.problem()).contains("Disk quota exceeded");
+    download.advanceCommitIndex(SNAPSHOT.index());
+    assertThat(download.problem()).isEmpty();
   }
 }

@@ -84,6 +84,7 @@ class SnapshotSchedulerTest {
   private final SnapshotScheduler snapshotScheduler = scheduler(MARK);
 
   private long now;
+  private SnapshotWorker.Task.Take take;
 
   private static SnapshotMetadata snapshot(long id, long index, long bytes) {
     return new SnapshotMetadata(new UUID(1, id), new LogPosition(1, index), 0, MEMBERS, bytes);
@@ -166,7 +167,9 @@ class SnapshotSchedulerTest {
       snapshotScheduler.onCaptured((LoopEvent.Captured) event);
       snapshotScheduler.advance(now);
     }
-    return !disk.take().isEmpty();
+    List<SnapshotWorker.Task> tasks = disk.take();
+    take = tasks.isEmpty() ? null : (SnapshotWorker.Task.Take) tasks.get(0);
+    return take != null;
   }
 
   /**
@@ -226,25 +229,48 @@ class SnapshotSchedulerTest {
   }
 
   @Test
-  void reportsOnceThatSnapshotWriterDoesNotReturn() {
+  void reportsOnceThatSnapshotDoesNotGrow() {
     assertThat(isCapturedAfter(DUE)).isTrue();
     for (int timeouts = 0; timeouts < 1000; timeouts++) {
-      assertThat(events.latest()).hasSize(timeouts < 100 ? 0 : 1);
+      assertThat(events.latest()).hasSize(timeouts < 30 ? 0 : 1);
       now += ELECTION_TICKS;
       snapshotScheduler.advance(now);
     }
+    assertThat(snapshotScheduler.problem()).contains("has not grown");
+    take.written().addAndGet(1);
+    snapshotScheduler.advance(now);
+    assertThat(snapshotScheduler.problem()).isEmpty();
+  }
+
+  @Test
+  void largeSnapshotIsNoProblem() {
+    assertThat(isCapturedAfter(DUE)).isTrue();
+    for (int timeouts = 0; timeouts < 1000; timeouts++) {
+      take.written().addAndGet(1);
+      now += ELECTION_TICKS;
+      snapshotScheduler.advance(now);
+    }
+    assertThat(events.latest()).isEmpty();
+  }
+
+  @Test
+  void failureEndsWhenTheLatestSnapshotContainsTheWholeState() {
+    SnapshotScheduler scheduler = scheduler(snapshot(2, 40, 50));
+    scheduler.onFailed(new IOException("No space left on device"), now);
+    scheduler.advance(now);
+    assertThat(scheduler.isIdle()).isTrue();
   }
 
   @Test
   void st04_statusNamesFailureUntilTheNextSnapshot() {
     assertThat(isCapturedAfter(DUE)).isTrue();
     snapshotScheduler.onFailed(new IOException("No space left on device"), now);
-    assertThat(diskMonitor.problem()).contains("No space left on device");
+    assertThat(snapshotScheduler.problem()).contains("No space left on device");
     assertThat(isCapturedAfter(0)).isFalse();
     now += 100 * ELECTION_TICKS;
     assertThat(isCapturedAfter(0)).isTrue();
     snapshotScheduler.onTaken(snapshot(2, 40, 50));
-    assertThat(diskMonitor.problem()).isEmpty();
+    assertThat(snapshotScheduler.problem()).isEmpty();
   }
 
   /** An outdated replica takes no snapshots until its restart. */

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.model.Operation;
@@ -13,6 +14,8 @@ import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -103,5 +106,29 @@ class BlockedCallbacksTest {
     environment.runUntil(() -> !callbacks.isEmpty());
     callbacks.remove().run();
     assertThat(TestCluster.number(second.getNow(null))).isEqualTo(7);
+  }
+
+  @Test
+  void areAProblemUntilTheExecutorContinues() {
+    node.propose(TestCluster.bytes(1));
+    environment.runUntil(() -> node.status().health().problem().contains("callbackExecutor"));
+    callbacks.forEach(Runnable::run);
+    environment.runUntil(() -> node.status().health().problem().isEmpty());
+  }
+
+  /** Otherwise, a leader task would continue beside that of the next leader. */
+  @Test
+  void delayNoListener() {
+    List<Long> lost = new ArrayList<>();
+    node.addListener(
+        new RaftListener() {
+          @Override
+          public void leadershipLost(long term) {
+            lost.add(term);
+          }
+        });
+    environment.runUntilIdle();
+    transport.receiver().stopped("no memory");
+    environment.runUntil(() -> !lost.isEmpty());
   }
 }

@@ -37,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * User code throws any exception at any place: waiting callers get a result, and the node reports
@@ -321,13 +323,14 @@ class ErrorsOfUsersTest {
   void silentEventLoopEndsLeadershipForListeners() throws Exception {
     Breaking breaking = new Breaking(Decision.Appended.class, () -> {});
     try (RaftNode<?> node = alone((d, view) -> breaking.onDecision(d))) {
-      endLeadershipBySilence(node, breaking);
+      endLeadershipBySilence(node, node, breaking);
     }
   }
 
   /** One thread runs the event loops of all groups. */
-  @Test
-  void silentHostEndsLeadershipForListeners() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"busy", "resting"})
+  void silentHostEndsLeadershipForListeners(String group) throws Exception {
     Breaking breaking = new Breaking(Decision.Appended.class, () -> {});
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     try (RaftHost host =
@@ -337,14 +340,16 @@ class ErrorsOfUsersTest {
             .electionTimeout(TestCluster.ELECTION_TIMEOUT)
             .environment(ForwardingEnvironment.withObserver((d, view) -> breaking.onDecision(d)))
             .start()) {
-      RaftNode<?> node =
-          host.group("orders", new Counter()).members("n1=" + transport.address()).start();
-      Await.until("it leads", () -> leads(node.status()));
-      endLeadershipBySilence(node, breaking);
+      String member = "n1=" + transport.address();
+      RaftNode<?> resting = host.group("resting", new Counter()).members(member).start();
+      RaftNode<?> busy = host.group("busy", new Counter()).members(member).start();
+      Await.until("the groups rest", () -> resting.isResting() && busy.isResting());
+      endLeadershipBySilence(host.groups().get(group), busy, breaking);
     }
   }
 
-  private static void endLeadershipBySilence(RaftNode<?> node, Breaking breaking) throws Exception {
+  private static void endLeadershipBySilence(RaftNode<?> node, RaftNode<?> held, Breaking breaking)
+      throws Exception {
     BlockingQueue<String> calls = new LinkedBlockingQueue<>();
     node.addListener(
         new RaftListener() {
@@ -360,10 +365,10 @@ class ErrorsOfUsersTest {
         });
     String gained = calls.poll(2, TimeUnit.MINUTES);
     List<CompletableFuture<?>> all = new ArrayList<>();
-    hold(node, breaking, all);
+    hold(held, breaking, all);
     assertThat(calls.poll(2, TimeUnit.MINUTES)).isEqualTo(gained.replace("gained", "lost"));
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
-    goOn(node, breaking, all);
+    goOn(held, breaking, all);
     assertThat(calls.poll(2, TimeUnit.MINUTES)).isEqualTo(gained);
   }
 

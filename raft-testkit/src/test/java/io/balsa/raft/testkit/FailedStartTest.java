@@ -150,7 +150,7 @@ class FailedStartTest {
   /** The threads of a host would keep the process alive, although it does nothing. */
   @Test
   void hostStartsAndClosesWithoutFreeThreads() throws IOException {
-    int needed = Runtime.getRuntime().availableProcessors() + 1;
+    int needed = Runtime.getRuntime().availableProcessors() + 3; // for the log and snapshots
     for (int threads = 0; threads < needed; threads++) {
       NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
       assertThatThrownBy(host(transport, threads)::start).isInstanceOf(OutOfMemoryError.class);

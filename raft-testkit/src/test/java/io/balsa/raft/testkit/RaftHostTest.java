@@ -10,6 +10,7 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
@@ -162,7 +163,15 @@ class RaftHostTest {
     node("h3", 0).close();
     Await.until(
         "the leader of the group names the host",
-        () -> (problems("h1") + problems("h2")).equals("host h3 has not opened group g0"));
+        () ->
+            (problems("h1") + problems("h2"))
+                .equals("no connection to h3: host h3 has not opened group g0"));
+    node("h1", 0).changeConfiguration(c -> c.without("h3")).get(1, TimeUnit.MINUTES);
+    for (String id : List.of("h1", "h2")) {
+      Await.until(
+          "h3 is removed", () -> node(id, 0).status().configuration().members().size() == 2);
+      assertThat(problems(id)).doesNotContain("h3");
+    }
   }
 
   private String problems(String host) {
@@ -214,6 +223,50 @@ class RaftHostTest {
     } finally {
       released.countDown();
     }
+  }
+
+  /** A group at rest has no ticks, which would notice the begin and the end of the problem. */
+  @Test
+  void groupDoesNotRestWhileItsStateMachineBlocks() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    Counter blocking =
+        new Counter() {
+          @Override
+          public void batchApplied(long index) {
+            assertThatCode(released::await).doesNotThrowAnyException();
+          }
+        };
+    RaftNode<?> node = hosts.get("h1").group("g0", blocking).members(members.get(0)).start();
+    Await.until("the group rests", node::isResting);
+    node.propose(TestCluster.bytes(1));
+    try {
+      awaitProblem(node, "has not returned from batchApplied");
+      RaftNode<?> later =
+          hosts.get("h1").group("g1", new Counter()).members(members.get(0)).start();
+      Await.until("a later group rests", later::isResting);
+      assertThat(node.isResting()).isFalse();
+    } finally {
+      released.countDown();
+    }
+    Await.until("the group rests", node::isResting);
+    assertThat(node.status().ready().ok()).isTrue();
+  }
+
+  /** The pool for state machines would start another thread only after a delay. */
+  @Test
+  void snapshotsHaveTheirOwnThreads() throws Exception {
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    Counter counter =
+        new Counter() {
+          @Override
+          public SnapshotWriter snapshot() {
+            return out -> thread.complete(Thread.currentThread().getName());
+          }
+        };
+    RaftNode<?> node = hosts.get("h1").group("g0", counter).members(members.get(0)).start();
+    add(node, 1);
+    node.snapshot().get(1, TimeUnit.MINUTES);
+    assertThat(thread.join()).startsWith("balsa-h1-snapshots-");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +40,8 @@ class RestingGroupTest {
 
   private final TurnEnvironment turns = new TurnEnvironment();
   private final Alarm alarm = new Alarm();
-  private final Path directory = TestStorage.newDisk().resolve("h1");
+  private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
+  private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
 
   /** Lets the test do something whenever the host reads the clock. */
@@ -142,6 +145,20 @@ class RestingGroupTest {
     alarm.isDiskFull = false;
     runFor(40);
     assertThat(node.isResting()).isTrue();
+    assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void failedSnapshotIsNoProblemAfterTheStorageHasRecovered() {
+    alarm.isDiskFull = true;
+    node.propose(new byte[0]);
+    node.snapshot();
+    runFor(1);
+    disk.failForce(1);
+    node.propose(new byte[0]);
+    turns.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
+    alarm.isDiskFull = false;
+    runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
   }
 

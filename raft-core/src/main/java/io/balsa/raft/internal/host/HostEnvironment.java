@@ -9,11 +9,12 @@ import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The environment of all groups of a host. The groups share three kinds of threads:
+ * The environment of all groups of a host. The groups share four kinds of threads:
  *
  * <ul>
  *   <li>The thread of the transport runs the event loops. One clock ticks all groups.
@@ -22,6 +23,8 @@ import java.util.random.RandomGenerator;
  *   <li>As many threads as there are processors run code of the service and read the disk, and more
  *       while calls block. They also look after the groups, because the thread of the event loops
  *       may be stuck.
+ *   <li>Two threads write snapshots, and more while these take long. So no command waits for the
+ *       snapshot of another group.
  * </ul>
  */
 public final class HostEnvironment implements Environment, AutoCloseable {
@@ -30,9 +33,10 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final LongConsumer onTick;
   private final RunnerPool log;
   private final RunnerPool service;
+  private final RunnerPool snapshots;
   private final RunnerPool loops;
-  private long tickedAt;
-  private final Runnable check;
+  private volatile long tickedAt;
+  private final Consumer<Boolean> check;
   private final long checkNanos;
   private volatile long checkedAt;
 
@@ -44,7 +48,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param transport runs the event loops
    * @param electionTimeout the time between two checks
    * @param onTick gets the time at each tick, on the thread of the event loops
-   * @param check looks after the groups, on a thread for code of the service
+   * @param check looks after the groups, on a thread for code of the service. Its argument is true
+   *     if the thread of the event loops has had no tick for two election timeouts
    */
   public HostEnvironment(
       Environment machine,
@@ -52,7 +57,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       Transport transport,
       Duration electionTimeout,
       LongConsumer onTick,
-      Runnable check) {
+      Consumer<Boolean> check) {
     this.machine = machine;
     this.check = check;
     checkNanos = electionTimeout.toNanos();
@@ -68,6 +73,12 @@ public final class HostEnvironment implements Environment, AutoCloseable {
             number -> machine.serviceRunner(name + "-service-" + number, checkNanos),
             Integer.MAX_VALUE,
             this::checkIfDue);
+    snapshots =
+        new RunnerPool(
+            machine,
+            number -> machine.snapshotRunner(name + "-snapshots-" + number),
+            Integer.MAX_VALUE,
+            () -> {});
     loops =
         new RunnerPool(
             machine,
@@ -78,6 +89,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     log.feeds(loops);
     try {
       service.addThreads(machine.processors());
+      snapshots.addThreads(2);
       log.addThreads(1);
       loops.addThreads(1);
     } catch (Throwable e) {
@@ -94,6 +106,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       loops.tick(now);
       log.tick(now);
       service.tick(now);
+      snapshots.tick(now);
       onTick.accept(now);
     }
   }
@@ -102,7 +115,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     long now = machine.nanoTime();
     if (Math.abs(now - checkedAt) >= checkNanos) {
       checkedAt = now;
-      check.run();
+      check.accept(Math.abs(now - tickedAt) > 2 * checkNanos);
     }
   }
 
@@ -120,6 +133,11 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   @Override
   public Runner serviceRunner(String name, long periodNanos) {
     return new PooledRunner(service, 0);
+  }
+
+  @Override
+  public Runner snapshotRunner(String name) {
+    return new PooledRunner(snapshots, 0);
   }
 
   @Override
@@ -191,7 +209,11 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** Ends the threads. The groups are closed. Waits some seconds for all blocked threads. */
   @Override
   public void close() {
-    attempt(service::close);
+    attempt(
+        () -> {
+          service.close();
+          snapshots.close();
+        });
     log.close();
     loops.close();
   }

@@ -272,19 +272,12 @@ public final class HostLink implements Transport.Receiver {
         : "node " + remote.id + " does not accept this node yet";
   }
 
-  /**
-   * Returns the reason why a node of the group does not take part in it although its host runs, or
-   * an empty string.
-   */
-  public synchronized String missingNode(String group) {
+  /** Returns the nodes that do not take part in a group although their hosts run. */
+  public synchronized List<UnreachablePeer> missingNodes(String group) {
     SharedLink open = groups.get(group);
     return open == null
-        ? ""
-        : open.unreachablePeers().stream()
-            .filter(peer -> isConnected(peer.id()))
-            .findFirst()
-            .map(UnreachablePeer::reason)
-            .orElse("");
+        ? List.of()
+        : open.unreachablePeers().stream().filter(peer -> isConnected(peer.id())).toList();
   }
 
   // ---- called by the transport

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
  *       for {@link #MEMORY} election timeouts after the latest slow write.
  *   <li>The duration of a write is counted in ticks, so that a pause of the process does not look
  *       like a slow disk.
+ *   <li>If the clock goes back, the pauses end.
  * </ul>
  */
 public final class DiskMonitor {
@@ -33,9 +34,8 @@ public final class DiskMonitor {
   private final long slowNanos;
   private final String slow;
   private String problem = "";
-  private String snapshotProblem = "";
-  private long slowUntil;
-  private long inspectAt;
+  private long slowAt;
+  private long inspectedAt;
 
   /** The start of the write that the previous tick saw, and its duration until then. */
   private long observed;
@@ -72,8 +72,7 @@ public final class DiskMonitor {
         ("the disk is slow: a write of the log takes more than %d ms. Check the disk for errors and"
                 + " for load of other programs, or replace it")
             .formatted(slowNanos / 1_000_000);
-    slowUntil = nanoTime.getAsLong();
-    inspectAt = slowUntil;
+    inspectedAt = nanoTime.getAsLong() - INSPECTION * timeoutNanos;
   }
 
   // ---- called by the log thread
@@ -106,14 +105,17 @@ public final class DiskMonitor {
    */
   public void tick(long ticks) {
     long now = nanoTime.getAsLong();
-    if (takesLong(ticks)) {
-      slowUntil = now + MEMORY * timeoutNanos;
+    boolean isSlow = takesLong(ticks);
+    if (isSlow) {
+      slowAt = now;
     }
-    if (!isWriting && now - inspectAt >= 0) {
-      inspectAt = now + INSPECTION * timeoutNanos;
+    if (!isWriting && Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos) {
+      inspectedAt = now;
+      beginWrite(); // in a host, the log thread may hang in the write of another group
       inspection.run();
     }
-    String next = now - slowUntil < 0 ? slow : warning;
+    boolean wasSlow = problem.equals(slow) && Math.abs(now - slowAt) < MEMORY * timeoutNanos;
+    String next = isSlow || wasSlow ? slow : warning;
     if (next.equals(problem)) {
       return;
     }
@@ -138,18 +140,8 @@ public final class DiskMonitor {
     return usage;
   }
 
-  /**
-   * Sets the reason why this node has no recent snapshot, or an empty string. Returns whether the
-   * reason is new.
-   */
-  public boolean setSnapshotProblem(String text) {
-    boolean isNew = !text.equals(snapshotProblem);
-    snapshotProblem = text;
-    return isNew;
-  }
-
   /** Returns the problem and the next step in a sentence, or an empty string. */
   public String problem() {
-    return problem.isEmpty() ? snapshotProblem : problem;
+    return problem;
   }
 }

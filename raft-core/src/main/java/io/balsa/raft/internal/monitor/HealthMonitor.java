@@ -6,7 +6,8 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
- * callback, a client with too many sessions, and a slow disk. Confined to the event loop.
+ * callback, a client with too many sessions, a slow disk, and a failed snapshot. Confined to the
+ * event loop.
  */
 public final class HealthMonitor {
   private final EventRecorder events;
@@ -29,8 +30,11 @@ public final class HealthMonitor {
   /** The reason why this node does not reach the leader, or an empty string. */
   private String connectionProblem = "";
 
-  /** The thread that a callback blocks, or null. */
-  private String blockedThread;
+  /** The reason why callbacks wait, or an empty string. */
+  private String callbackProblem = "";
+
+  /** The reason why this node cannot take or download a snapshot, or an empty string. */
+  private String snapshotProblem = "";
 
   public HealthMonitor(
       EventRecorder events,
@@ -49,30 +53,36 @@ public final class HealthMonitor {
    * Looks for problems.
    *
    * @param ticks the number of ticks since the last call
-   * @param thread the thread that a callback blocks, or null
+   * @param callbacks the reason why callbacks wait, or an empty string
    * @param sessions the problem of the sessions, or an empty string
    * @param connection the reason why this node does not reach the leader, or an empty string
+   * @param snapshots the problem of the snapshots, which is logged already, or an empty string
    */
-  public void tick(long ticks, String thread, String sessions, String connection) {
+  public void tick(
+      long ticks, String callbacks, String sessions, String connection, String snapshots) {
     userCode.tick(ticks);
-    if (blockedThread == null && thread != null) { // one line for all threads
-      events.warn(
-          Kind.STATE_MACHINE,
-          "a callback of a future or listener blocks thread "
-              + thread
-              + "; run long tasks on another executor");
-    }
-    blockedThread = thread;
+    callbackProblem = logBegin(Kind.STATE_MACHINE, callbackProblem, callbacks);
     checkStateMachine();
-    if (sessionProblem.isEmpty() && !sessions.isEmpty()) {
-      events.warn(Kind.STATE_MACHINE, sessions);
-    }
-    sessionProblem = sessions;
-    if (connectionProblem.isEmpty() && !connection.isEmpty()) {
-      events.warn(Kind.CONNECTION, connection);
-    }
-    connectionProblem = connection;
+    sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
+    connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
+    snapshotProblem = snapshots;
     disk.tick(ticks);
+  }
+
+  /** Logs only the first text of a problem, because its details can change. Returns the text. */
+  private String logBegin(Kind kind, String before, String problem) {
+    if (before.isEmpty() && !problem.isEmpty()) {
+      events.warn(kind, problem);
+    }
+    return problem;
+  }
+
+  /** Returns whether a tick must follow, because code of the service may block or return. */
+  public boolean needsTicks() {
+    return userCode.isBusy()
+        || !blockedCall.isEmpty()
+        || !callbackProblem.isEmpty()
+        || !snapshotProblem.isEmpty();
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */
@@ -122,8 +132,8 @@ public final class HealthMonitor {
     if (!blockedCall.isEmpty()) {
       return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall);
     }
-    String problem = blockedThread == null ? "" : "a callback blocks thread " + blockedThread;
-    problem = problem.isEmpty() ? disk.problem() : problem;
+    String problem = callbackProblem.isEmpty() ? disk.problem() : callbackProblem;
+    problem = problem.isEmpty() ? snapshotProblem : problem;
     problem = problem.isEmpty() ? connectionProblem : problem;
     problem = problem.isEmpty() ? sessionProblem : problem;
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
