@@ -187,8 +187,8 @@ public final class NodeLoop {
   }
 
   private boolean isSilent() {
-    return (!rest.isResting()
-            || isHostSilent) // first, because the last status is old until the rest ends
+    // First, because the last status is old until the rest ends.
+    return (!rest.isResting() || isHostSilent)
         && Math.abs(environment.nanoTime() - publishedAt)
             > SILENCE * settings.electionTimeout().toNanos()
         && status.role() != Role.STOPPED;

@@ -227,20 +227,28 @@ class RaftHostTest {
 
   /** A group at rest has no ticks, which would notice the begin and the end of the problem. */
   @Test
-  void groupDoesNotRestWhileItsStateMachineBlocks() throws Exception {
+  void groupDoesNotRestWhileAQueryBlocks() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    Counter blocking =
-        new Counter() {
-          @Override
-          public void batchApplied(long index) {
-            assertThatCode(released::await).doesNotThrowAnyException();
-          }
-        };
-    RaftNode<?> node = hosts.get("h1").group("g0", blocking).members(members.get(0)).start();
+    RaftNode<?> node =
+        hosts
+            .get("h1")
+            .group("g0", new Counter())
+            .members(members.get(0))
+            .requestTimeout(TestCluster.ELECTION_TIMEOUT)
+            .start();
     Await.until("the group rests", node::isResting);
-    node.propose(TestCluster.bytes(1));
+    CountDownLatch begun = new CountDownLatch(1);
     try {
-      awaitProblem(node, "has not returned from batchApplied");
+      while (begun.getCount() > 0) { // on a busy machine, a request can end before its query
+        node.read(
+                counter -> {
+                  begun.countDown();
+                  return assertThatCode(released::await);
+                })
+            .handle((value, failure) -> 0)
+            .join();
+      }
+      awaitProblem(node, "has not returned from query");
       RaftNode<?> later =
           hosts.get("h1").group("g1", new Counter()).members(members.get(0)).start();
       Await.until("a later group rests", later::isResting);

@@ -88,10 +88,10 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     loops.feeds(log, service);
     log.feeds(loops);
     try {
-      service.addThreads(machine.processors());
-      snapshots.addThreads(2);
-      log.addThreads(1);
-      loops.addThreads(1);
+      service.start(machine.processors());
+      snapshots.start(2);
+      log.start(1);
+      loops.start(1);
     } catch (Throwable e) {
       close();
       throw e;

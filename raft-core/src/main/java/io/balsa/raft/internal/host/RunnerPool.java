@@ -23,7 +23,7 @@ import java.util.function.IntFunction;
  *   <li>The only thread of a pool wakes the threads of other pools at the end of its round, so that
  *       they find much work at once. If it blocks, they find the work at their next tick.
  *   <li>While runners wait and all threads are blocked, the number of threads doubles with each
- *       tick, up to a limit.
+ *       tick, up to a limit. The additional threads end some time after the blocking has ended.
  * </ul>
  */
 final class RunnerPool {
@@ -36,6 +36,9 @@ final class RunnerPool {
 
   /** The number of ticks without an end of a poll after which the threads count as blocked. */
   private static final int BLOCKED_TICKS = 2;
+
+  /** The number of ticks without a new thread after which additional idle threads end. */
+  private static final int SURPLUS_TICKS = 60 * HostLink.TICKS;
 
   final Environment environment;
   private final IntFunction<Runner> threads;
@@ -61,6 +64,10 @@ final class RunnerPool {
 
   private volatile int lastInVain;
 
+  private int minThreads;
+  private int threadsStarted;
+  private boolean closed;
+  private long ticksSinceGrowth;
   private long pollsAtLastTick;
   private int ticksBlocked;
   private boolean lacksThreads;
@@ -80,12 +87,20 @@ final class RunnerPool {
     this.clock = clock;
   }
 
-  /** Starts threads, up to the limit. */
-  void addThreads(int count) {
-    for (int i = 0; i < count && workers.size() < maxThreads; i++) {
-      Worker worker = new Worker(threads.apply(workers.size() + 1));
+  /** Starts the threads that the pool always has. */
+  void start(int count) {
+    minThreads = count;
+    addThreads(count);
+  }
+
+  /** After {@link #close}, the ended threads look like blocked ones. */
+  private synchronized void addThreads(int count) {
+    for (int i = 0; i < count && workers.size() < maxThreads && !closed; i++) {
+      Worker worker = new Worker(threads.apply(threadsStarted + 1));
       worker.runner.start(worker::poll);
       workers.add(worker); // only if its thread has started
+      threadsStarted++;
+      ticksSinceGrowth = 0;
     }
   }
 
@@ -126,8 +141,19 @@ final class RunnerPool {
     lacksThreads &= areBlocked;
     if (ticksBlocked >= BLOCKED_TICKS) {
       replaceBlocked();
+    } else if (++ticksSinceGrowth >= SURPLUS_TICKS && idle.size() > minThreads) {
+      endIdleThread();
     }
     pollsAtLastTick = polls;
+  }
+
+  /** The thread stops itself, because the caller must not wait. */
+  private void endIdleThread() {
+    Worker surplus = idle.peekLast();
+    if (surplus != null) {
+      surplus.isSurplus = true;
+      surplus.runner.wake();
+    }
   }
 
   /** Without a thread, the host must still send signs of life, so the next tick tries again. */
@@ -165,12 +191,16 @@ final class RunnerPool {
 
   /** Ends the threads after the runners have been stopped. */
   void close() {
+    synchronized (this) {
+      closed = true;
+    }
     workers.forEach(worker -> worker.runner.stop());
   }
 
   private final class Worker {
     final Runner runner;
     volatile long polls;
+    volatile boolean isSurplus;
 
     /** The runners whose polls end with this round. */
     private PooledRunner unfinished;
@@ -182,6 +212,10 @@ final class RunnerPool {
     void poll() {
       clock.run();
       idle.remove(this);
+      if (isSurplus) {
+        end();
+        return;
+      }
       next.forEach(pool -> pool.setFeeder(Thread.currentThread()));
       try {
         pollDue();
@@ -194,6 +228,12 @@ final class RunnerPool {
       if (!due.isEmpty() && idle.remove(this)) {
         runner.wake();
       }
+    }
+
+    private void end() {
+      workers.remove(this);
+      runner.stop();
+      wakeThread(); // a runner may have woken this thread
     }
 
     private void pollDue() {

@@ -31,7 +31,9 @@ class RunnerPoolTest {
     }
 
     @Override
-    public void stop() {}
+    public void stop() {
+      stops++;
+    }
   }
 
   /** An environment in which each wait is in vain. Its clock goes back, as on a faulty machine. */
@@ -67,13 +69,14 @@ class RunnerPoolTest {
 
   private final List<Runnable> polls = new ArrayList<>();
   private int wakes;
+  private int stops;
   private boolean hasThreads = true;
   private final RunnerPool pool =
       new RunnerPool(Environment.system(), number -> new Worker(), 1, () -> {});
 
   @Test
   void pollsDueRunnersInOrder() {
-    pool.addThreads(1);
+    pool.start(1);
     List<Integer> polled = new ArrayList<>();
     List<PooledRunner> runners = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
@@ -90,10 +93,46 @@ class RunnerPoolTest {
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
   }
 
+  /** The new threads would keep the process alive. */
+  @Test
+  void startsNoThreadAfterClose() {
+    RunnerPool closed = new RunnerPool(Environment.system(), number -> new Worker(), 4, () -> {});
+    closed.start(1);
+    new PooledRunner(closed, 0).start(() -> {});
+    closed.close();
+    for (int i = 0; i < 10; i++) {
+      closed.tick(i);
+    }
+    assertThat(polls).hasSize(1);
+  }
+
+  @Test
+  void additionalThreadsEndAMinuteAfterTheBlocking() {
+    RunnerPool grown = new RunnerPool(Environment.system(), number -> new Worker(), 4, () -> {});
+    grown.start(1);
+    List<String> polled = new ArrayList<>();
+    PooledRunner runner = new PooledRunner(grown, 0);
+    runner.start(() -> polled.add("poll"));
+    while (polls.size() < 4) {
+      grown.tick(0);
+    }
+    for (int tick = 1; tick < 70 * HostLink.TICKS; tick++) {
+      grown.tick(0);
+      polls.forEach(Runnable::run);
+      assertThat(stops == 0).isEqualTo(tick <= 60 * HostLink.TICKS);
+    }
+    runner.wake();
+    polls.forEach(Runnable::run);
+    assertThat(polled).hasSize(2);
+    stops = 0;
+    grown.close();
+    assertThat(stops).as("the threads that were left").isEqualTo(1);
+  }
+
   /** Otherwise, a runner could be lost when memory is exhausted, and would never poll again. */
   @Test
   void wakeNeedsNoMemory() {
-    pool.addThreads(1);
+    pool.start(1);
     PooledRunner runner = new PooledRunner(pool, 0);
     runner.start(() -> {});
     polls.get(0).run();
@@ -114,7 +153,7 @@ class RunnerPoolTest {
   /** So all groups of a host write before a sync of the log. */
   @Test
   void pollsAllDueRunnersBeforeTheLastPartsOfTheirPolls() {
-    pool.addThreads(1);
+    pool.start(1);
     List<String> calls = new ArrayList<>();
     for (int i = 1; i <= 2; i++) {
       String name = "group" + i;
@@ -150,7 +189,7 @@ class RunnerPoolTest {
   void waitsOnceForAllBlockedRunners() {
     CountingEnvironment environment = new CountingEnvironment();
     RunnerPool blocked = new RunnerPool(environment, number -> new Worker(), 1, () -> {});
-    blocked.addThreads(1);
+    blocked.start(1);
     List<PooledRunner> runners = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       PooledRunner runner = new PooledRunner(blocked, 0);
@@ -167,7 +206,7 @@ class RunnerPoolTest {
   /** Otherwise, the runners of open groups would keep closed groups in memory. */
   @Test
   void forgetsTheRunnersOfARound() {
-    pool.addThreads(1);
+    pool.start(1);
     List<PooledRunner> runners = List.of(new PooledRunner(pool, 0), new PooledRunner(pool, 0));
     runners.forEach(runner -> runner.start(() -> runner.afterRound(() -> {})));
     polls.get(0).run();
@@ -179,8 +218,8 @@ class RunnerPoolTest {
   void wakesTheNextThreadAtTheEndOfARound() {
     RunnerPool fed = new RunnerPool(Environment.system(), number -> new Worker(), 1, () -> {});
     pool.feeds(fed);
-    pool.addThreads(1);
-    fed.addThreads(1);
+    pool.start(1);
+    fed.start(1);
     List<PooledRunner> next = List.of(new PooledRunner(fed, 0), new PooledRunner(fed, 0));
     next.forEach(runner -> runner.start(() -> {}));
     polls.get(1).run();
@@ -201,7 +240,7 @@ class RunnerPoolTest {
   @Test
   void triesAgainAfterALackOfThreads() {
     RunnerPool pair = new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> {});
-    pair.addThreads(1); // blocked, because the test does not poll
+    pair.start(1); // blocked, because the test does not poll
     new PooledRunner(pair, 0).start(() -> {});
     hasThreads = false;
     for (int tick = 0; tick < 10; tick++) {
