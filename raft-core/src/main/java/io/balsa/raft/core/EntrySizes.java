@@ -7,18 +7,19 @@ package io.balsa.raft.core;
  * <ul>
  *   <li>{@code totals[i & mask]} is the sum of the sizes up to entry i, for {@code base <= i <=
  *       last}.
- *   <li>The sizes of entries {@code base + 1} to {@code last} are known, at most {@link
- *       #MAX_WINDOW} of them.
+ *   <li>The sizes of entries {@code base + 1} to {@code last} are known, fewer than {@code
+ *       maxWindow} of them.
  * </ul>
  */
 public final class EntrySizes {
-  private static final int MAX_WINDOW = 1 << 16;
-
+  private final int maxWindow;
   private long[] totals = new long[1 << 8];
   private long base;
   private long last;
 
-  public EntrySizes(long lastIndex) {
+  /** Creates an empty window. {@code maxWindow} is a power of two, at least 256. */
+  public EntrySizes(long lastIndex, int maxWindow) {
+    this.maxWindow = maxWindow;
     base = lastIndex;
     last = lastIndex;
   }
@@ -33,7 +34,7 @@ public final class EntrySizes {
   }
 
   private void makeRoom() {
-    if (totals.length == MAX_WINDOW) {
+    if (totals.length == maxWindow) {
       base++;
       return;
     }

@@ -93,7 +93,7 @@ public final class Raft implements RaftView {
     this.random = random;
     reporter = new DecisionReporter(observer);
     output = new EffectsBuilder(reporter);
-    log = new RaftLog(recovered);
+    log = new RaftLog(recovered, options.sizeWindow());
     configurations = new ConfigurationHistory(initial, snapshot, recovered);
     this.snapshot = snapshot;
     term = recovered.hardState().term();

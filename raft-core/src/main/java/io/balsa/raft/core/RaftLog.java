@@ -22,13 +22,15 @@ public final class RaftLog {
   /** The first known position of each term, in order. Most lookups concern the end. */
   private final List<LogPosition> termStarts = new ArrayList<>();
 
+  private final int sizeWindow;
   private EntrySizes sizes;
   private LogPosition start;
   private long lastIndex;
   private long persistedIndex;
   private long commitIndex;
 
-  public RaftLog(RecoveredLog recovered) {
+  public RaftLog(RecoveredLog recovered, int sizeWindow) {
+    this.sizeWindow = sizeWindow;
     start = recovered.start();
     if (start.index() > 0) {
       termStarts.add(start);
@@ -40,7 +42,7 @@ public final class RaftLog {
     if (start.index() > commitIndex || commitIndex > lastIndex) {
       throw new IllegalArgumentException("inconsistent log: " + recovered);
     }
-    sizes = new EntrySizes(lastIndex);
+    sizes = new EntrySizes(lastIndex, sizeWindow);
   }
 
   /** Returns the position right before the first entry. */
@@ -144,7 +146,7 @@ public final class RaftLog {
     termStarts.add(position);
     lastIndex = position.index();
     commitIndex = position.index();
-    sizes = new EntrySizes(lastIndex);
+    sizes = new EntrySizes(lastIndex, sizeWindow);
   }
 
   void persisted(long index) {

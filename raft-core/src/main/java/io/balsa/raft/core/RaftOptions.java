@@ -11,8 +11,9 @@ package io.balsa.raft.core;
  *     alone
  * @param maxInFlightMessages the limit of unacknowledged AppendEntries per follower
  * @param maxInFlightBytes the limit of unacknowledged entry bytes per follower
- * @param spreadsLeaders whether the leadership returns to the voter that comes first in this
- *     cluster, so that the leaders of many clusters spread over the hosts
+ * @param isInHost whether many clusters share the same processes. The leadership then returns to
+ *     the voter that comes first in this cluster, so that the leaders spread, and a node needs less
+ *     memory
  */
 public record RaftOptions(
     int electionTicks,
@@ -20,12 +21,17 @@ public record RaftOptions(
     long maxBatchBytes,
     int maxInFlightMessages,
     long maxInFlightBytes,
-    boolean spreadsLeaders) {
+    boolean isInHost) {
 
   /** Returns these options for one of many clusters with the same hosts. */
-  public RaftOptions spreadingLeaders() {
+  public RaftOptions inHost() {
     return new RaftOptions(
         electionTicks, heartbeatTicks, maxBatchBytes, maxInFlightMessages, maxInFlightBytes, true);
+  }
+
+  /** Returns the number of entries whose sizes a node remembers, a power of two. */
+  int sizeWindow() {
+    return isInHost ? 1 << 12 : 1 << 16;
   }
 
   /**

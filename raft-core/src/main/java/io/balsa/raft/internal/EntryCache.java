@@ -77,6 +77,13 @@ final class EntryCache {
     return bytes > maxBytes;
   }
 
+  /** Removes the entries up to an index, which must be durable. */
+  void removeUpTo(long index) {
+    while (firstIndex <= Math.min(index, lastIndex)) {
+      remove(firstIndex++);
+    }
+  }
+
   private void remove(long index) {
     int slot = slot(index);
     bytes -= ring[slot].size();

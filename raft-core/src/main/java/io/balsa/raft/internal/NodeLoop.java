@@ -131,7 +131,7 @@ public final class NodeLoop {
     events = context.events();
     measurements = context.measurements();
     boolean isInHost = context.link().reportsSilence();
-    options = isInHost ? settings.raftOptions().spreadingLeaders() : settings.raftOptions();
+    options = isInHost ? settings.raftOptions().inHost() : settings.raftOptions();
     environment = settings.environment();
     electionTimeouts = new SplittableRandom(environment.random().nextLong())::nextInt;
     clock = new LogClock(context.applier().state::logTime);

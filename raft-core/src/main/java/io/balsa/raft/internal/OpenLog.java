@@ -547,6 +547,20 @@ final class OpenLog extends LogState {
     followerMonitor.tick(raft);
     unreachablePeers = context.link().unreachablePeers();
     unreachablePeers.forEach(peer -> replicationTimes.forgetMessage(peer.id()));
+    if (context.link().reportsSilence()) { // full caches of all groups would fill the heap
+      cache.removeUpTo(lastUnneededIndex());
+    }
+  }
+
+  /** Returns the index up to which no disk, state machine or streaming follower needs entries. */
+  private long lastUnneededIndex() {
+    long index = Math.min(raft.persistedIndex(), context.applier().submittedIndex());
+    for (NodeStatus.Follower follower : followerMonitor.followers()) {
+      if (follower.replication() == NodeStatus.Replication.STREAMING) {
+        index = Math.min(index, follower.matchIndex());
+      }
+    }
+    return index;
   }
 
   @Override

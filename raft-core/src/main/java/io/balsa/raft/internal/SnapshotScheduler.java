@@ -33,6 +33,7 @@ import java.util.random.RandomGenerator;
  *       size of the latest image. Therefore, a large state is not written for every small change
  *       (section 5.1.3), and a follower can load an image before the log is compacted again.
  *   <li>On a small disk, a snapshot is due earlier, so that the log does not fill the disk.
+ *   <li>If the storage needs a snapshot to save memory, only the size of the image counts.
  * </ul>
  */
 final class SnapshotScheduler {
@@ -101,6 +102,10 @@ final class SnapshotScheduler {
   private LoopEvent.Captured captured;
   private long bytes;
   private long capturedBytes;
+
+  /** The usage that the storage had reported before the latest snapshot, which is obsolete. */
+  private StorageUsage usageBefore;
+
   private long servesUntil;
   private long failedUntil;
 
@@ -277,7 +282,8 @@ final class SnapshotScheduler {
         disk.freeBytes() > image // otherwise, a snapshot would fill the disk
             ? disk.freeBytes() / PART_OF_DISK + disk.logBytes() / PART_OF_DISK
             : Long.MAX_VALUE;
-    long enough = Math.min(Math.max(dueBytes, image), room);
+    boolean isNeeded = disk.needsSnapshot() && disk != usageBefore;
+    long enough = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
     return bytes >= enough && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
   }
 
@@ -324,6 +330,7 @@ final class SnapshotScheduler {
     capturing = false;
     problem = "";
     bytes -= capturedBytes;
+    usageBefore = context.disk().usage();
     if (capturesImage) {
       recordImage(snapshot);
       imageWanted = false; // this image also satisfies later requests

@@ -6,8 +6,10 @@ package io.balsa.raft.spi;
  * @param freeBytes the free space on the disk, or -1 if it is not known
  * @param logBytes the size of the log in bytes
  * @param segments the number of files of the log
+ * @param needsSnapshot whether the storage needs too much memory for the entries after the latest
+ *     snapshot. The node then takes a snapshot earlier
  */
-public record StorageUsage(long freeBytes, long logBytes, int segments) {
+public record StorageUsage(long freeBytes, long logBytes, int segments, boolean needsSnapshot) {
   /** The usage of a storage that does not measure it. */
-  public static final StorageUsage UNKNOWN = new StorageUsage(-1, 0, 0);
+  public static final StorageUsage UNKNOWN = new StorageUsage(-1, 0, 0, false);
 }

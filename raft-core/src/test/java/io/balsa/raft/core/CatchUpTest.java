@@ -7,11 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Message;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** New voters count only after they have caught up (section 4.2.1); see docs/testing.md. */
 class CatchUpTest {
+  /** A host has too many groups to remember the sizes of more entries. */
+  @Test
+  void followerInAHostGetsEntriesWhoseSizesTheLeaderHasForgotten() {
+    Cluster cluster = new Cluster(Cluster.OPTIONS.inHost(), Cluster::fixedRandom, null);
+    cluster.form(Cluster.configuration("n1", "n2", "n3"), "n1", "n2", "n3");
+    cluster.elect("n1").propose("n1", Collections.nCopies(5000, "x").toArray(String[]::new));
+    assertThat(cluster.raft("n1").log.sizes().knows(100)).isFalse();
+    cluster.roundsUntil(ET, () -> cluster.raft("n3").commitIndex() > 5000);
+  }
+
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();
   private static final Configuration THREE = configuration("n1", "n2", "n3");

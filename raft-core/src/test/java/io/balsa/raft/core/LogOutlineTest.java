@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the log's positions with a model that keeps every entry. */
 class LogOutlineTest {
   private static RaftLog empty() {
-    return new RaftLog(RecoveredLog.EMPTY);
+    return new RaftLog(RecoveredLog.EMPTY, 1 << 16);
   }
 
   private static RaftLog of(long... terms) {

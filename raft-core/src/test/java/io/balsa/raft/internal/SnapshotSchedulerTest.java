@@ -195,7 +195,7 @@ class SnapshotSchedulerTest {
 
   @Test
   void st04_logDoesNotFillSmallDisk() throws IOException {
-    inspect(new StorageUsage(700, 100, 1));
+    inspect(new StorageUsage(700, 100, 1, false));
     assertThat(isCapturedAfter(98)).isFalse();
     assertThat(isCapturedAfter(1)).isTrue();
   }
@@ -203,8 +203,17 @@ class SnapshotSchedulerTest {
   /** The log may need the space. */
   @Test
   void st04_snapshotDoesNotFillSmallDisk() throws IOException {
-    inspect(new StorageUsage(MARK.bytes(), 100, 1));
+    inspect(new StorageUsage(MARK.bytes(), 100, 1, false));
     assertThat(isCapturedAfter(DUE - 1)).isFalse();
+  }
+
+  @Test
+  void snapshotThatTheStorageNeedsIsDueOnceTheLogIsAsLargeAsTheImage() throws IOException {
+    inspect(new StorageUsage(-1, 100, 1, true));
+    assertThat(isCapturedAfter(MARK.bytes() - 1)).isFalse();
+    assertThat(isCapturedAfter(1)).isTrue();
+    snapshotScheduler.onTaken(snapshot(2, 40, 50));
+    assertThat(isCapturedAfter(DUE - 1)).as("before the next inspection").isFalse();
   }
 
   private void inspect(StorageUsage usage) throws IOException {

@@ -189,7 +189,7 @@ class ValuesTest {
   void windowOfSizesMatchesPlainSum() {
     Random random = new Random(7);
     int[] lengths = new int[200_000];
-    EntrySizes sizes = new EntrySizes(0);
+    EntrySizes sizes = new EntrySizes(0, 1 << 16);
     for (int i = 1; i < lengths.length; i++) {
       lengths[i] = random.nextInt(50);
       sizes.add(lengths[i]);

@@ -210,6 +210,11 @@ final class GroupIndex {
     return starts;
   }
 
+  /** Returns the number of runs that begin after an index. */
+  int countAfter(long index) {
+    return runs.size() - countBefore(index + 1);
+  }
+
   /** Returns the size of the records. */
   long bytes() {
     return bytes;

@@ -98,8 +98,12 @@ final class GroupLogStore implements LogStore {
   @Override
   public void discard(long index) throws IOException {
     snapshots.checkUsable();
+    log.discard(group, index, snapshotIndex());
+  }
+
+  private long snapshotIndex() {
     SnapshotMetadata latest = snapshots.latest();
-    log.discard(group, index, latest == null ? 0 : latest.index());
+    return latest == null ? 0 : latest.index();
   }
 
   @Override
@@ -147,7 +151,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public StorageUsage usage() throws IOException {
-    return log.usage(group);
+    return log.usage(group, snapshotIndex());
   }
 
   boolean isClosed() {

@@ -41,6 +41,14 @@ final class SharedLog implements Closeable {
   /** The time between two calls of {@link #idle}. */
   private static final long IDLE_NANOS = 50_000_000;
 
+  /**
+   * The number of runs after the latest snapshots that all groups share, and the least share. With
+   * those after the snapshots before, they need about 64 MiB of memory.
+   */
+  private static final int MAX_RUNS = 1 << 19;
+
+  static final int MIN_RUNS = 512;
+
   private final DataDirectory directory;
   private final Owner owner;
   private final GroupLogs groups = new GroupLogs();
@@ -436,11 +444,19 @@ final class SharedLog implements Closeable {
    * Returns the disk space that a group needs, and the number of segments of all groups. Fails if a
    * write of another group has failed, or if the log was removed, truncated or hidden by another
    * mount.
+   *
+   * @param snapshot the index of the latest snapshot of the group
    */
-  StorageUsage usage(GroupLog group) throws IOException {
+  StorageUsage usage(GroupLog group, long snapshot) throws IOException {
     exclusively("find the log", appender::checkExists);
     long free = disk.free();
-    return locked(() -> new StorageUsage(free, group.index().bytes(), appender.segments()));
+    return locked(
+        () -> {
+          int share = Math.max(MIN_RUNS, MAX_RUNS / Math.max(1, groups.all().size()));
+          GroupIndex index = group.index();
+          return new StorageUsage(
+              free, index.bytes(), appender.segments(), index.countAfter(snapshot) > share);
+        });
   }
 
   /** Closes the log. The stores of the groups are closed before, unless the log has failed. */

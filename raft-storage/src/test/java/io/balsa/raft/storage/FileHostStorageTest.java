@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -57,6 +59,33 @@ class FileHostStorageTest {
       assertThat(host.groups()).containsExactly("..", "orders");
       assertThat(write(host, "orders", 0)).isEqualTo(3);
       assertThat(write(host, "..", 0)).isEqualTo(5);
+    }
+  }
+
+  /** Records that are far apart need memory, although they are small. */
+  @Test
+  void oneOfManyGroupsNeedsASnapshotAfterManyScatteredRecords() throws IOException {
+    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"));
+        Storage first = host.group("quiet");
+        Storage second = host.group("busy")) {
+      QuietEnvironment environment = new QuietEnvironment(16 << 20);
+      LogStore quiet = first.open("quiet", StorageFixture.IDENTITY, environment);
+      LogStore busy = second.open("busy", StorageFixture.IDENTITY, environment);
+      for (int index = 1; index <= SharedLog.MIN_RUNS + 1; index++) {
+        quiet.append(StorageFixture.entries(index, index, 0), 0);
+        busy.append(List.of(new Entry(0, index, EntryType.COMMAND, new byte[GroupIndex.SPAN])), 0);
+      }
+      assertThat(quiet.usage().needsSnapshot()).as("one of two groups").isFalse();
+      for (int i = 0; i < 1024; i++) {
+        write(host, "g" + i, 0);
+      }
+      assertThat(quiet.usage().needsSnapshot()).isTrue();
+      Configuration members = Configuration.of(List.of(new Member(new NodeId("n1"), "n1:1")));
+      try (SnapshotStore.Writer image =
+          quiet.snapshots().create(new UUID(1, 1), new LogPosition(0, 1), 0, members)) {
+        image.publish();
+      }
+      assertThat(quiet.usage().needsSnapshot()).as("after a snapshot").isFalse();
     }
   }
 

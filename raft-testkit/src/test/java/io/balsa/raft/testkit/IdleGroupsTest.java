@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.CommandContext;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -10,9 +11,12 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
+import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -121,6 +125,34 @@ class IdleGroupsTest {
         .withThrowableThat()
         .havingRootCause()
         .isInstanceOf(OutcomeUnknownException.class);
+  }
+
+  /** The caches of a thousand groups would fill the heap. */
+  @Test
+  void groupKeepsEntriesInMemoryOnlyUntilItsFollowersHaveThem() throws IOException {
+    List<WeakReference<byte[]>> commands = new ArrayList<>();
+    for (RaftHost host : hosts.values()) {
+      Counter counter =
+          new Counter() {
+            @Override
+            public byte[] apply(CommandContext context, byte[] command) {
+              commands.add(new WeakReference<>(command));
+              return super.apply(context, command);
+            }
+          };
+      host.group("cached", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
+    }
+    runFor(1);
+    List<Operation> reads = new ArrayList<>();
+    disks.values().forEach(disk -> disk.intercept(reads::add));
+    for (int i = 0; i < 100; i++) {
+      node("h1", "cached").propose(TestCluster.bytes(1));
+      runFor(0.03);
+    }
+    turns.runUntil(this::allRest);
+    assertThat(reads).noneMatch(operation -> operation.kind() == Operation.Kind.READ);
+    System.gc();
+    assertThat(commands).hasSize(300).allMatch(command -> command.get() == null);
   }
 
   @Test
