@@ -26,7 +26,7 @@ public final class CorruptDataException extends StorageException {
             + (", from log index " + index + " on: " + detail)
             + ". No file was changed. If the other nodes have a majority, move the directory away"
             + " and start this node with an empty directory: the cluster adds the node again. If"
-            + " the directory has several groups, try to delete only the corrupt one instead. Do not"
+            + " the directory belongs to a RaftHost, delete only each group that does not start. Do not"
             + " restore an older copy of the directory: acknowledged commands could be lost.");
     this.file = file;
     this.offset = offset;

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  *   <li>The writer and the recovery pass each record to {@link #accept}.
  *   <li>After corruption, the numbers of the missing records are known. A group is damaged if its
  *       next record, or the next list of all groups, refers to a missing record.
- *   <li>If neither follows, the group may have lost its last record, and counts as damaged, too.
+ *   <li>If neither follows, the group may have lost its last record. It counts as damaged, too,
+ *       unless all missing records are known to belong to other groups.
  *   <li>If the creation of a group is missing, the log is refused: the group would begin again
  *       without its vote and its entries.
  *   <li>The number of a deleted group is never used again, because its files or records may remain.
@@ -45,6 +46,12 @@ final class GroupLogs {
 
   /** The number of the last missing record, 0 if a list has followed. */
   private long lost;
+
+  /** The number of the first missing record since the latest list. */
+  private long firstLost = Long.MAX_VALUE;
+
+  /** How many missing records since the latest list no later record refers to. */
+  private long unclaimed;
 
   /** The first corruption that has destroyed records; null if there is none. */
   private Corruption corruption;
@@ -99,6 +106,7 @@ final class GroupLogs {
   private void checkLast(GroupLog group, long expected) {
     if (expected > removed && expected != group.lastRecord()) {
       group.markDamaged();
+      unclaimed -= expected >= firstLost && expected <= lost ? 1 : 0;
     }
   }
 
@@ -131,6 +139,8 @@ final class GroupLogs {
       checkLast(group, element.lastRecord());
     }
     lost = 0;
+    firstLost = Long.MAX_VALUE;
+    unclaimed = 0;
   }
 
   /**
@@ -143,6 +153,8 @@ final class GroupLogs {
     groups.values().forEach(group -> group.index().endRun());
     if (from <= upTo) {
       lost = upTo;
+      firstLost = Math.min(firstLost, from);
+      unclaimed += upTo - from + 1;
       groups.values().stream()
           .filter(group -> group.lastRecord() >= from)
           .forEach(GroupLog::markDamaged);
@@ -181,7 +193,7 @@ final class GroupLogs {
   /** Ends the recovery. */
   void finish() {
     for (GroupLog group : groups.values()) {
-      if (group.lastRecord() < lost) {
+      if (unclaimed != 0 && group.lastRecord() < lost) {
         group.markDamaged();
       }
       group.checkIsComplete();

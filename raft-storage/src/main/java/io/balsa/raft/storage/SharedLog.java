@@ -67,6 +67,11 @@ final class SharedLog implements Closeable {
   /** The number of the segment that has the latest list of all groups. */
   private long listedIn;
 
+  /** Whether records follow the latest list, and the calls of {@link #idle} since the first one. */
+  private boolean hasUnlisted;
+
+  private int roundsUnlisted;
+
   private volatile Throwable failure;
   private volatile boolean closed;
 
@@ -358,10 +363,28 @@ final class SharedLog implements Closeable {
     listedIn = Long.MAX_VALUE; // the list itself may begin the next segment
     put(GroupRecord.ofList(appender::allocate, groups.highest(), firstSegment, groups.all()));
     listedIn = appender.segment();
+    hasUnlisted = false;
+    roundsUnlisted = 0;
+  }
+
+  /**
+   * Writes a list a second after other records, so that their corruption affects only their own
+   * groups. A long list waits longer: 11 seconds with 1,000 groups.
+   */
+  private void listIfDue() throws IOException {
+    if (locked(() -> needsList() && ++roundsUnlisted > 20 + groups.all().size() / 5)) {
+      exclusively("write the list of groups", () -> putList(groups.firstSegment()));
+      sync.await();
+    }
+  }
+
+  private boolean needsList() {
+    return hasUnlisted && groups.all().size() > 1;
   }
 
   private void put(GroupRecord record) throws IOException {
     groups.accept(appender.append(record), record);
+    hasUnlisted = true;
     if (appender.segment() > listedIn) {
       putList(groups.firstSegment()); // its removal may be in progress
     }
@@ -417,12 +440,15 @@ final class SharedLog implements Closeable {
   }
 
   /**
-   * Writes the mark that a sync leaves for later, removes segments that no group needs, and
-   * prepares the file of the next one.
+   * Writes a list and the mark that a sync leaves for later, removes segments that no group needs,
+   * and prepares the file of the next one.
    */
   void idle() {
     boolean isPreparing = true;
     try {
+      if (isUsable()) {
+        listIfDue();
+      }
       while (isPreparing && isUsable()) {
         exclusively("write to the log", appender::markIfIdle);
         cleaner.run();
@@ -472,6 +498,9 @@ final class SharedLog implements Closeable {
         preallocator) {
       sync.awaitEnd();
       if (failure == null) {
+        if (needsList()) {
+          putList(groups.firstSegment());
+        }
         appender.finish();
       }
     } finally {

@@ -28,6 +28,8 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The groups of a host share a log, and do not affect each other. */
 class FileHostStorageTest {
@@ -136,7 +138,7 @@ class FileHostStorageTest {
     try {
       return write(host, group, 0);
     } catch (CorruptDataException e) {
-      assertThat(e).hasMessageContaining("delete only the corrupt one");
+      assertThat(e).hasMessageContaining("delete only each group that does not start");
       return -1;
     }
   }
@@ -163,6 +165,58 @@ class FileHostStorageTest {
       }
     }
     assertThat(refusals.values()).allMatch(count -> count > 0);
+  }
+
+  /** Each case has another proof that the idle group has lost no record. */
+  @ParameterizedTest
+  @ValueSource(strings = {"next record", "pause", "close"})
+  void st02_aCorruptRecordAtTheEndDoesNotAffectIdleGroups(String proof) throws IOException {
+    Path directory = parent.resolve("h1");
+    String segment = "wal/" + WalFormat.fileName(1);
+    DirectoryImage image;
+    int corrupt;
+    try (HostStorage host = open();
+        Storage idle = host.group("idle")) {
+      LogStore log = idle.open("idle", StorageFixture.IDENTITY, QUIET);
+      log.append(StorageFixture.entries(1, 4, 0), 0);
+      write(host, "orders", 1);
+      corrupt = DirectoryImage.of(directory).endOfContent(segment) + 2 * WalFormat.MARK_RECORD;
+      write(host, "orders", 3);
+      write(host, "orders", proof.equals("next record") ? 1 : 0);
+      for (int round = 0; round < (proof.equals("pause") ? 22 : 1); round++) {
+        ((GroupLogStore) log).log.idle();
+      }
+      image = DirectoryImage.of(directory);
+    }
+    image = proof.equals("close") ? DirectoryImage.of(directory) : image;
+    image.withFlippedBit(segment, corrupt, new Random(1)).layOut(directory);
+    try (HostStorage host = open()) {
+      assertThat(last(host, "orders")).isEqualTo(-1);
+      assertThat(last(host, "idle")).isEqualTo(4);
+    }
+  }
+
+  /** The next record of one group explains only one of the two missing records. */
+  @Test
+  void st02_aGroupThatMayHaveLostItsLastRecordDoesNotStart() throws IOException {
+    Path directory = parent.resolve("h1");
+    String segment = "wal/" + WalFormat.fileName(1);
+    DirectoryImage image;
+    try (HostStorage host = open();
+        Storage stock = host.group("stock")) {
+      LogStore log = stock.open("stock", StorageFixture.IDENTITY, QUIET);
+      write(host, "orders", 1);
+      int begin = DirectoryImage.of(directory).endOfContent(segment) + WalFormat.MARK_RECORD;
+      log.saveHardState(new HardState(1, new NodeId("n2")));
+      write(host, "orders", 1);
+      int end = DirectoryImage.of(directory).endOfContent(segment);
+      write(host, "orders", 1);
+      image = DirectoryImage.of(directory).withZeros(segment, begin, end);
+    }
+    image.layOut(directory);
+    try (HostStorage host = open()) {
+      assertThat(last(host, "stock")).isEqualTo(-1);
+    }
   }
 
   @Test
@@ -376,14 +430,17 @@ class FileHostStorageTest {
     String segment = "wal/" + WalFormat.fileName(1);
     int begin;
     int end;
-    try (HostStorage host = open()) {
+    DirectoryImage image;
+    try (HostStorage host = open();
+        Storage idle = host.group("idle")) {
+      idle.open("idle", StorageFixture.IDENTITY, QUIET); // the log stays open, and has no list
       write(host, "orders", 5);
       begin = DirectoryImage.of(directory).endOfContent(segment);
       write(host, "young", 3);
       end = DirectoryImage.of(directory).endOfContent(segment);
       write(host, "orders", 5);
+      image = DirectoryImage.of(directory).with("groups/3/snapshots/x", new byte[1]);
     }
-    DirectoryImage image = DirectoryImage.of(directory).with("groups/2/snapshots/x", new byte[1]);
     refusesAllGroups(image.withZeros(segment, begin, end));
     // The entries of the group remain, but not its name.
     refusesAllGroups(image.withFlippedBit(segment, begin + 40, new Random(1)));
