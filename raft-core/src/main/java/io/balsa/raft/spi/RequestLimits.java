@@ -1,12 +1,14 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.NotExecutedException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the requests of a process: the size of a command, and the memory of all requests without a
- * result. A part of the memory is reserved for small requests. Thread-safe.
+ * result. A part of the memory is reserved for small requests. If several groups {@linkplain #share
+ * share} the memory, a quarter is reserved for those that use little. Thread-safe.
  */
 public class RequestLimits {
   /** The estimated memory of a request beyond its payload, in bytes. */
@@ -15,7 +17,9 @@ public class RequestLimits {
   private final long limit;
   private final int maxCommandBytes;
   final int partBytes;
-  private final AtomicLong used = new AtomicLong();
+  private final AtomicLong used;
+  private final AtomicInteger groups;
+  private final AtomicLong usedByGroup = new AtomicLong();
 
   /**
    * Creates the limits.
@@ -25,9 +29,26 @@ public class RequestLimits {
    * @param partBytes the maximum size of a part of a large command, in bytes
    */
   public RequestLimits(long limit, int maxCommandBytes, int partBytes) {
+    this(limit, maxCommandBytes, partBytes, new AtomicLong(), new AtomicInteger());
+  }
+
+  private RequestLimits(
+      long limit, int maxCommandBytes, int partBytes, AtomicLong used, AtomicInteger groups) {
     this.limit = limit;
     this.maxCommandBytes = maxCommandBytes;
     this.partBytes = partBytes;
+    this.used = used;
+    this.groups = groups;
+  }
+
+  /**
+   * Returns the limits for one more group, which shares the memory with the others.
+   *
+   * @return the limits of the group
+   */
+  public RequestLimits share() {
+    groups.incrementAndGet();
+    return new RequestLimits(limit, maxCommandBytes, partBytes, used, groups);
   }
 
   /**
@@ -52,7 +73,9 @@ public class RequestLimits {
    * @throws NotExecutedException if too much memory is in use
    */
   public byte[] copy(byte[] payload) {
-    long reserved = payload.length > partBytes ? limit / 16 : 0;
+    boolean usesMuch = usedByGroup.getAndAdd(payload.length + OVERHEAD) > limit / 256;
+    long reserved =
+        usesMuch && groups.get() > 1 ? limit / 4 : payload.length > partBytes ? limit / 16 : 0;
     try {
       if (used.addAndGet(payload.length + OVERHEAD) <= limit - reserved) {
         return payload.clone();
@@ -65,7 +88,7 @@ public class RequestLimits {
     throw NotExecutedException.overload(
         ("overloaded: the requests of this process without a result would exceed %d bytes. Wait for"
                 + " their results. A client can also set a higher limit with bytesInFlight")
-            .formatted(limit));
+            .formatted(limit - reserved));
   }
 
   /**
@@ -74,6 +97,7 @@ public class RequestLimits {
    * @param payload a result of {@link #copy}
    */
   public final void release(byte[] payload) {
+    usedByGroup.addAndGet(-payload.length - OVERHEAD);
     used.addAndGet(-payload.length - OVERHEAD);
   }
 }

@@ -7,6 +7,7 @@ import io.balsa.raft.ReadToken;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.ProcessSessions;
+import io.balsa.raft.spi.RequestLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,11 +26,13 @@ final class GroupClient {
 
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
+  private final RequestLimits limits;
   private final ProcessSessions sessions;
   private boolean isTickScheduled;
 
   GroupClient(String group, ClientGroups client) {
     thread = client.thread();
+    limits = client.limits().share();
     sessions =
         new ProcessSessions(
             (request, deadline) -> execute((ClientRequest) request, deadline),
@@ -37,7 +40,7 @@ final class GroupClient {
             thread.callbacks(),
             thread.random(),
             client.sessionTimeout(),
-            client.limits());
+            limits);
     dispatcher =
         new RequestDispatcher(
             thread.connector(group),
@@ -52,6 +55,10 @@ final class GroupClient {
 
   ProcessSessions sessions() {
     return sessions;
+  }
+
+  RequestLimits limits() {
+    return limits;
   }
 
   ReadToken token() {

@@ -94,7 +94,8 @@ public final class RaftClient implements AutoCloseable {
    * }</pre>
    *
    * <p>The client finds the leader of each group. All groups share the thread and the limits of
-   * this client. The new object needs no {@link #close}: to close it closes this client.
+   * this client, but an overloaded group leaves a quarter of the memory to the others. The new
+   * object needs no {@link #close}: to close it closes this client.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
    * @return an object with all methods of this client, always for the same session of the group
@@ -349,14 +350,14 @@ public final class RaftClient implements AutoCloseable {
     checkSize("query", query.length, MAX_QUERY);
     byte[] copy;
     try {
-      copy = groups.limits().copy(query);
+      copy = group.limits().copy(query);
     } catch (NotExecutedException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
     return forCaller(
         group
             .execute(new ClientRequest.Read(copy, consistency), clock.deadline())
-            .whenComplete((response, failure) -> groups.limits().release(copy))
+            .whenComplete((response, failure) -> group.limits().release(copy))
             .thenApply(response -> result.apply((ClientResponse.Value) response)));
   }
 
