@@ -16,9 +16,24 @@ import org.jspecify.annotations.Nullable;
  * @param problem the most important problem of the node, or the reason why it cannot serve
  *     requests. If the node is the leader, also the reason why another host runs without a node of
  *     the group. An empty string if there is none
+ * @param node the id of the host
+ * @param isReady whether the node can serve requests; see {@link NodeStatus#ready}
+ * @param safeToStop whether the group stays available without this node
  */
 public record GroupSummary(
-    String name, Role role, @Nullable NodeId leader, boolean isResting, String problem) {
+    String name,
+    Role role,
+    @Nullable NodeId leader,
+    boolean isResting,
+    String problem,
+    NodeId node,
+    boolean isReady,
+    NodeStatus.Check safeToStop) {
+
+  static GroupSummary failed(String name, NodeId node, String reason) {
+    NodeStatus.Check noLoss = new NodeStatus.Check(true, "the node does not run");
+    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss);
+  }
 
   static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
     NodeStatus status = node.status();
@@ -33,6 +48,14 @@ public record GroupSummary(
               .findFirst()
               .orElse("");
     }
-    return new GroupSummary(name, status.role(), status.leader(), node.isResting(), problem);
+    return new GroupSummary(
+        name,
+        status.role(),
+        status.leader(),
+        node.isResting(),
+        problem,
+        status.id(),
+        status.ready().ok(),
+        status.safeToStop());
   }
 }

@@ -58,6 +58,7 @@ public final class RaftHost implements AutoCloseable {
   private final HostEnvironment environment;
   private final HostLink link;
   private final SortedMap<String, RaftNode<?>> nodes = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, String> failures = new ConcurrentSkipListMap<>();
   private volatile boolean closed;
 
   private RaftHost(NodeId id, HostStorage storage, Transport transport, Builder builder) {
@@ -123,8 +124,18 @@ public final class RaftHost implements AutoCloseable {
   /** Closes a node that has started while the host was closed: it has no threads. */
   void started(String group, RaftNode<?> node) {
     nodes.put(group, node);
+    failures.remove(group);
     if (closed) {
       node.close();
+    }
+  }
+
+  /** Keeps the reason for operators, unless another node of the group runs. */
+  void failedToStart(String group, Throwable cause) {
+    if (!nodes.containsKey(group)) {
+      failures.put(
+          group,
+          "the group did not start: " + Objects.toString(cause.getMessage(), cause.toString()));
     }
   }
 
@@ -137,8 +148,19 @@ public final class RaftHost implements AutoCloseable {
     return Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
   }
 
+  /**
+   * Returns the groups whose latest start has failed, for example because their data is corrupt. A
+   * successful start or {@link #delete} removes a group from the result.
+   *
+   * @return the reasons by the names of the groups, sorted
+   */
+  public SortedMap<String, String> failedGroups() {
+    return Collections.unmodifiableSortedMap(new TreeMap<>(failures));
+  }
+
   private List<GroupSummary> summaries() {
     List<GroupSummary> summaries = new ArrayList<>();
+    failures.forEach((name, reason) -> summaries.add(GroupSummary.failed(name, id, reason)));
     nodes.forEach(
         (name, node) -> summaries.add(GroupSummary.of(name, node, link.missingNodes(name))));
     return summaries;
@@ -158,6 +180,7 @@ public final class RaftHost implements AutoCloseable {
       node.close();
     }
     storage.delete(group);
+    failures.remove(group);
   }
 
   /**

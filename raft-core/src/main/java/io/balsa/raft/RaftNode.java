@@ -761,7 +761,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      */
     public Builder<M> group(String group) {
       checkNotHosted("group");
-      this.group = new NodeId(group).value(); // the same rules as for a node id
+      try {
+        this.group = new NodeId(group).value(); // the same rules as for a node id
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(e.getMessage().replace("node id", "group name"));
+      }
       return this;
     }
 
@@ -865,6 +869,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       } catch (Throwable e) {
         closeAfter(e, storage);
         closeAfter(e, transport);
+        if (host != null) {
+          host.failedToStart(group, e);
+        }
         BackgroundLogger.flush(FLUSH_MILLIS); // the process may end now
         throw e;
       }

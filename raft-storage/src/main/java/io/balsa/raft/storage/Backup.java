@@ -218,7 +218,8 @@ public record Backup(
     if (log.lastIndex() > 0 || !log.hardState().equals(HardState.INITIAL)) {
       throw new StorageException(
           (directory + " has the data of a node, up to index " + log.lastIndex())
-              + ", and was not changed. Choose an empty directory");
+              + ", and was not changed. Choose an empty directory. If the directory belongs to a"
+              + " RaftHost, first delete only this group with host.delete(...)");
     }
   }
 

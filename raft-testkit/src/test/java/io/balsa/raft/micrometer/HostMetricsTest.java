@@ -67,6 +67,18 @@ class HostMetricsTest {
   }
 
   @Test
+  void groupThatDidNotStartIsNotReady() throws Exception {
+    for (String name : List.of("deleted", "repaired")) {
+      assertThatThrownBy(() -> startGroup(name, "h2=memory:2")).hasMessageContaining("h1");
+    }
+    assertThat(groups("groups.not.ready")).isEqualTo(2);
+    host.delete("deleted");
+    startGroup("repaired", "h1=memory:1").ready().get(2, TimeUnit.MINUTES);
+    assertThatThrownBy(() -> startGroup("repaired", "h1=memory:1")).hasMessageContaining("open");
+    assertThat(groups("groups.not.ready")).isZero();
+  }
+
+  @Test
   void totalsKeepTheCommandsOfDeletedGroups() throws Exception {
     RaftNode<?> deleted = startGroup("deleted", "h1=memory:1");
     propose(deleted);

@@ -144,7 +144,7 @@ class RaftHostTest {
   void waitingGroupsNameTheMistakeOnAnotherHost() throws IOException {
     RaftNode<?> misspelled = hosts.get("h1").group("g0", new Counter()).members(members).start();
     hosts.get("h2").group("go", new Counter()).members(members).start();
-    awaitProblem(misspelled, "host h2 has not opened group g0");
+    awaitProblem(misspelled, "host h2 does not run group g0");
     RaftNode<?> other = hosts.get("h1").group("g1", new Counter()).members(members).start();
     hosts.get("h2").group("g1", new Counter()).members(members.subList(0, 2)).start();
     awaitProblem(other, "h2: it was started with another list of members");
@@ -165,7 +165,7 @@ class RaftHostTest {
         "the leader of the group names the host",
         () ->
             (problems("h1") + problems("h2"))
-                .equals("no connection to h3: host h3 has not opened group g0"));
+                .equals("no connection to h3: host h3 does not run group g0"));
     node("h1", 0).changeConfiguration(c -> c.without("h3")).get(1, TimeUnit.MINUTES);
     for (String id : List.of("h1", "h2")) {
       Await.until(
@@ -293,6 +293,25 @@ class RaftHostTest {
       assertThat(add(other, 1)).isEqualTo(1);
     } finally {
       released.countDown();
+    }
+  }
+
+  @Test
+  void overloadedGroupLeavesMemoryOfAClientToTheOthers() throws Exception {
+    hosts.get("h1").group("g0", new Counter()).members(members.get(0)).start();
+    try (RaftClient client =
+        RaftClient.builder(addresses.get("h1"))
+            .insecure()
+            .bytesInFlight(8 << 20)
+            .requestTimeout(Duration.ofMinutes(2))
+            .open()) {
+      CompletableFuture<byte[]> last;
+      do {
+        last = client.group("absent").propose(TestCluster.bytes(1));
+      } while (!last.isDone());
+      assertThatThrownBy(last::join).hasMessageContaining("overloaded");
+      byte[] sum = client.group("g0").propose(TestCluster.bytes(3)).get(1, TimeUnit.MINUTES);
+      assertThat(TestCluster.number(sum)).isEqualTo(3);
     }
   }
 

@@ -268,7 +268,7 @@ public final class HostLink implements Transport.Receiver {
       return remote.refusal;
     }
     return remote.outbound == 0
-        ? "host " + remote.id + " has not opened group " + group
+        ? "host " + remote.id + " does not run group " + group
         : "node " + remote.id + " does not accept this node yet";
   }
 

@@ -32,7 +32,6 @@ import picocli.CommandLine.TypeConversionException;
     scope = ScopeType.INHERIT,
     subcommands = {
       StatusCommand.class,
-      GroupsCommand.class,
       EventsCommand.class,
       ExplainCommand.class,
       UiCommand.class,

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "can-stop",
     description = {
       "Tells whether the cluster stays available without a node.",
+      "For a host with many groups, checks all its groups. Name all hosts with --nodes.",
       "The exit code is 0 for yes and 1 for no.",
       "Use this command before each step of a rolling restart."
     })
@@ -44,7 +45,7 @@ final class CanStopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    NodeId id = node == null ? connection.status().id() : node;
+    NodeId id = node == null ? first() : node;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     NodeStatus.Check check = check(id);
     while (!check.ok() && System.nanoTime() < end) {
@@ -57,15 +58,31 @@ final class CanStopCommand implements Callable<Integer> {
     return check.ok() ? ExitCode.OK : ExitCode.NO;
   }
 
-  private NodeStatus.Check check(NodeId id) {
-    ClusterView cluster;
+  private NodeId first() {
     try {
-      cluster = ClusterReader.read(connection);
+      return connection.status().id();
+    } catch (RaftException e) {
+      return HostsView.readInstead(e, connection).first();
+    }
+  }
+
+  private NodeStatus.Check check(NodeId id) {
+    try {
+      return checkClusterOrHosts(id);
     } catch (RaftException e) {
       if (Connection.isPermanent(e)) {
         throw e;
       }
       return new NodeStatus.Check(false, e.getMessage());
+    }
+  }
+
+  private NodeStatus.Check checkClusterOrHosts(NodeId id) {
+    ClusterView cluster;
+    try {
+      cluster = ClusterReader.read(connection);
+    } catch (RaftException e) {
+      return HostsView.readInstead(e, connection).canStop(id);
     }
     NodeStatus status = cluster.nodes().get(id);
     if (status != null) {

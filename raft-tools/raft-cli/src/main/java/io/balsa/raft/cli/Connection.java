@@ -163,12 +163,17 @@ final class Connection {
     return failure instanceof NotExecutedException refused && refused.isPermanent();
   }
 
+  /** Returns whether a node has responded, but does not run the group. */
+  static boolean lacksGroup(String reasons) {
+    return reasons.contains("is not in group");
+  }
+
   private static String nextStep(String reasons) {
     if (reasons.contains("expected a certificate for")) {
       return "Check --certificate and --key";
     }
-    if (reasons.contains("is not in group")) {
-      return "Check --group. For a host with many groups, use balsa groups";
+    if (lacksGroup(reasons)) {
+      return "Check --group";
     }
     return reasons.contains("TLS handshake failed")
         ? "Check --authorities, and the certificates of the nodes"

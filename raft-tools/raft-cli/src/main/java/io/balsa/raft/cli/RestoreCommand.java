@@ -92,10 +92,17 @@ final class RestoreCommand implements Callable<Integer> {
         """
         %s has the state of the backup. Its node is the only voter of the new cluster %s.
         1. Start %s with its usual command.
-        2. Start the other nodes with their usual commands and empty directories.
-        3. Add each of them: balsa members add ID=HOST:PORT --nodes %s\
+        2. Start the other nodes with their usual commands and without data of group %s.
+           A single node needs an empty directory. A RaftHost keeps its directory, and deletes only this group.
+        3. Add each of them: balsa members add ID=HOST:PORT --nodes %s --group %s\
         """
-            .formatted(target.directory, cluster, first.id(), first.address()),
+            .formatted(
+                target.directory,
+                cluster,
+                first.id(),
+                backup.group(),
+                first.address(),
+                backup.group()),
         Map.of(
             "directory",
             target.directory.toString(),

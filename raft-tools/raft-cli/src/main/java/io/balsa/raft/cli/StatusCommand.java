@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows all nodes, and whether the cluster survives the loss of another one.",
+      "For hosts with many groups, shows a summary. Name all hosts with --nodes.",
       "The exit code is 1 if there is a problem."
     })
 final class StatusCommand implements Callable<Integer> {
@@ -57,12 +58,20 @@ final class StatusCommand implements Callable<Integer> {
 
   private boolean isHealthy() {
     try {
-      return ClusterReader.read(connection).isHealthy();
+      return readHealth();
     } catch (RaftException e) {
       if (Connection.isPermanent(e)) {
         throw e;
       }
       return false;
+    }
+  }
+
+  private boolean readHealth() {
+    try {
+      return ClusterReader.read(connection).isHealthy();
+    } catch (RaftException e) {
+      return HostsView.readInstead(e, connection).isHealthy();
     }
   }
 
@@ -78,15 +87,25 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private int show() throws InterruptedException {
-    ClusterView cluster;
     try {
-      cluster = read();
+      return showClusterOrHosts();
     } catch (RaftException e) {
       if (!watch) {
         throw e;
       }
       output.print(e.getMessage(), Map.of("problems", List.of(e.getMessage())));
       return ExitCode.NOT_EXECUTED;
+    }
+  }
+
+  private int showClusterOrHosts() throws InterruptedException {
+    ClusterView cluster;
+    try {
+      cluster = read();
+    } catch (RaftException e) {
+      HostsView hosts = HostsView.readInstead(e, connection);
+      hosts.print(output);
+      return hosts.isHealthy() ? ExitCode.OK : ExitCode.NO;
     }
     if (output.isJson()) {
       output.print("", json(cluster));

@@ -142,8 +142,6 @@ class AllCommandsTest {
     assertThat(balsa("help", "status")).contains("--wait");
     backUpAndReadDirectories();
 
-    tested.add("groups"); // GroupsCommandTest has a host
-
     Set<String> all = new TreeSet<>();
     collect(Balsa.commandLine(System.out, System.err), "", all);
     assertThat(tested).isEqualTo(all);

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -57,11 +58,11 @@ public final class HostMetrics implements MeterBinder {
         "groups.without.leader",
         "Groups whose node on this host knows no leader",
         status -> status.leader() == null);
-    groups(
+    gauge(
         registry,
         "groups.not.ready",
-        "Groups whose node on this host cannot serve requests",
-        status -> !status.ready().ok());
+        "Groups whose node on this host cannot serve requests, or did not start",
+        h -> count(h, status -> !status.ready().ok()) + h.failedGroups().size());
     counter(
         registry,
         "elections",
@@ -92,10 +93,16 @@ public final class HostMetrics implements MeterBinder {
 
   private void groups(
       MeterRegistry registry, String name, String description, Predicate<NodeStatus> condition) {
-    Gauge.builder(
-            PREFIX + name,
-            host,
-            h -> h.groups().values().stream().map(RaftNode::status).filter(condition).count())
+    gauge(registry, name, description, h -> count(h, condition));
+  }
+
+  private static long count(RaftHost host, Predicate<NodeStatus> condition) {
+    return host.groups().values().stream().map(RaftNode::status).filter(condition).count();
+  }
+
+  private void gauge(
+      MeterRegistry registry, String name, String description, ToDoubleFunction<RaftHost> value) {
+    Gauge.builder(PREFIX + name, host, value)
         .description(description)
         .baseUnit("groups")
         .tags(tags)

@@ -1,0 +1,166 @@
+package io.balsa.raft.cli;
+
+import io.balsa.raft.GroupSummary;
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Role;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+
+/** The groups of all hosts in {@code --nodes}, at one moment. */
+final class HostsView {
+  /** The problems of a host mostly have one cause, so the text shows only some. */
+  private static final int SHOWN_PROBLEMS = 3;
+
+  /** The groups of the hosts that respond, by address. */
+  private final Map<String, List<GroupSummary>> hosts = new LinkedHashMap<>();
+
+  /** The failures of the other hosts, by address. */
+  private final Map<String, String> unreachable = new LinkedHashMap<>();
+
+  private HostsView() {}
+
+  /**
+   * Returns the groups of the hosts after a request for a single group has failed.
+   *
+   * @param failure thrown again if the user has named an ordinary group, or the nodes are no hosts
+   */
+  static HostsView readInstead(RaftException failure, Connection connection) {
+    boolean mayBeHosts =
+        connection.group().equals(RaftHost.HOSTS)
+            || connection.group().equals("default") && Connection.lacksGroup(failure.getMessage());
+    HostsView view = mayBeHosts ? read(connection) : null;
+    if (view == null || view.hosts.isEmpty()) {
+      throw failure;
+    }
+    return view;
+  }
+
+  private static HostsView read(Connection connection) {
+    HostsView view = new HostsView();
+    for (String address : connection.nodes()) {
+      try (RaftAdmin admin = connection.open(address, RaftHost.HOSTS)) {
+        view.hosts.put(address, admin.groups().join());
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof RaftException failure)) {
+          throw e;
+        } else if (Connection.isPermanent(failure)) {
+          throw failure;
+        }
+        String reason = failure.getMessage();
+        view.unreachable.put(
+            address,
+            Connection.lacksGroup(reason) ? address + ": this host has started no group" : reason);
+      }
+    }
+    return view;
+  }
+
+  boolean isHealthy() {
+    return unreachable.isEmpty() && hosts.values().stream().allMatch(g -> problems(g).isEmpty());
+  }
+
+  private static List<GroupSummary> problems(List<GroupSummary> groups) {
+    return groups.stream().filter(group -> !group.problem().isEmpty()).toList();
+  }
+
+  /** Returns the id of the first host that responds. */
+  NodeId first() {
+    return hosts.values().stream()
+        .flatMap(List::stream)
+        .map(GroupSummary::node)
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no host in --nodes runs a group"));
+  }
+
+  /**
+   * Returns whether all groups of a host stay available without it. The leaders know only the logs,
+   * so all other hosts must also respond, and be ready in these groups.
+   */
+  NodeStatus.Check canStop(NodeId id) {
+    if (!unreachable.isEmpty()) {
+      return new NodeStatus.Check(false, String.join("; ", unreachable.values()));
+    }
+    List<GroupSummary> all = hosts.values().stream().flatMap(List::stream).toList();
+    if (all.stream().noneMatch(group -> group.node().equals(id))) {
+      throw new IllegalArgumentException(
+          "no host in --nodes runs a group as " + id + ". Name the addresses of all hosts");
+    }
+    Set<String> running =
+        all.stream()
+            .filter(group -> group.node().equals(id) && group.role() != Role.STOPPED)
+            .map(GroupSummary::name)
+            .collect(Collectors.toSet());
+    for (GroupSummary group : all) {
+      boolean isOwn = group.node().equals(id);
+      if (running.contains(group.name()) && !(isOwn ? group.safeToStop().ok() : group.isReady())) {
+        String reason =
+            isOwn
+                ? group.safeToStop().reason()
+                : group.node() + " is not ready: " + group.problem();
+        return new NodeStatus.Check(false, "group " + group.name() + ": " + reason);
+      }
+    }
+    return new NodeStatus.Check(true, "each group of this host has a majority without it");
+  }
+
+  void print(Output output) {
+    List<List<String>> table = new ArrayList<>();
+    table.add(List.of("HOST", "GROUPS", "LEADS", "AT REST", "PROBLEMS", "ADDRESS"));
+    List<String> lines = new ArrayList<>(unreachable.values());
+    List<Object> json = new ArrayList<>();
+    hosts.forEach(
+        (address, groups) -> {
+          String id = groups.isEmpty() ? "-" : groups.get(0).node().value();
+          long leads = groups.stream().filter(group -> group.role() == Role.LEADER).count();
+          long resting = groups.stream().filter(GroupSummary::isResting).count();
+          List<GroupSummary> problems = problems(groups);
+          table.add(
+              List.of(
+                  id, "" + groups.size(), "" + leads, "" + resting, "" + problems.size(), address));
+          lines.addAll(describe(id, problems));
+          Map<String, String> byGroup = new LinkedHashMap<>();
+          problems.forEach(group -> byGroup.put(group.name(), group.problem()));
+          json.add(new Host(id, address, groups.size(), leads, resting, byGroup));
+        });
+    if (output.isJson()) {
+      output.print("", Map.of("hosts", json, "unreachable", unreachable));
+      return;
+    }
+    output.table(table);
+    output.print(
+        isHealthy() ? "\nAll groups work." : "\nThere are problems. For details, add --group NAME.",
+        Map.of());
+    lines.forEach(line -> output.print("- " + line, Map.of()));
+  }
+
+  /** A host in the JSON output. */
+  private record Host(
+      String id,
+      String address,
+      int groups,
+      long leads,
+      long resting,
+      Map<String, String> problems) {}
+
+  private static List<String> describe(String host, List<GroupSummary> problems) {
+    List<String> lines = new ArrayList<>();
+    problems.stream()
+        .limit(SHOWN_PROBLEMS)
+        .forEach(group -> lines.add(group.name() + " on " + host + ": " + group.problem()));
+    if (problems.size() > SHOWN_PROBLEMS) {
+      lines.add(
+          "%d more on %s. The option --json lists all"
+              .formatted(problems.size() - SHOWN_PROBLEMS, host));
+    }
+    return lines;
+  }
+}
