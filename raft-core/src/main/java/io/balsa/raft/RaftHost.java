@@ -74,7 +74,7 @@ public final class RaftHost implements AutoCloseable {
             transport,
             electionTimeout,
             link::tick,
-            isSilent -> nodes.values().forEach(node -> node.checkListeners(isSilent)));
+            () -> nodes.values().forEach(RaftNode::checkListeners));
   }
 
   /**

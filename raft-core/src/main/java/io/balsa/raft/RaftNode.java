@@ -536,8 +536,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */
-  void checkListeners(boolean isHostSilent) {
-    runtime.loop.checkListeners(isHostSilent);
+  void checkListeners() {
+    runtime.loop.checkListeners();
   }
 
   /** Starts to transfer the leadership, and refuses new requests. */
@@ -551,7 +551,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * this time, all requests that are still pending fail. If the command of a request may be in the
    * log, the request fails with an {@link OutcomeUnknownException}. The node also closes its
    * storage and transport. This method returns within a few seconds. The storage stays open while a
-   * call of the state machine or an operation of the disk blocks.
+   * call of the state machine or an operation of the disk blocks, and the blocked thread keeps the
+   * process alive until {@link System#exit}.
    *
    * <p>Idempotent and thread-safe. Preserves the caller's interrupt status. A second call waits
    * until the first call has ended, except in a callback of this node, where it returns at once.

@@ -62,6 +62,7 @@ final class CallbackExecutor implements Executor {
   private long begunAtLastTick;
 
   private long ticksStalled;
+  private long discarded;
 
   private int workersStarted;
   private boolean lacksThreads;
@@ -160,19 +161,23 @@ final class CallbackExecutor implements Executor {
     if (thread != null) {
       return "a callback blocks thread " + thread + "; run long tasks on another executor";
     }
-    return ticksStalled(ticks) >= limit ? STALLED : "";
+    return isStalled(ticks, limit) ? STALLED : "";
   }
 
-  private long ticksStalled(long ticks) {
+  /** If the executor continues after a stall, it may have discarded the tasks that still wait. */
+  private boolean isStalled(long ticks, long limit) {
     long now = begun.get();
-    ticksStalled = now == begunAtLastTick && accepted.get() > now ? ticksStalled + ticks : 0;
+    long unbegun = Math.max(0, accepted.get() - now);
+    boolean hasBegun = now != begunAtLastTick;
+    discarded = hasBegun && ticksStalled >= limit ? unbegun : Math.min(discarded, unbegun);
+    ticksStalled = !hasBegun && unbegun > discarded ? ticksStalled + ticks : 0;
     begunAtLastTick = now;
-    return ticksStalled;
+    return ticksStalled >= limit;
   }
 
   /** Returns whether no callback runs, or waits for the executor of the service. */
   boolean isIdle() {
-    return busyThreads() == 0 && accepted.get() == begun.get();
+    return busyThreads() == 0 && accepted.get() - begun.get() <= discarded;
   }
 
   /** Returns the number of threads that run a callback now; thread-safe. */

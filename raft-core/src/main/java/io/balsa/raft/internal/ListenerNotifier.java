@@ -94,6 +94,9 @@ public final class ListenerNotifier {
     private Configuration configuration;
     private NodeStatus.Health health;
 
+    /** Whether the latest call had no memory. */
+    private boolean hasFailed;
+
     Recipient(RaftListener listener) {
       this.listener = listener;
     }
@@ -116,6 +119,13 @@ public final class ListenerNotifier {
           state = latest;
         }
         known = state;
+        hasFailed = false;
+      } catch (OutOfMemoryError e) { // the listener may have had no thread
+        if (!hasFailed) {
+          warn(e);
+        }
+        hasFailed = true;
+        return; // repeat() calls it again
       } finally {
         isScheduled.set(false);
       }
@@ -150,11 +160,15 @@ public final class ListenerNotifier {
       try {
         method.run();
       } catch (OutOfMemoryError e) {
-        throw e; // the listener may have had no thread, so repeat() calls it again
+        throw e;
       } catch (Throwable e) {
-        String name = listener.getClass().getName();
-        events.warn(Kind.STATE_MACHINE, "listener " + name + " threw an exception", e);
+        warn(e);
       }
+    }
+
+    private void warn(Throwable e) {
+      String name = listener.getClass().getName();
+      events.warn(Kind.STATE_MACHINE, "listener " + name + " threw an exception", e);
     }
   }
 }

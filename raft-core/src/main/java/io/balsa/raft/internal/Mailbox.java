@@ -82,6 +82,11 @@ public final class Mailbox<T> {
     reader.rest(nanos);
   }
 
+  /** Returns for how long the thread of a resting reader has been silent. */
+  long silentNanos() {
+    return reader.silentNanos();
+  }
+
   synchronized boolean isEmpty() {
     return items.isEmpty();
   }

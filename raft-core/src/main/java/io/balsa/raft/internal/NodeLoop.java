@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The event loop of a node, and the only caller of the algorithm. It has no thread of its own and
@@ -116,9 +117,6 @@ public final class NodeLoop {
   private volatile NodeStatus status;
   private volatile long publishedAt;
 
-  /** Whether the thread of the event loops was silent for long since the latest poll. */
-  private volatile boolean isHostSilent;
-
   /**
    * Creates the event loop for an open log.
    *
@@ -178,7 +176,9 @@ public final class NodeLoop {
 
   private static String describe(Throwable unexpected) {
     boolean isShortage =
-        unexpected instanceof OutOfMemoryError || unexpected instanceof LinkageError;
+        unexpected instanceof OutOfMemoryError
+            || unexpected instanceof LinkageError
+            || unexpected instanceof RejectedExecutionException; // an error has ended the transport
     return isShortage
         ? "the process had no memory, threads or file descriptors left: "
             + unexpected
@@ -187,10 +187,9 @@ public final class NodeLoop {
   }
 
   private boolean isSilent() {
-    // First, because the last status is old until the rest ends.
-    return (!rest.isResting() || isHostSilent)
-        && Math.abs(environment.nanoTime() - publishedAt)
-            > SILENCE * settings.electionTimeout().toNanos()
+    // The rest comes first, because the last status is old until the rest ends.
+    long nanos = rest.isResting() ? mailbox.silentNanos() : environment.nanoTime() - publishedAt;
+    return Math.abs(nanos) > SILENCE * settings.electionTimeout().toNanos()
         && status.role() != Role.STOPPED;
   }
 
@@ -198,18 +197,11 @@ public final class NodeLoop {
    * Informs the listeners that do not know the latest state. Ends the leadership for them while the
    * event loop is silent, because the other nodes have a new leader by then. When the event loop
    * continues, it publishes its own state again. Called periodically by a thread for callbacks.
-   *
-   * @param isHostSilent whether the host has no ticks, so that a node at rest could not wake
    */
-  public void checkListeners(boolean isHostSilent) {
-    if (isHostSilent) {
-      this.isHostSilent = true;
-    }
-    if (isSilent()) {
+  public void checkListeners() {
+    if (isSilent() || error != null && rest.isResting()) {
       listeners.update(0, status());
-    }
-    if (isHostSilent) {
-      mailbox.wakeReader(); // the poll publishes the state again
+      mailbox.wakeReader(); // a node at rest has no ticks
     }
     listeners.repeat();
   }
@@ -227,7 +219,6 @@ public final class NodeLoop {
     if (rest.isResting()) {
       publishedAt = environment.nanoTime(); // the rest, which may end now, was no silence
     }
-    isHostSilent = false;
     Throwable thrown = error;
     boolean hasEnded = log.hasEnded();
     if (thrown != null && !hasEnded) {
@@ -370,6 +361,7 @@ public final class NodeLoop {
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
+      context.sessions().tick();
       return;
     }
     if (now >= options.electionTicks()) { // before, the process still loads classes
@@ -583,6 +575,7 @@ public final class NodeLoop {
   void endLostRequests() {
     requests.openRequests.close(
         "node " + settings.id() + " was closed before the request had a result");
+    context.sessions().abandon();
   }
 
   private void fail(String problem, Throwable cause) {

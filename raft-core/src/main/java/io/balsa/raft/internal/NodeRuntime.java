@@ -224,7 +224,7 @@ public final class NodeRuntime {
   /** Starts all threads, or none if the machine has no thread left. */
   private void start(DiskReader reader) {
     try {
-      callbacks.start(() -> loop.checkListeners(false));
+      callbacks.start(loop::checkListeners);
       writerRunner.start(ownTask(writer::poll));
       readerRunner.start(ownTask(reader::poll));
       applierRunner.start(ownTask(applier::poll));

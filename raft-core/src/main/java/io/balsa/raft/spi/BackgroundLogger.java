@@ -122,6 +122,21 @@ public class BackgroundLogger {
   }
 
   /**
+   * Logs an error. The call needs no memory, unlike one with an array of values, so the last
+   * handler of a thread can use it.
+   *
+   * @param text the text. A literal needs memory when it is first used, so pass a field
+   * @param cause the error
+   */
+  public final void error(String text, Throwable cause) {
+    try {
+      log(Level.ERROR, text, cause);
+    } catch (OutOfMemoryError e) {
+      DROPPED.incrementAndGet();
+    }
+  }
+
+  /**
    * Logs a line.
    *
    * @param level the level

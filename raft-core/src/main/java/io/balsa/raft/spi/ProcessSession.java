@@ -10,13 +10,14 @@ import io.balsa.raft.model.SessionKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * A session of this process. It numbers the commands, repeats them until their outcome is known,
@@ -27,7 +28,9 @@ import java.util.concurrent.CompletableFuture;
  *       the cluster has room for its result.
  *   <li>A command keeps its number however often it is sent. A completed command is never sent
  *       again.
- *   <li>A closed session stays in use until all its commands have a result.
+ *   <li>A closed or ended session stays in use until all its commands have a result.
+ *   <li>Memory can be exhausted at any step. So a command leaves its collection only together with
+ *       its result, and a tick ends each command at its deadline.
  * </ul>
  */
 final class ProcessSession implements Session {
@@ -56,7 +59,9 @@ final class ProcessSession implements Session {
   private final Duration timeout;
   private final long secret;
   private final ProcessSessions process;
-  private final Queue<Command> unsent = new ArrayDeque<>();
+
+  /** An {@link ArrayDeque} loses its content if it has no memory to grow. */
+  private final Queue<Command> unsent = new LinkedList<>();
 
   /**
    * The other commands without a result, by their sequence numbers. These start at 1, rise by one
@@ -79,6 +84,10 @@ final class ProcessSession implements Session {
 
   private long lastTick;
   private boolean isOpening;
+  private long openingDeadline;
+
+  /** Whether the cluster or the process has ended the session. */
+  private volatile boolean hasEnded;
 
   /** The reason why a command without a session failed. */
   private volatile String openFailure = "could not open a session within the timeout";
@@ -117,6 +126,9 @@ final class ProcessSession implements Session {
                 opened.completeExceptionally(onOpenFailed(failure, deadline));
                 return;
               }
+              if (key != null) {
+                return; // a later attempt was faster
+              }
               SessionKey created =
                   request instanceof ClientRequest.KeepAlive keepAlive
                       ? keepAlive.session()
@@ -145,7 +157,7 @@ final class ProcessSession implements Session {
     openFailure = why.getMessage();
     boolean isTimeout = process.clock.hasPassed(deadline);
     if (isTimeout) {
-      failExpired(unsent, process.clock.now(), why);
+      failUnsent(command -> process.clock.hasPassed(command.deadline), why);
     }
     boolean continues;
     synchronized (this) {
@@ -267,9 +279,16 @@ final class ProcessSession implements Session {
       }
       isSending = true;
     }
-    Command next;
-    while ((next = nextUnsent()) != null) {
-      send(next);
+    try {
+      Command next;
+      while ((next = nextUnsent()) != null) {
+        send(next);
+      }
+    } catch (Throwable e) {
+      synchronized (this) {
+        isSending = false; // the next tick continues
+      }
+      throw e;
     }
   }
 
@@ -277,17 +296,18 @@ final class ProcessSession implements Session {
     long deadline;
     synchronized (this) {
       boolean hasRoom = lastSequence - completedBelow() < ClientRequest.Propose.MAX_PENDING - 1;
-      isSending = key != null && !unsent.isEmpty() && hasRoom;
+      isSending = key != null && !unsent.isEmpty() && hasRoom && !hasEnded;
       if (isSending) {
-        Command next = unsent.remove();
+        Command next = unsent.element();
+        sent.put(lastSequence + 1, next);
         next.sequence = ++lastSequence;
-        sent.put(next.sequence, next);
-        return next;
-      } else if (key != null || isOpening || unsent.isEmpty()) {
+        return unsent.remove();
+      } else if (key != null || isOpening || unsent.isEmpty() || hasEnded) {
         return null;
       }
       isOpening = true;
       deadline = unsent.element().deadline;
+      openingDeadline = deadline;
     }
     open(deadline);
     return null;
@@ -352,7 +372,7 @@ final class ProcessSession implements Session {
   }
 
   private synchronized boolean retryAtNextTick(Command command) {
-    return process.has(this) && retries.add(command);
+    return !hasEnded && retries.add(command);
   }
 
   private void finish(Command command, ClientResponse response, Throwable failure) {
@@ -365,21 +385,23 @@ final class ProcessSession implements Session {
       command.hasResult = true;
       sent.remove(command.sequence);
     }
+    complete(command, value, why);
+    sendUnsent();
+    closeIfIdle();
+  }
+
+  /** Waits while memory is exhausted. */
+  private void complete(Command command, byte[] value, Throwable why) {
     process.limits.release(command.bytes);
     if (why == null) {
       command.result.succeed(value);
     } else {
       command.result.fail(why);
     }
-    sendUnsent();
-    closeIfIdle();
   }
 
   /** A command that may be in the log is never reported as not executed. */
   private static Throwable explain(Command command, Throwable failure) {
-    if (command.sequence == 0 && failure instanceof RaftException e && e.mayBeExecuted()) {
-      return new NotExecutedException("the command was not sent: " + failure.getMessage());
-    }
     boolean contradicts =
         failure instanceof NotExecutedException || failure instanceof ClosedException;
     return command.mayBeExecuted && contradicts
@@ -393,21 +415,24 @@ final class ProcessSession implements Session {
 
   /** Commands that fail again wait for the next tick. */
   void tick(long now) {
-    failExpired(
-        unsent,
-        now,
+    long before = lastTick;
+    failUnsent(
+        command -> now - command.deadline >= 0,
         new NotExecutedException(
             key == null
                 ? openFailure
                 : "the session had no room for the command within the timeout: " + key));
-    failExpired(
-        sent.values(),
-        lastTick, // the others have a result since then, so an error has lost these
+    // Each request has a result one tick after its deadline, unless an error has lost the result.
+    failSent(
+        command -> before - command.deadline >= 0,
         new OutcomeUnknownException("the command had no result within its timeout"));
+    synchronized (this) {
+      isOpening &= before - openingDeadline < 0;
+    }
     lastTick = now;
     take(retries).forEach(this::send);
     sendUnsent();
-    if (key != null) {
+    if (key != null && !hasEnded) {
       isOpen(); // runs the actions if it has ended
       sendKeepAlive(now);
     }
@@ -431,12 +456,25 @@ final class ProcessSession implements Session {
     }
   }
 
-  private void failExpired(Collection<Command> commands, long time, RaftException why) {
-    List<Command> expired = new ArrayList<>();
+  /** Needs no memory after the removal of the commands. */
+  private void failUnsent(Predicate<Command> isOver, RaftException why) {
+    List<Command> over;
     synchronized (this) {
-      commands.removeIf(c -> time - c.deadline >= 0 && expired.add(c));
+      over = new ArrayList<>(unsent.size());
+      unsent.removeIf(command -> isOver.test(command) && over.add(command));
     }
-    expired.forEach(command -> finish(command, null, why));
+    for (int i = 0; i < over.size(); i++) {
+      complete(over.get(i), null, why);
+    }
+    closeIfIdle();
+  }
+
+  private void failSent(Predicate<Command> isOver, RaftException why) {
+    List<Command> over;
+    synchronized (this) {
+      over = sent.values().stream().filter(isOver).toList();
+    }
+    over.forEach(command -> finish(command, null, why));
   }
 
   private synchronized List<Command> take(Queue<Command> commands) {
@@ -449,11 +487,21 @@ final class ProcessSession implements Session {
 
   /** Ends the session in this process, because the cluster or the process has ended it. */
   void end(RaftException why) {
-    process.remove(this);
+    hasEnded = true;
     refuseCommands(why);
-    List<Command> rest = take(unsent);
-    rest.addAll(take(retries));
-    rest.forEach(command -> finish(command, null, why));
+    take(retries).forEach(command -> finish(command, null, why));
+    failUnsent(
+        command -> true,
+        why.mayBeExecuted()
+            ? new NotExecutedException("the command was not sent: " + why.getMessage())
+            : why);
+  }
+
+  /** Ends the commands whose results an error has lost. No more ticks follow. */
+  void abandon() {
+    failSent(
+        command -> true,
+        new OutcomeUnknownException("the command had no result before the end of its session"));
   }
 
   private void closeIfIdle() {
@@ -461,7 +509,7 @@ final class ProcessSession implements Session {
     synchronized (this) {
       isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
     }
-    if (isIdle && process.remove(this)) {
+    if (isIdle && process.remove(this) && !hasEnded) {
       closeInCluster();
     }
   }

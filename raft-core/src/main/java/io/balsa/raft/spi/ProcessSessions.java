@@ -130,11 +130,6 @@ public final class ProcessSessions {
     return shared;
   }
 
-  /** Returns whether the session is in use. */
-  boolean has(ProcessSession session) {
-    return sessions.contains(session);
-  }
-
   /** Returns whether the session was in use, and needs no more ticks. */
   boolean remove(ProcessSession session) {
     return sessions.remove(session);
@@ -179,5 +174,12 @@ public final class ProcessSessions {
   public void close(RaftException why) {
     ended = why;
     sessions.forEach(session -> session.end(why));
+  }
+
+  /**
+   * Ends the commands that still have no result after {@link #close} and the end of all requests.
+   */
+  public void abandon() {
+    sessions.forEach(ProcessSession::abandon);
   }
 }

@@ -27,6 +27,16 @@ public interface Runner {
   default void rest(long nanos) {}
 
   /**
+   * Returns the time since the thread of this runner last showed that it would poll after a {@link
+   * #wake}. Thread-safe. Only a runner that can {@link #rest} needs to know this time.
+   *
+   * @return nanoseconds, by default 0
+   */
+  default long silentNanos() {
+    return 0;
+  }
+
+  /**
    * Completes the present poll later, when all runners that share its thread and are due have
    * polled. So they can share slow work, such as a sync of the disk. The poll method calls this
    * method at most once in each poll. By default, the thread is not shared, and the task runs at

@@ -80,8 +80,18 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   private void finish(T value, Throwable failure) {
     while (true) {
       try {
-        finish(failure == null ? () -> complete(value) : () -> completeExceptionally(failure));
+        finish(failure == null ? () -> complete(value) : () -> failNow(failure));
         return;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
+  }
+
+  private void failNow(Throwable failure) {
+    while (!isDone()) {
+      try {
+        completeExceptionally(failure);
       } catch (OutOfMemoryError e) {
         LockSupport.parkNanos(PAUSE_NANOS);
       }

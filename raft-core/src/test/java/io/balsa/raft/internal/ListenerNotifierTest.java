@@ -3,8 +3,10 @@ package io.balsa.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
+import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -26,8 +28,8 @@ class ListenerNotifierTest {
   private static final Configuration ONE = Configuration.of(List.of(new Member(N1, "h:1")));
 
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private final ListenerNotifier notifier =
-      new ListenerNotifier(TestSettings.events(), this::execute);
+  private final EventRecorder events = TestSettings.events();
+  private final ListenerNotifier notifier = new ListenerNotifier(events, this::execute);
   private final List<String> calls = new ArrayList<>();
   private Consumer<String> onCall = call -> {};
   private Error error;
@@ -174,7 +176,11 @@ class ListenerNotifierTest {
     newCalls();
     error = new OutOfMemoryError("unable to create native thread");
     update(5, null, NodeStatus.State.WAITING);
-    assertThatThrownBy(this::newCalls).isSameAs(error);
+    newCalls();
+    notifier.repeat();
+    events.info(NodeEvent.Kind.STATE_MACHINE, "another event");
+    newCalls();
+    assertThat(events.latest().toString()).containsOnlyOnce("threw an exception");
     error = null;
     notifier.repeat();
     assertThat(newCalls()).containsExactly("gained 5");

@@ -38,7 +38,8 @@ record DiskSpace(Path directory, long segmentBytes) {
               + " mount it writable; until then, this node neither votes nor acknowledges entries"
           : warning(disk.getUsableSpace(), hasNext);
     } catch (IOException e) {
-      return "cannot determine the free space in " + directory + ": " + e;
+      return ("cannot determine the free space in " + directory + ": " + e)
+          + ". Check the directory, and that the process has free file descriptors";
     }
   }
 

@@ -116,6 +116,19 @@ class BlockedCallbacksTest {
     environment.runUntil(() -> node.status().health().problem().isEmpty());
   }
 
+  @Test
+  void discardedCallbackIsAProblemOnlyUntilTheExecutorRunsAnother() {
+    node.propose(TestCluster.bytes(1));
+    environment.runUntil(() -> node.status().health().problem().contains("callbackExecutor"));
+    callbacks.clear();
+    node.propose(TestCluster.bytes(1));
+    environment.runUntil(() -> !callbacks.isEmpty());
+    callbacks.remove().run();
+    long end = environment.nanoTime() + Duration.ofSeconds(5).toNanos();
+    environment.runUntil(() -> environment.nanoTime() > end);
+    assertThat(node.status().health().problem()).isEmpty();
+  }
+
   /** Otherwise, a leader task would continue beside that of the next leader. */
   @Test
   void delayNoListener() {

@@ -52,7 +52,7 @@ final class CallbackThreads implements Executor {
       threads.setMaximumPoolSize(threads.getActiveCount() + 1);
     } else if (completed == completedBefore) {
       threads.setMaximumPoolSize(MAX_THREADS);
-      threads.setCorePoolSize(Math.min(2 * threads.getPoolSize(), MAX_THREADS));
+      threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
       threads.prestartCoreThread(); // if an earlier start has failed
     }
     completedBefore = completed;

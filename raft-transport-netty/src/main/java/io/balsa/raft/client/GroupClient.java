@@ -118,6 +118,10 @@ final class GroupClient {
   /** Completes all requests. Called on the client's thread, or after its end. */
   void end(ClosedException why) {
     sessions.close(why);
-    dispatcher.end(why);
+    try {
+      dispatcher.end(why);
+    } finally {
+      sessions.abandon();
+    }
   }
 }

@@ -9,7 +9,6 @@ import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
@@ -35,8 +34,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final RunnerPool service;
   private final RunnerPool snapshots;
   private final RunnerPool loops;
-  private volatile long tickedAt;
-  private final Consumer<Boolean> check;
+  private final Runnable check;
   private final long checkNanos;
   private volatile long checkedAt;
 
@@ -48,8 +46,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param transport runs the event loops
    * @param electionTimeout the time between two checks
    * @param onTick gets the time at each tick, on the thread of the event loops
-   * @param check looks after the groups, on a thread for code of the service. Its argument is true
-   *     if the thread of the event loops has had no tick for two election timeouts
+   * @param check looks after the groups, on a thread for code of the service
    */
   public HostEnvironment(
       Environment machine,
@@ -57,14 +54,13 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       Transport transport,
       Duration electionTimeout,
       LongConsumer onTick,
-      Consumer<Boolean> check) {
+      Runnable check) {
     this.machine = machine;
     this.check = check;
     checkNanos = electionTimeout.toNanos();
     tickNanos = checkNanos / HostLink.TICKS;
     this.onTick = onTick;
-    tickedAt = machine.nanoTime();
-    checkedAt = tickedAt;
+    checkedAt = machine.nanoTime();
     String name = "balsa-" + host;
     log = new RunnerPool(machine, number -> machine.runner(name + "-log", 0), 1, () -> {});
     service =
@@ -101,8 +97,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** A faulty machine can set its monotonic clock back. */
   private void tickIfDue() {
     long now = machine.nanoTime();
-    if (Math.abs(now - tickedAt) >= tickNanos) {
-      tickedAt = now;
+    if (Math.abs(now - loops.tickedAt) >= tickNanos) {
       loops.tick(now);
       log.tick(now);
       service.tick(now);
@@ -115,7 +110,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     long now = machine.nanoTime();
     if (Math.abs(now - checkedAt) >= checkNanos) {
       checkedAt = now;
-      check.accept(Math.abs(now - tickedAt) > 2 * checkNanos);
+      check.run();
     }
   }
 

@@ -142,6 +142,11 @@ final class PooledRunner implements Runner {
     pauseNanos = nanos;
   }
 
+  @Override
+  public long silentNanos() {
+    return pool.environment.nanoTime() - pool.tickedAt;
+  }
+
   private void call(Runnable work) {
     if (pauseNanos != periodNanos) {
       rest(periodNanos);

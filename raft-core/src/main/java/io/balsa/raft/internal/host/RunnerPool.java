@@ -64,6 +64,9 @@ final class RunnerPool {
 
   private volatile int lastInVain;
 
+  /** The time of the latest tick. */
+  volatile long tickedAt;
+
   private int minThreads;
   private int threadsStarted;
   private boolean closed;
@@ -85,6 +88,7 @@ final class RunnerPool {
     this.threads = threads;
     this.maxThreads = maxThreads;
     this.clock = clock;
+    tickedAt = environment.nanoTime();
   }
 
   /** Starts the threads that the pool always has. */
@@ -134,6 +138,7 @@ final class RunnerPool {
    * Called periodically by one thread: polls the periodic runners, and replaces blocked threads.
    */
   void tick(long now) {
+    tickedAt = now;
     periodic.forEach(runner -> runner.tick(now));
     long polls = polls();
     boolean areBlocked = !due.isEmpty() && idle.isEmpty() && polls == pollsAtLastTick;

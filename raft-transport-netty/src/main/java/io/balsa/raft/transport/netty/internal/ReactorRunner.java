@@ -40,7 +40,7 @@ public final class ReactorRunner implements Runner {
     reactor.repeat(this::run, period); // throws if the transport is closed, so that the start fails
     reactor.repeatWhenEnded(
         () -> {
-          task.request(); // an error of the poll then ends only this poll
+          reactor.execute(this::run); // an error of the poll then ends only this poll
           return stopped;
         });
     task.request();

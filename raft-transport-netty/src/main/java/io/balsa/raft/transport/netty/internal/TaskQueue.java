@@ -14,6 +14,7 @@ final class TaskQueue extends ConcurrentLinkedQueue<Runnable> {
   private static final long MAX_TURN = Duration.ofMillis(1).toNanos();
 
   private final transient BooleanSupplier isEnding;
+  private final transient BooleanSupplier hasEnded;
 
   /** Whether the event loop has read its sockets since the last task. */
   private boolean isNewTurn = true;
@@ -24,14 +25,24 @@ final class TaskQueue extends ConcurrentLinkedQueue<Runnable> {
    * Creates an empty queue.
    *
    * @param isEnding whether the event loop runs its last tasks, without sockets
+   * @param hasEnded whether the event loop runs no more tasks
    */
-  TaskQueue(BooleanSupplier isEnding) {
+  TaskQueue(BooleanSupplier isEnding, BooleanSupplier hasEnded) {
+    this.hasEnded = hasEnded;
     this.isEnding = isEnding;
+  }
+
+  /** Returns a task that the event loop has left, or null. */
+  Runnable pollLeft() {
+    return super.poll();
   }
 
   /** Returns the next task. Returns null if there is none, or the sockets are next. */
   @Override
   public Runnable poll() {
+    if (hasEnded.getAsBoolean()) {
+      return null; // Netty would discard the task
+    }
     long now = System.nanoTime();
     if (isNewTurn) {
       turnStart = now;

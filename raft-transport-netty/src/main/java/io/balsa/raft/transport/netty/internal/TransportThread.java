@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The thread of a transport or client. It runs the event loop of Netty.
@@ -34,6 +35,9 @@ class TransportThread {
   /** The pause between two rounds after the end of the event loop. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> FATAL = LinkageError.class;
+
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
 
@@ -41,7 +45,7 @@ class TransportThread {
   private final EventLoop loop;
 
   /** The tasks of Netty. An error can leave some of them. */
-  private final Queue<Runnable> tasks = new TaskQueue(this::isEnding);
+  private final TaskQueue tasks = new TaskQueue(this::isEnding, this::hasEnded);
 
   /** The tasks that Netty has rejected, because the event loop has ended. */
   private final Queue<Runnable> lateTasks = new ConcurrentLinkedQueue<>();
@@ -94,35 +98,43 @@ class TransportThread {
     return loop.isShuttingDown();
   }
 
+  private boolean hasEnded() {
+    return loop.isTerminated();
+  }
+
   private void runThread(Runnable eventLoop) {
     try {
       eventLoop.run();
     } catch (Throwable e) {
       LOG.error(problem, e);
     }
-    runLastTasks();
+    runLastTasks(0);
     while (!closed || !lastTasks.isEmpty() || !lateTasks.isEmpty()) {
-      LockSupport.parkNanos(PAUSE_NANOS);
-      runLastTasks();
+      runLastTasks(PAUSE_NANOS);
     }
     isOver = true;
-    runLastTasks();
+    runLastTasks(0);
   }
 
   /** Memory may be exhausted, so any step can fail. The next round repeats it. */
-  private void runLastTasks() {
+  private void runLastTasks(long pauseNanos) {
     try {
-      runAll(tasks);
+      LockSupport.parkNanos(pauseNanos);
+      run(tasks.size(), tasks::pollLeft);
       lastTasks.removeIf(this::isDone);
-      runAll(lateTasks);
+      run(lateTasks.size(), lateTasks::poll);
     } catch (Throwable e) {
       LOG.error(problem, e);
     }
   }
 
-  private void runAll(Queue<Runnable> queue) {
-    for (Runnable task = queue.poll(); task != null; task = queue.poll()) {
-      run(task);
+  /** Runs no new tasks, because those of Netty can add themselves again after an error. */
+  private void run(int count, Supplier<Runnable> queue) {
+    for (int i = 0; i < count; i++) {
+      Runnable task = queue.get();
+      if (task != null) {
+        run(task);
+      }
     }
   }
 
@@ -132,7 +144,7 @@ class TransportThread {
     } catch (OutOfMemoryError e) {
       return false;
     } catch (Throwable e) {
-      LOG.error(problem, e);
+      logAndEndIfFatal(e);
       return true;
     }
   }
@@ -150,8 +162,11 @@ class TransportThread {
    * descriptors, is never loaded again. So the event loop ends after such an error.
    */
   final void logAndEndIfFatal(Throwable error) {
+    if (error instanceof RejectedExecutionException && isEnding()) {
+      return; // follows from the end, for each connection and group
+    }
     LOG.error(problem, error);
-    if (error instanceof LinkageError) {
+    if (FATAL.isInstance(error)) {
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }

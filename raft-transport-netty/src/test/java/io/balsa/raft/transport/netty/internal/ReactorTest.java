@@ -9,8 +9,10 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -74,5 +76,27 @@ class ReactorTest {
     assertThat(closing.close(Duration.ofMinutes(2))).isTrue();
     assertThat(ended).containsExactly("event loop", "security");
     reactor.close(Duration.ofSeconds(10));
+  }
+
+  /** After an error has ended the event loop, the tasks of Netty can add themselves again. */
+  @Test
+  void taskThatRepeatsItselfAfterTheEndDoesNotDelayOthers() {
+    AtomicInteger rounds = new AtomicInteger();
+    CompletableFuture<Void> repeated = new CompletableFuture<>();
+    reactor.whenEnded(
+        () ->
+            reactor.execute(
+                new Runnable() {
+                  @Override
+                  public void run() {
+                    if (!repeated.isDone()) {
+                      reactor.execute(this);
+                    }
+                  }
+                }));
+    reactor.repeatWhenEnded(() -> rounds.incrementAndGet() == 3 && repeated.complete(null));
+    reactor.group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    assertThat(repeated).succeedsWithin(Duration.ofMinutes(2));
+    reactor.close(Duration.ofMinutes(2));
   }
 }

@@ -1,0 +1,96 @@
+package io.balsa.raft.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.SessionLostException;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A lack of memory interrupts the sending of a request, or loses its response. */
+class SessionWithoutMemoryTest {
+  private enum Fault {
+    NONE,
+    ERROR,
+    LOST_RESPONSE
+  }
+
+  private long now;
+  private Fault fault = Fault.NONE;
+  private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
+  private final ProcessSessions sessions =
+      new ProcessSessions(
+          this::execute,
+          clock,
+          Runnable::run,
+          new SplittableRandom(1),
+          Duration.ofMinutes(1),
+          new RequestLimits(1 << 20, 1 << 10, 1 << 10));
+
+  private CompletableFuture<ClientResponse> execute(
+      ClientRequest.SessionRequest request, long deadline) {
+    if (fault == Fault.ERROR) {
+      throw new OutOfMemoryError("test");
+    } else if (fault == Fault.LOST_RESPONSE) {
+      return new CompletableFuture<>();
+    }
+    return CompletableFuture.completedFuture(
+        request instanceof ClientRequest.OpenSession
+            ? new ClientResponse.Opened(7)
+            : new ClientResponse.Executed(8, new byte[0]));
+  }
+
+  private CompletableFuture<byte[]> propose(Fault during) {
+    fault = during;
+    try {
+      return sessions.propose(new byte[1], clock.deadline());
+    } finally {
+      fault = Fault.NONE;
+    }
+  }
+
+  private void passDeadline() {
+    for (int i = 0; i < 7; i++) {
+      now += Duration.ofSeconds(1).toNanos();
+      sessions.tick();
+    }
+  }
+
+  @Test
+  void sendsTheNextCommandAfterAnError() {
+    propose(Fault.NONE);
+    assertThatThrownBy(() -> propose(Fault.ERROR)).isInstanceOf(OutOfMemoryError.class);
+    assertThat(propose(Fault.NONE)).isCompleted();
+  }
+
+  @Test
+  void opensAgainAfterALostResponse() {
+    CompletableFuture<byte[]> first = propose(Fault.LOST_RESPONSE);
+    passDeadline();
+    assertThat(first).isCompletedExceptionally();
+    assertThat(propose(Fault.NONE)).isCompleted();
+  }
+
+  @Test
+  void cl05_commandOfAnEndedSessionEndsAtItsDeadline() {
+    propose(Fault.NONE);
+    CompletableFuture<byte[]> lost = propose(Fault.LOST_RESPONSE);
+    sessions.end(new SessionLostException("test"));
+    passDeadline();
+    assertThatThrownBy(() -> lost.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
+    assertThat(sessions.isEmpty()).isTrue();
+  }
+
+  @Test
+  void cl05_commandEndsWithItsProcess() {
+    propose(Fault.NONE);
+    CompletableFuture<byte[]> lost = propose(Fault.LOST_RESPONSE);
+    sessions.close(new ClosedException("test", null));
+    sessions.abandon();
+    assertThatThrownBy(() -> lost.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
+  }
+}

@@ -1,0 +1,118 @@
+package io.balsa.raft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.storage.FileHostStorage;
+import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.testkit.TestCluster.Counter;
+import io.balsa.raft.transport.netty.NettyTransport;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Another part of a process really fills the heap for some seconds. The result depends on the
+ * moment at which each thread needs memory, so the test is repeated, and is not part of the build.
+ */
+@Tag("timing")
+class FullHeapTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Keeps the heap full. A local variable could be collected early. */
+  private static Object[] ballast;
+
+  @RepeatedTest(10)
+  void cl05_nodesAndClientWorkOrHaveFailedAfterwards(@TempDir Path directory) throws Exception {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx48m",
+                "-XX:+UseG1GC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                FullHeapTest.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  public static void main(String[] args) {
+    try {
+      run(Path.of(args[0]));
+      Runtime.getRuntime().halt(0);
+    } catch (Throwable e) {
+      e.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    }
+  }
+
+  private static void run(Path directory) throws Exception {
+    NettyTransport own = NettyTransport.insecure("127.0.0.1:0");
+    RaftNode<?> single =
+        RaftNode.builder("n1", new Counter())
+            .members("n1=" + own.address())
+            .storage(FileStorage.open(directory.resolve("n1")))
+            .transport(own)
+            .requestTimeout(TIMEOUT)
+            .start();
+    NettyTransport shared = NettyTransport.insecure("127.0.0.1:0");
+    RaftNode<?> resting =
+        RaftHost.builder("h1")
+            .storage(FileHostStorage.open(directory.resolve("h1")))
+            .transport(shared)
+            .start()
+            .group("g", new Counter())
+            .members("h1=" + shared.address())
+            .requestTimeout(TIMEOUT)
+            .start();
+    RaftClient client = RaftClient.builder(own.address()).insecure().requestTimeout(TIMEOUT).open();
+    Await.until("the group rests", resting::isResting);
+    client.propose(TestCluster.bytes(1)).join();
+    CompletableFuture<?> before = client.propose(TestCluster.bytes(1));
+    fillHeap(Duration.ofSeconds(3).toNanos());
+    succeeds(before);
+    succeeds(client.propose(TestCluster.bytes(1)));
+    for (RaftNode<?> node : List.of(single, resting)) {
+      Await.until(
+          "the node works or has failed",
+          () ->
+              succeeds(node.propose(TestCluster.bytes(1)))
+                  || node.status().health().state() == NodeStatus.State.FAILED);
+    }
+  }
+
+  /** Throws if the request does not end. */
+  private static boolean succeeds(CompletableFuture<?> request) {
+    return request
+        .handle((value, failure) -> failure == null)
+        .orTimeout(30, TimeUnit.SECONDS)
+        .join();
+  }
+
+  private static void fillHeap(long nanos) {
+    long end = System.nanoTime() + nanos;
+    int size = 1 << 16;
+    while (size > 1 || System.nanoTime() - end < 0) {
+      try {
+        Object[] next = new Object[size];
+        next[0] = ballast;
+        ballast = next;
+      } catch (OutOfMemoryError e) {
+        size = Math.max(1, size / 16);
+      }
+    }
+    ballast = null;
+  }
+}
