@@ -106,7 +106,9 @@ final class GroupLogs {
   private void checkLast(GroupLog group, long expected) {
     if (expected > removed && expected != group.lastRecord()) {
       group.markDamaged();
-      unclaimed -= expected >= firstLost && expected <= lost ? 1 : 0;
+      boolean isMissing =
+          expected > group.lastRecord() && expected >= firstLost && expected <= lost;
+      unclaimed -= isMissing ? 1 : 0;
     }
   }
 
@@ -159,6 +161,11 @@ final class GroupLogs {
           .filter(group -> group.lastRecord() >= from)
           .forEach(GroupLog::markDamaged);
     }
+  }
+
+  /** Notes that one of the missing records was a list, which belongs to no group. */
+  void skipList() {
+    unclaimed--;
   }
 
   /** Stores where the log is corrupt. Later calls have no effect. */

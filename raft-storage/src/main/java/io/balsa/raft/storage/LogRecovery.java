@@ -54,6 +54,9 @@ final class LogRecovery {
 
   private boolean sealed;
 
+  /** Whether the header after the last valid record continues the log, and is that of a list. */
+  private boolean isCorruptList;
+
   /** Writes the seal of the last segment but one, if it is missing. */
   private SharedLog.Write seal = () -> {};
 
@@ -180,6 +183,9 @@ final class LogRecovery {
       LOG.warn("{}: ignored a corrupt mark at offset {}", next.file(), end);
     }
     skip(from, upTo);
+    if (isCorruptList && from == upTo) {
+      groups.skipList();
+    }
     chain = header.previous();
   }
 
@@ -187,11 +193,17 @@ final class LogRecovery {
   private void readRecords(SegmentReader reader, long from) throws IOException {
     validFrom = from;
     sealed = false;
+    isCorruptList = false;
     markAt = from;
     reader.goTo(from, reader.fileSize());
     while (!sealed && reader.next() && reader.header().previous() == chain) {
       byte[] data = new byte[reader.header().length()];
       if (!reader.verify(data)) {
+        RecordHeader header = reader.header();
+        isCorruptList =
+            header.type() == GroupRecord.LIST
+                && header.group() == 0
+                && header.number() == lastRecord + 1;
         break;
       }
       accept(reader, data);

@@ -196,6 +196,18 @@ class FileHostStorageTest {
     }
   }
 
+  @Test
+  void st02_aCorruptListAtTheEndAffectsNoGroup() throws IOException {
+    DirectoryImage image = logOfThreeGroups();
+    String last = "wal/" + WalFormat.fileName(lastSegment(parent.resolve("h1")));
+    int inList = image.endOfContent(last) - WalFormat.MARK_RECORD - 16;
+    image.withFlippedBit(last, inList, new Random(1)).layOut(parent.resolve("h1"));
+    try (HostStorage host = open()) {
+      assertThat(last(host, "idle")).isEqualTo(4);
+      assertThat(last(host, "stock")).isEqualTo(60);
+    }
+  }
+
   /** The next record of one group explains only one of the two missing records. */
   @Test
   void st02_aGroupThatMayHaveLostItsLastRecordDoesNotStart() throws IOException {

@@ -135,10 +135,13 @@ class LogRecoveryTest {
 
   @Test
   void st02_reportsACorruptLastBatch() throws IOException {
-    DirectoryImage image = referenceLog();
+    referenceLog().layOut(fixture.directory); // its last record is a list
+    fixture.open().append(entries(61, 61, 3), 45);
+    fixture.close();
+    DirectoryImage image = DirectoryImage.of(fixture.directory);
     int end = image.endOfContent(SEGMENT_3) - WalFormat.MARK_RECORD;
     CorruptDataException corruption = corruption(image.withFlippedBit(SEGMENT_3, end - 1, random));
-    assertThat(corruption.index()).isBetween(46L, 61L);
+    assertThat(corruption.index()).isEqualTo(61);
   }
 
   @Test
