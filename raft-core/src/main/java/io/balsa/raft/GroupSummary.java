@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the id of the host
  * @param isReady whether the node can serve requests; see {@link NodeStatus#ready}
  * @param safeToStop whether the group stays available without this node
+ * @param members the number of voters and learners, or 0 if the node does not know them
  */
 public record GroupSummary(
     String name,
@@ -28,11 +29,12 @@ public record GroupSummary(
     String problem,
     NodeId node,
     boolean isReady,
-    NodeStatus.Check safeToStop) {
+    NodeStatus.Check safeToStop,
+    int members) {
 
   static GroupSummary failed(String name, NodeId node, String reason) {
     NodeStatus.Check noLoss = new NodeStatus.Check(true, "the node does not run");
-    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss);
+    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss, 0);
   }
 
   static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
@@ -56,6 +58,7 @@ public record GroupSummary(
         problem,
         status.id(),
         status.ready().ok(),
-        status.safeToStop());
+        status.safeToStop(),
+        status.configuration().members().size());
   }
 }

@@ -84,6 +84,14 @@ final class CanStopCommand implements Callable<Integer> {
     } catch (RaftException e) {
       return HostsView.readInstead(e, connection).canStop(id);
     }
+    NodeStatus.Check check = checkCluster(id, cluster);
+    // The default group may be one of many on the same hosts.
+    HostsView hosts =
+        check.ok() && connection.hasDefaultGroup() ? HostsView.read(connection) : null;
+    return hosts == null ? check : hosts.canStop(id);
+  }
+
+  private static NodeStatus.Check checkCluster(NodeId id, ClusterView cluster) {
     NodeStatus status = cluster.nodes().get(id);
     if (status != null) {
       return status.safeToStop().ok() ? confirm(id, cluster) : status.safeToStop();

@@ -79,6 +79,10 @@ final class Connection {
     return group;
   }
 
+  boolean hasDefaultGroup() {
+    return group.equals("default");
+  }
+
   RaftAdmin open(String address) {
     return open(address, group);
   }

@@ -36,15 +36,16 @@ final class HostsView {
   static HostsView readInstead(RaftException failure, Connection connection) {
     boolean mayBeHosts =
         connection.group().equals(RaftHost.HOSTS)
-            || connection.group().equals("default") && Connection.lacksGroup(failure.getMessage());
+            || connection.hasDefaultGroup() && Connection.lacksGroup(failure.getMessage());
     HostsView view = mayBeHosts ? read(connection) : null;
-    if (view == null || view.hosts.isEmpty()) {
+    if (view == null) {
       throw failure;
     }
     return view;
   }
 
-  private static HostsView read(Connection connection) {
+  /** Returns null if no node in {@code --nodes} responds as a host. */
+  static HostsView read(Connection connection) {
     HostsView view = new HostsView();
     for (String address : connection.nodes()) {
       try (RaftAdmin admin = connection.open(address, RaftHost.HOSTS)) {
@@ -61,7 +62,7 @@ final class HostsView {
             Connection.lacksGroup(reason) ? address + ": this host has started no group" : reason);
       }
     }
-    return view;
+    return view.hosts.isEmpty() ? null : view;
   }
 
   boolean isHealthy() {
@@ -99,6 +100,8 @@ final class HostsView {
             .filter(group -> group.node().equals(id) && group.role() != Role.STOPPED)
             .map(GroupSummary::name)
             .collect(Collectors.toSet());
+    Map<String, Long> found =
+        all.stream().collect(Collectors.groupingBy(GroupSummary::name, Collectors.counting()));
     for (GroupSummary group : all) {
       boolean isOwn = group.node().equals(id);
       if (running.contains(group.name()) && !(isOwn ? group.safeToStop().ok() : group.isReady())) {
@@ -107,6 +110,11 @@ final class HostsView {
                 ? group.safeToStop().reason()
                 : group.node() + " is not ready: " + group.problem();
         return new NodeStatus.Check(false, "group " + group.name() + ": " + reason);
+      } else if (isOwn && found.get(group.name()) < group.members()) {
+        return new NodeStatus.Check(
+            false,
+            "group %s has %d members, but only %d hosts in --nodes run it"
+                .formatted(group.name(), group.members(), found.get(group.name())));
       }
     }
     return new NodeStatus.Check(true, "each group of this host has a majority without it");

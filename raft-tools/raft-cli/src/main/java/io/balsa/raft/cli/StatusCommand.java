@@ -42,6 +42,9 @@ final class StatusCommand implements Callable<Integer> {
       description = "Wait for up to this time until there is no problem.")
   private long seconds;
 
+  /** The healthy hosts that have ended the wait. One of many groups may soon elect a leader. */
+  private HostsView awaited;
+
   @Override
   public Integer call() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -71,7 +74,9 @@ final class StatusCommand implements Callable<Integer> {
     try {
       return ClusterReader.read(connection).isHealthy();
     } catch (RaftException e) {
-      return HostsView.readInstead(e, connection).isHealthy();
+      HostsView hosts = HostsView.readInstead(e, connection);
+      awaited = hosts.isHealthy() ? hosts : null;
+      return awaited != null;
     }
   }
 
@@ -103,7 +108,8 @@ final class StatusCommand implements Callable<Integer> {
     try {
       cluster = read();
     } catch (RaftException e) {
-      HostsView hosts = HostsView.readInstead(e, connection);
+      HostsView hosts = awaited == null ? HostsView.readInstead(e, connection) : awaited;
+      awaited = null;
       hosts.print(output);
       return hosts.isHealthy() ? ExitCode.OK : ExitCode.NO;
     }

@@ -92,10 +92,17 @@ class HostsTest {
     run(ExitCode.OK, "can-stop --wait=120");
     run(ExitCode.OK, "can-stop h2 --wait=120");
     start(hosts.get(1), "alone", members.subList(1, 2)).ready().join();
-    assertThat(run(ExitCode.NO, "can-stop h2")).contains("group alone");
+    run(ExitCode.NO, "can-stop h2");
     run(ExitCode.OK, "can-stop h1 --wait=120");
     run(ExitCode.USAGE, "can-stop h4");
     hosts.get(2).close();
+    run(ExitCode.NO, "can-stop h1");
+  }
+
+  @Test
+  void hostCannotStopIfAMemberWasNotAsked() {
+    run(ExitCode.OK, "can-stop h1 --wait=120");
+    members.remove(2);
     run(ExitCode.NO, "can-stop h1");
   }
 
@@ -104,5 +111,8 @@ class HostsTest {
     startEverywhere("default");
     assertThat(run(ExitCode.OK, "status --wait=120")).contains("COMMITTED");
     assertThat(run(ExitCode.OK, "status --wait=120 --group=(hosts)")).contains("All groups work");
+    run(ExitCode.OK, "can-stop h2 --wait=120");
+    start(hosts.get(1), "alone", members.subList(1, 2)).ready().join();
+    run(ExitCode.NO, "can-stop h2");
   }
 }

@@ -120,7 +120,9 @@ final class InboundHandshake extends FrameHandler {
     Welcome welcome = decision.welcome();
     if (welcome.isRefusal()) {
       done = true;
-      if (welcome.refusal().needsWarning()) {
+      // Clients search for their group, and report the refusal themselves.
+      boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
+      if (welcome.refusal().needsWarning() && !isSearch) {
         groups
             .rateLimitedLog()
             .warn(
