@@ -51,18 +51,16 @@ final class CallbackExecutor implements Executor {
   /** Confined to the event loop: the ticks since other workers had to take over. */
   private long ticksInOrder;
 
-  /** The tasks that the executor of the service has accepted, and those that it has begun. */
-  private final AtomicLong accepted = new AtomicLong();
+  /** The highest numbers of the tasks for the executor of the service: offered, accepted, begun. */
+  private final AtomicLong offered = new AtomicLong();
 
+  private final AtomicLong accepted = new AtomicLong();
   private final AtomicLong begun = new AtomicLong();
 
-  /**
-   * Confined to the event loop: the begun tasks at the last tick, and the ticks without another.
-   */
+  /** Confined to the event loop: the last begun task at the last tick, and the ticks since it. */
   private long begunAtLastTick;
 
   private long ticksStalled;
-  private long discarded;
 
   private int workersStarted;
   private boolean lacksThreads;
@@ -164,20 +162,16 @@ final class CallbackExecutor implements Executor {
     return isStalled(ticks, limit) ? STALLED : "";
   }
 
-  /** If the executor continues after a stall, it may have discarded the tasks that still wait. */
   private boolean isStalled(long ticks, long limit) {
     long now = begun.get();
-    long unbegun = Math.max(0, accepted.get() - now);
-    boolean hasBegun = now != begunAtLastTick;
-    discarded = hasBegun && ticksStalled >= limit ? unbegun : Math.min(discarded, unbegun);
-    ticksStalled = !hasBegun && unbegun > discarded ? ticksStalled + ticks : 0;
+    ticksStalled = now == begunAtLastTick && accepted.get() > now ? ticksStalled + ticks : 0;
     begunAtLastTick = now;
     return ticksStalled >= limit;
   }
 
   /** Returns whether no callback runs, or waits for the executor of the service. */
   boolean isIdle() {
-    return busyThreads() == 0 && accepted.get() - begun.get() <= discarded;
+    return busyThreads() == 0 && accepted.get() <= begun.get();
   }
 
   /** Returns the number of threads that run a callback now; thread-safe. */
@@ -228,20 +222,29 @@ final class CallbackExecutor implements Executor {
 
   /** The executor of the user may block, or run the task at once on the thread of the worker. */
   private void dispatch(Executor chosen, Runnable completion) {
+    long number = offered.incrementAndGet();
     try {
       chosen.execute(
           () -> {
-            begun.incrementAndGet();
+            raise(begun, number);
             ThreadState before = ThreadState.ofCurrentThread();
             complete(completion);
             before.restore();
           });
-      accepted.incrementAndGet();
+      raise(accepted, number);
     } catch (RuntimeException | OutOfMemoryError e) {
       // Under load, this concerns each callback.
       events.debug(
           Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
       completion.run();
+    }
+  }
+
+  /** Needs no memory, unlike the first call with a method reference. */
+  private static void raise(AtomicLong highest, long number) {
+    long now = highest.get();
+    while (now < number && !highest.compareAndSet(now, number)) {
+      now = highest.get();
     }
   }
 

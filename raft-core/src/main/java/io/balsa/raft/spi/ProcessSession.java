@@ -122,12 +122,11 @@ final class ProcessSession implements Session {
         .execute(request, deadline)
         .whenComplete(
             (response, failure) -> {
-              if (failure != null) {
-                opened.completeExceptionally(onOpenFailed(failure, deadline));
-                return;
-              }
               if (key != null) {
                 return; // a later attempt was faster
+              } else if (failure != null) {
+                opened.completeExceptionally(onOpenFailed(failure, deadline));
+                return;
               }
               SessionKey created =
                   request instanceof ClientRequest.KeepAlive keepAlive
@@ -235,17 +234,20 @@ final class ProcessSession implements Session {
     } catch (NotExecutedException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
-    Command command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
-    RaftException refusal;
-    synchronized (this) {
-      refusal = closedBy;
-      if (refusal == null) {
-        unsent.add(command);
+    Command command;
+    boolean isAdded = false;
+    try {
+      command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
+      synchronized (this) {
+        if (closedBy != null) {
+          return CompletableFuture.failedFuture(closedBy);
+        }
+        isAdded = unsent.add(command);
       }
-    }
-    if (refusal != null) {
-      process.limits.release(copy);
-      return CompletableFuture.failedFuture(refusal);
+    } finally {
+      if (!isAdded) {
+        process.limits.release(copy);
+      }
     }
     sendUnsent();
     return command.result;
@@ -390,7 +392,7 @@ final class ProcessSession implements Session {
     closeIfIdle();
   }
 
-  /** Waits while memory is exhausted. */
+  /** Passes the outcome to the caller. Waits while memory is exhausted. */
   private void complete(Command command, byte[] value, Throwable why) {
     process.limits.release(command.bytes);
     if (why == null) {
@@ -456,7 +458,7 @@ final class ProcessSession implements Session {
     }
   }
 
-  /** Needs no memory after the removal of the commands. */
+  /** Fails some unsent commands. Needs no memory after their removal. */
   private void failUnsent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
     synchronized (this) {

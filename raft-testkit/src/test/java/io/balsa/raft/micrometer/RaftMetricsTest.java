@@ -17,6 +17,8 @@ import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +60,13 @@ class RaftMetricsTest {
   }
 
   private static RaftNode<Echo> startAlone() throws IOException {
+    return startAlone(storage());
+  }
+
+  private static RaftNode<Echo> startAlone(FileStorage storage) throws IOException {
     return RaftNode.builder("n1", new Echo())
         .members("n1=memory:1")
-        .storage(storage())
+        .storage(storage)
         .transport(new MemoryNetwork().transport())
         .start();
   }
@@ -103,6 +109,19 @@ class RaftMetricsTest {
     assertThat(registry.getMeters())
         .extracting(Meter::getId)
         .allMatch(id -> "n1".equals(id.getTag("node")) && "orders".equals(id.getTag("group")));
+  }
+
+  @Test
+  void namesADivergedReplica() throws Exception {
+    assertThat(gauge("diverged")).isZero();
+    Path directory = new SimulatedDisk(new SplittableRandom(2)).root().resolve("data");
+    startAlone(FileStorage.open(directory)).close();
+    Path group = Files.createDirectories(directory.resolve("groups").resolve("1"));
+    Files.writeString(group.resolve("diverged"), "test");
+    try (RaftNode<Echo> diverged = startAlone(FileStorage.open(directory))) {
+      new RaftMetrics(diverged, Tags.of("group", "orders")).bindTo(registry);
+      await(() -> gauge("diverged") == 1);
+    }
   }
 
   @Test

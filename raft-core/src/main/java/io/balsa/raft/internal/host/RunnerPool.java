@@ -97,7 +97,7 @@ final class RunnerPool {
     addThreads(count);
   }
 
-  /** After {@link #close}, the ended threads look like blocked ones. */
+  /** Starts threads, but not after {@link #close}: ended threads look like blocked ones. */
   private synchronized void addThreads(int count) {
     for (int i = 0; i < count && workers.size() < maxThreads && !closed; i++) {
       Worker worker = new Worker(threads.apply(threadsStarted + 1));
@@ -152,10 +152,10 @@ final class RunnerPool {
     pollsAtLastTick = polls;
   }
 
-  /** The thread stops itself, because the caller must not wait. */
+  /** Lets an idle thread stop itself, because the caller must not wait. */
   private void endIdleThread() {
     Worker surplus = idle.peekLast();
-    if (surplus != null) {
+    if (surplus != null && workers.stream().filter(w -> !w.isSurplus).count() > minThreads) {
       surplus.isSurplus = true;
       surplus.runner.wake();
     }

@@ -17,7 +17,6 @@ import java.util.function.LongSupplier;
  *       for {@link #MEMORY} election timeouts after the latest slow write.
  *   <li>The duration of a write is counted in ticks, so that a pause of the process does not look
  *       like a slow disk.
- *   <li>If the clock goes back, the pauses end.
  * </ul>
  */
 public final class DiskMonitor {
