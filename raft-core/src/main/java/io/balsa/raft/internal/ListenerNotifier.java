@@ -82,6 +82,10 @@ public final class ListenerNotifier {
 
   private final class Recipient {
     private final RaftListener listener;
+
+    /** Created in advance, because the first use of a lambda needs memory for a class. */
+    private final Runnable reportLoss;
+
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** The latest state that the listener knows completely. */
@@ -99,6 +103,7 @@ public final class ListenerNotifier {
 
     Recipient(RaftListener listener) {
       this.listener = listener;
+      reportLoss = () -> listener.leadershipLost(leadershipTerm);
     }
 
     void notifySoon() {
@@ -136,7 +141,7 @@ public final class ListenerNotifier {
     private boolean reportNextChange(State state) {
       long term = leadershipTerm;
       if (term != state.leadershipTerm && term != 0) {
-        call(() -> listener.leadershipLost(term));
+        call(reportLoss);
         leadershipTerm = 0;
       } else if (!state.leader.equals(leader)) {
         call(() -> listener.leaderChanged(state.leader.orElse(null)));

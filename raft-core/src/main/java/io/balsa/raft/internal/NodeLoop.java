@@ -23,6 +23,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
@@ -156,6 +157,7 @@ public final class NodeLoop {
       health.onSuspended(diverged);
     }
     publish();
+    failedStatus(new OutOfMemoryError()); // the first call needs memory for classes
   }
 
   /**
@@ -165,9 +167,13 @@ public final class NodeLoop {
   public NodeStatus status() {
     Throwable thrown = error;
     if (thrown != null) {
-      return statusWith(new NodeStatus.Health(NodeStatus.State.FAILED, describe(thrown)));
+      return failedStatus(thrown);
     }
     return isSilent() ? statusWith(SILENT) : status;
+  }
+
+  private NodeStatus failedStatus(Throwable thrown) {
+    return statusWith(new NodeStatus.Health(NodeStatus.State.FAILED, describe(thrown)));
   }
 
   private NodeStatus statusWith(NodeStatus.Health now) {
@@ -199,11 +205,12 @@ public final class NodeLoop {
    * continues, it publishes its own state again. Called periodically by a thread for callbacks.
    */
   public void checkListeners() {
-    if (isSilent() || error != null && rest.isResting()) {
+    if (isSilent() || error != null) {
       listeners.update(0, status());
       mailbox.wakeReader(); // a node at rest has no ticks
     }
     listeners.repeat();
+    BackgroundLogger.writeWaiting();
   }
 
   /** Returns whether this node needs no ticks until the next event; thread-safe. */

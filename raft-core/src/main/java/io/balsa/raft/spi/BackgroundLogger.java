@@ -149,18 +149,21 @@ public class BackgroundLogger {
         FormattingTuple line = MessageFormatter.arrayFormat(text, values);
         Runnable task = () -> write(level, line.getMessage(), line.getThrowable());
         DROPPED.addAndGet(WRITER.getQueue().offer(task) ? 0 : 1);
-        startWriter();
+        writeWaiting();
       }
     } catch (Throwable e) { // for example, there is no memory for the line
       DROPPED.incrementAndGet();
     }
   }
 
-  private static void startWriter() {
+  /** Writes the lines for which no thread could be started. A node calls this periodically. */
+  public static void writeWaiting() {
     try {
-      WRITER.prestartCoreThread();
+      if (!WRITER.getQueue().isEmpty()) {
+        WRITER.prestartCoreThread();
+      }
     } catch (OutOfMemoryError e) {
-      return; // no thread can be started, so the lines wait for the next one
+      return; // no thread can be started, so the lines wait for the next call
     }
   }
 

@@ -171,9 +171,11 @@ class BackgroundLoggerTest {
       writer.setThreadFactory(threads);
       writer.setKeepAliveTime(1, TimeUnit.SECONDS);
     }
-    log.info("after");
-    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    assertThat(lines).containsExactly("WARN no thread is free", "INFO after");
+    BackgroundLogger.writeWaiting();
+    while (lines.isEmpty()) {
+      Thread.yield();
+    }
+    assertThat(lines).containsExactly("WARN no thread is free");
   }
 
   /** The thread that writes the lines ends when it is idle, here between two calls. */

@@ -9,6 +9,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -18,6 +19,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -163,6 +165,28 @@ class FailedStartTest {
     Await.until("it leads", () -> node.status().commitIndex() > 0);
     host.close();
     assertIsReleased(transport);
+  }
+
+  /** Otherwise, the node would run without connections, and never fail. */
+  @Test
+  void nodeDoesNotStartOnATransportThatAnErrorHasEnded() throws IOException {
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    AtomicInteger polls = new AtomicInteger();
+    Runner runner = transport.runner(Environment.system(), "test", Duration.ofDays(1));
+    runner.start(
+        () -> {
+          if (polls.incrementAndGet() == 1) {
+            throw new NoClassDefFoundError("test");
+          }
+        });
+    Await.until("the event loop has ended", () -> polls.get() > 2);
+    runner.stop();
+    RaftNode.Builder<?> builder =
+        RaftNode.builder("late", new Counter())
+            .members("late=" + transport.address())
+            .storage(FileStorage.open(dir.resolve("late")))
+            .transport(transport);
+    assertThatThrownBy(builder::start).hasMessageContaining("an error has ended the transport");
   }
 
   private static boolean isOf(String node, Thread thread) {

@@ -56,6 +56,14 @@ interface ClusterAccess {
     return timer.completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /**
+   * Starts the JDK's thread for timers, which never ends. A retry would be lost if the process had
+   * no thread left at the first timer.
+   */
+  static void startTimers() {
+    new CompletableFuture<@Nullable Void>().completeOnTimeout(null, 0, TimeUnit.NANOSECONDS);
+  }
+
   /** Starts a task now, or as soon as the process can start a thread. */
   static void start(Executor threads, Runnable task) {
     try {

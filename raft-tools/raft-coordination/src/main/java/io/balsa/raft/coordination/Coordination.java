@@ -47,6 +47,7 @@ public final class Coordination implements AutoCloseable {
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
+    ClusterAccess.startTimers();
   }
 
   /**

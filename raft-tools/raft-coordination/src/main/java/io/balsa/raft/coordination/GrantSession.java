@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A session with the cluster, and the grants that end with it. The session also ends if a command
@@ -50,12 +51,27 @@ final class GrantSession {
     session.close();
   }
 
+  /** Ends all grants. Waits while memory is exhausted, because their tasks would never stop. */
   private void end() {
-    session.close(); // the cluster may still have it
+    while (true) {
+      try {
+        loseGrants();
+        return;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(RequestSender.RETRY_DELAY.toNanos());
+      }
+    }
+  }
+
+  private void loseGrants() {
     List<Grant> lost;
     synchronized (this) {
       hasEnded = true;
       lost = List.copyOf(grants);
+    }
+    session.close(); // the cluster may still have it
+    lost.forEach(grant -> session.onEnd(grant::lose)); // a blocked action delays no other
+    synchronized (this) {
       grants.clear();
     }
     if (!lost.isEmpty() && !sender.isClosed()) {
@@ -64,7 +80,6 @@ final class GrantSession {
           lost.size(),
           lost.get(0));
     }
-    lost.forEach(grant -> session.onEnd(grant::lose)); // a blocked action delays no other
     sender.sessionEnded();
   }
 
@@ -74,7 +89,7 @@ final class GrantSession {
   }
 
   synchronized List<String> heldLocks() {
-    return grants.stream().map(Grant::lock).toList();
+    return hasEnded ? List.of() : grants.stream().map(Grant::lock).toList();
   }
 
   void lockLost() {

@@ -54,6 +54,7 @@ public final class NettyTransport implements Transport {
   final Channel listener;
   private final HostPort address;
   private volatile boolean closed;
+  private volatile boolean hasStopped;
 
   private NettyTransport(HostPort requested, Reactor reactor) throws IOException {
     this.reactor = reactor;
@@ -82,6 +83,7 @@ public final class NettyTransport implements Transport {
 
   /** Releases the port, so that clients try another node at once. */
   private void stopped() {
+    hasStopped = true;
     listener.unsafe().closeForcibly();
     groups.all().forEach(GroupLink::stopped);
   }
@@ -197,9 +199,12 @@ public final class NettyTransport implements Transport {
     if (!groups.add(link)) {
       throw new IllegalStateException("this transport has already joined group " + group);
     }
-    if (closed) {
+    if (closed || hasStopped) {
       link.close();
-      throw new IllegalStateException("the transport is closed");
+      throw new IllegalStateException(
+          closed
+              ? "the transport is closed"
+              : "an error has ended the transport: " + reactor.failure());
     }
     return link;
   }
