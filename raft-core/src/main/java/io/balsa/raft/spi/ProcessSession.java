@@ -258,17 +258,20 @@ final class ProcessSession implements Session {
     close(new ClosedException("session " + key + " is closed", null));
   }
 
-  /** Refuses further commands for this reason. */
+  /**
+   * Refuses further commands for this reason. The first caller itself tells the cluster about an
+   * idle session, because it may close its node next.
+   */
   void close(RaftException why) {
-    refuseCommands(why);
-    closeIfIdle();
-  }
-
-  private void refuseCommands(RaftException why) {
+    boolean isOver;
     synchronized (this) {
       closedBy = closedBy == null ? why : closedBy;
+      isOver = removeIfIdle();
     }
     ended.complete(null);
+    if (isOver) {
+      closeInCluster();
+    }
   }
 
   // ---- commands
@@ -490,7 +493,7 @@ final class ProcessSession implements Session {
   /** Ends the session in this process, because the cluster or the process has ended it. */
   void end(RaftException why) {
     hasEnded = true;
-    refuseCommands(why);
+    close(why);
     take(retries).forEach(command -> finish(command, null, why));
     failUnsent(
         command -> true,
@@ -507,13 +510,16 @@ final class ProcessSession implements Session {
   }
 
   private void closeIfIdle() {
-    boolean isIdle;
-    synchronized (this) {
-      isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
-    }
-    if (isIdle && process.remove(this) && !hasEnded) {
+    if (removeIfIdle()) {
+      ended.complete(null); // before the cluster frees the locks of the session
       closeInCluster();
     }
+  }
+
+  /** Returns whether the caller must end the session in the cluster. */
+  private synchronized boolean removeIfIdle() {
+    boolean isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
+    return isIdle && process.remove(this) && !hasEnded;
   }
 
   void closeInCluster() {

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A lack of memory interrupts the sending of a request, or loses its response. */
-class SessionWithoutMemoryTest {
+/** In most tests, a lack of memory interrupts the sending of a request, or loses its response. */
+class ProcessSessionTest {
   private enum Fault {
     NONE,
     ERROR,
@@ -20,6 +21,7 @@ class SessionWithoutMemoryTest {
   }
 
   private long now;
+  private Thread closedBy;
   private Fault fault = Fault.NONE;
   private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
   private final ProcessSessions sessions =
@@ -33,6 +35,9 @@ class SessionWithoutMemoryTest {
 
   private CompletableFuture<ClientResponse> execute(
       ClientRequest.SessionRequest request, long deadline) {
+    if (request instanceof ClientRequest.CloseSession) {
+      closedBy = Thread.currentThread();
+    }
     if (fault == Fault.ERROR) {
       throw new OutOfMemoryError("test");
     } else if (fault == Fault.LOST_RESPONSE) {
@@ -65,6 +70,16 @@ class SessionWithoutMemoryTest {
     propose(Fault.NONE);
     assertThatThrownBy(() -> propose(Fault.ERROR)).isInstanceOf(OutOfMemoryError.class);
     assertThat(propose(Fault.NONE)).isCompleted();
+  }
+
+  /** The first caller may close its node next, which would refuse the request of another thread. */
+  @Test
+  void firstCallerOfCloseEndsTheSessionInTheCluster() {
+    Session session = sessions.open(Duration.ofMinutes(1), clock.deadline()).join();
+    session.onEnd(
+        () -> CompletableFuture.runAsync(session::close, t -> new Thread(t).start()).join());
+    session.close();
+    assertThat(closedBy).isSameAs(Thread.currentThread());
   }
 
   @Test
