@@ -136,26 +136,24 @@ class LifecycleTest {
   void sendsQueuedPacketsBeforeItsOwnThreadClosesTheLink() throws IOException {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2")) {
-      TestNode.connect(a, b);
       b.link.close();
       AtomicReference<Transport.Link> link = new AtomicReference<>();
       RecordingReceiver responding =
           new RecordingReceiver() {
             @Override
             public void received(NodeId from, Packet packet) {
-              if (link.get() != null && link.get().send(a.id(), TestNode.heartbeat(42))) {
+              if (packet.equals(TestNode.heartbeat(1))) {
+                link.get().send(a.id(), TestNode.heartbeat(42));
                 link.get().close();
               }
             }
           };
       link.set(
           b.transport.join(TestNode.GROUP, b.identity, b.transport.address(), true, responding));
-      link.get().setPeers(List.of(a.member()));
-      TestNode.until(
-          () -> {
-            a.link.send(b.id(), TestNode.heartbeat(1));
-            return !a.inbox.packets.isEmpty();
-          });
+      a.link.setPeers(List.of(b.member()));
+      a.awaitRouteTo(b.id());
+      // Only one packet: a write to the closed connection would end it before the response is read.
+      a.link.send(b.id(), TestNode.heartbeat(1));
       assertThat(TestNode.round(a.inbox.next().packet())).isEqualTo(42);
     }
   }
