@@ -129,10 +129,19 @@ public final class RequestCodec<Q, R> {
    * @throws IllegalArgumentException if the request cannot be encoded, or is too large
    */
   public CompletableFuture<R> send(Q request, Function<byte[], CompletableFuture<byte[]>> target) {
-    return target.apply(encode(request)).thenApply(this::result);
+    return target.apply(encode(request)).thenApply(this::decodeResult);
   }
 
-  private R result(byte[] response) {
+  /**
+   * Decodes the response to a request that was sent without {@link #send}. Thread-safe.
+   *
+   * @param response the bytes that the state machine has returned
+   * @return the result
+   * @throws IllegalArgumentException if the state machine could not decode the request, and so did
+   *     not execute it
+   * @throws ResponseLostException if the result cannot be encoded or decoded
+   */
+  public R decodeResult(byte[] response) {
     if (response.length == 0) {
       throw new ResponseLostException(
           "the state machine does not use a RequestCodec for this request");

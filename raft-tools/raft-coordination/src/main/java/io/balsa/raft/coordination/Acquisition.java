@@ -8,6 +8,7 @@ import io.balsa.raft.coordination.CoordinationQuery.AwaitToken;
 import io.balsa.raft.coordination.CoordinationQuery.HasFreePermit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock for one caller. If the session ends before the caller gets the lock, the caller
@@ -23,6 +24,11 @@ final class Acquisition {
   /** The result, which the caller can cancel. */
   private final CompletableFuture<Grant> result = new CompletableFuture<>();
 
+  private final CallbackGuard guard = new CallbackGuard(this::fail);
+
+  /** The session of the latest claim. */
+  private volatile @Nullable GrantSession claimedIn;
+
   private Acquisition(RequestSender sender, Acquire command) {
     this.sender = sender;
     this.command = command;
@@ -31,14 +37,26 @@ final class Acquisition {
   /** Returns the grant, or null if the lock is taken and the command does not wait. */
   static CompletableFuture<Grant> start(RequestSender sender, Acquire command) {
     Acquisition acquisition = new Acquisition(sender, command);
-    sender.requestStarted();
-    acquisition.result.whenComplete((grant, failure) -> sender.requestCompleted());
-    if (command.waits() || sender.isBusy()) { // perhaps this process is releasing the lock
-      acquisition.openSession();
-    } else {
-      acquisition.claimIfFree();
-    }
+    acquisition.guard.run(acquisition::start);
     return acquisition.result;
+  }
+
+  private void start() {
+    guard.whenComplete(result, (grant, failure) -> sender.requestCompleted());
+    sender.requestStarted();
+    if (command.waits() || sender.isBusy()) { // perhaps this process is releasing the lock
+      openSession();
+    } else {
+      claimIfFree();
+    }
+  }
+
+  private void fail(Throwable failure) {
+    GrantSession session = claimedIn;
+    if (failure instanceof Error && session != null) {
+      session.close(); // else a claim without a caller could keep the lock for ever
+    }
+    result.completeExceptionally(failure);
   }
 
   /** Asks first, because an unsuccessful claim would be an entry of the log. */
@@ -46,51 +64,41 @@ final class Acquisition {
     HasFreePermit query = new HasFreePermit(command.lock(), command.permits());
     CompletableFuture<Boolean> answer =
         sender.retry(() -> sender.read(query), RequestSender::isRefused);
-    answer.whenComplete(
-        (isFree, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (isFree) {
+    guard.then(
+        answer,
+        isFree -> {
+          if (isFree) {
             openSession();
           } else {
             result.complete(null);
           }
         });
-    result.whenComplete((grant, failure) -> answer.cancel(false)); // the caller has given up
+    guard.whenComplete(result, (grant, failure) -> answer.cancel(false)); // the caller has given up
   }
 
   private void openSession() {
     if (!result.isDone()) {
-      sender
-          .session()
-          .whenComplete(
-              (session, failure) -> {
-                if (failure == null) {
-                  claim(session);
-                } else {
-                  result.completeExceptionally(RequestSender.cause(failure));
-                }
-              });
+      guard.then(sender.session(), this::claim);
     }
   }
 
   private void claim(GrantSession session) {
-    session
-        .execute(command)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                retry(RequestSender.cause(failure));
-                return;
-              }
-              long claim = response.value();
-              switch (response.status()) {
-                case DONE -> grant(session, claim, claim);
-                case WAITING -> awaitTurn(session, claim);
-                case CONFLICT -> result.complete(null);
-                case FULL -> result.completeExceptionally(response.limitException());
-              }
-            });
+    claimedIn = session;
+    guard.whenComplete(
+        session.execute(command),
+        (response, failure) -> {
+          if (failure != null) {
+            retry(failure);
+            return;
+          }
+          long claim = response.value();
+          switch (response.status()) {
+            case DONE -> grant(session, claim, claim);
+            case WAITING -> awaitTurn(session, claim);
+            case CONFLICT -> result.complete(null);
+            case FULL -> result.completeExceptionally(response.limitException());
+          }
+        });
   }
 
   /** After the end of a session, all its claims end. */
@@ -106,7 +114,8 @@ final class Acquisition {
   }
 
   private void awaitTurn(GrantSession session, long claim) {
-    result.whenComplete(
+    guard.whenComplete(
+        result,
         (grant, failure) -> {
           if (grant == null) { // the caller has given up
             session.release(command.lock(), claim, Duration.ZERO);
@@ -123,7 +132,8 @@ final class Acquisition {
                 session.release(command.lock(), claim, Duration.ZERO);
               }
             });
-    turn.whenComplete(
+    guard.whenComplete(
+        turn,
         (token, failure) -> {
           session.waitingClaims().remove(claim);
           if (failure != null) {
@@ -142,7 +152,7 @@ final class Acquisition {
     if (result.isDone() || sender.access().isUpToDate()) {
       openSession();
     } else {
-      sender.access().schedule(RequestSender.RETRY_DELAY, this::awaitNode);
+      sender.access().schedule(RequestSender.RETRY_DELAY, () -> guard.run(this::awaitNode));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import static io.balsa.raft.coordination.CallbackGuard.map;
+
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.client.RaftClient;
@@ -30,27 +32,39 @@ final class ClientAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<@Nullable R> read(CoordinationQuery<R> query) {
-    return client.read(query.encode()).thenApply(query::decodeResult);
+    return map(client.read(query.encode()), query::decodeResult);
   }
 
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-    return client
-        .withTimeout(LONGEST_WAIT)
-        .readWhen(topic, query.encode())
-        .thenApply(query::decodeResult)
-        .exceptionallyCompose(failure -> readOnce(query, RequestSender.cause(failure)));
+    CompletableFuture<R> result = new CompletableFuture<>();
+    CallbackGuard.of(result)
+        .whenComplete(
+            client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode()),
+            (response, failure) -> {
+              if (failure == null) {
+                result.complete(query.decodeResult(response));
+              } else if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
+                readOnce(query, refusal, result);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
   }
 
   /** If too many queries wait, runs the query once. Without a result, the caller tries again. */
-  private <R> CompletableFuture<R> readOnce(CoordinationQuery<R> query, Throwable failure) {
-    return failure instanceof NotExecutedException refusal && refusal.isOverload()
-        ? read(query)
-            .thenCompose(
-                result ->
-                    result == null
-                        ? CompletableFuture.failedFuture(refusal)
-                        : CompletableFuture.completedFuture(result))
-        : CompletableFuture.failedFuture(failure);
+  private <R> void readOnce(
+      CoordinationQuery<R> query, NotExecutedException refusal, CompletableFuture<R> result) {
+    CallbackGuard.of(result)
+        .then(
+            read(query),
+            value -> {
+              if (value == null) {
+                result.completeExceptionally(refusal);
+              } else {
+                result.complete(value);
+              }
+            });
   }
 }

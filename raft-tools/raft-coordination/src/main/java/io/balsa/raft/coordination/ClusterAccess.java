@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +47,16 @@ interface ClusterAccess {
   }
 
   /**
-   * Runs a task after a delay.
+   * Runs a task after a delay. The task is repeated while memory is exhausted.
    *
    * @return a timer, which can be cancelled
    */
   default CompletableFuture<?> schedule(Duration delay, Runnable task) {
     CompletableFuture<@Nullable Void> timer = new CompletableFuture<>();
-    timer.thenRun(() -> start(THREADS, task));
+    Consumer<Runnable> run = Runnable::run;
+    Runnable repeated = () -> CallbackGuard.untilDone(run, task);
+    Consumer<Runnable> start = due -> start(THREADS, due);
+    timer.thenRun(() -> CallbackGuard.untilDone(start, repeated));
     return timer.completeOnTimeout(null, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 

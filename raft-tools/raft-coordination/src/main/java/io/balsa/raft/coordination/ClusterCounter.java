@@ -26,9 +26,8 @@ public final class ClusterCounter {
    * @return the new value
    */
   public CompletableFuture<Long> add(long delta) {
-    return sender
-        .execute(new CoordinationCommand.Add(name, delta))
-        .thenApply(CoordinationResult::value);
+    return CallbackGuard.map(
+        sender.execute(new CoordinationCommand.Add(name, delta)), CoordinationResult::value);
   }
 
   /**

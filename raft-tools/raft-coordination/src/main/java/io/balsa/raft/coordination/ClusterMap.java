@@ -1,5 +1,8 @@
 package io.balsa.raft.coordination;
 
+import static io.balsa.raft.coordination.CallbackGuard.compose;
+import static io.balsa.raft.coordination.CallbackGuard.map;
+
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
@@ -36,7 +39,7 @@ public final class ClusterMap {
    * @return the entry, or null if there is none
    */
   public CompletableFuture<@Nullable MapEntry> get(String key) {
-    return sender.read(new GetEntry(name, key)).thenApply(MapEntry::of);
+    return map(sender.read(new GetEntry(name, key)), MapEntry::of);
   }
 
   /**
@@ -53,15 +56,14 @@ public final class ClusterMap {
   /** The last part of a listing is empty. */
   private CompletableFuture<NavigableMap<String, MapEntry>> readBehind(
       String key, NavigableMap<String, MapEntry> found) {
-    return sender
-        .read(new AwaitChanges(name, -1, key))
-        .thenCompose(
-            part -> {
-              part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
-              return part.entries().isEmpty()
-                  ? CompletableFuture.completedFuture(found)
-                  : readBehind(part.entries().lastKey(), found);
-            });
+    return compose(
+        sender.read(new AwaitChanges(name, -1, key)),
+        part -> {
+          part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
+          return part.entries().isEmpty()
+              ? CompletableFuture.completedFuture(found)
+              : readBehind(part.entries().lastKey(), found);
+        });
   }
 
   /**
@@ -90,7 +92,7 @@ public final class ClusterMap {
                 copy.put(key, entry.value());
               }
             });
-    return watch.listed().thenApply(listed -> Collections.unmodifiableMap(copy));
+    return map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
   }
 
   /**
@@ -115,7 +117,7 @@ public final class ClusterMap {
    * @throws IllegalArgumentException if the key or the value is too long
    */
   public CompletableFuture<Long> put(String key, String value, Lifetime lifetime) {
-    return update().put(key, value, lifetime).send().thenApply(CoordinationResult::value);
+    return map(update().put(key, value, lifetime).send(), CoordinationResult::value);
   }
 
   /**
@@ -181,7 +183,7 @@ public final class ClusterMap {
    * @return true if the entry was removed
    */
   public CompletableFuture<Boolean> remove(String key, long version) {
-    return update().remove(key, version).execute().thenApply(removed -> removed != null);
+    return map(update().remove(key, version).execute(), removed -> removed != null);
   }
 
   /**
@@ -191,7 +193,7 @@ public final class ClusterMap {
    * @return a future that completes when the entry is removed
    */
   public CompletableFuture<Void> remove(String key) {
-    return update().remove(key).send().thenApply(result -> null);
+    return map(update().remove(key).send(), result -> null);
   }
 
   /**
@@ -214,12 +216,13 @@ public final class ClusterMap {
    *
    * @param listener gets a key and its new entry, or null after a removal. The calls come one after
    *     the other, on the threads that complete the futures of the node or the client. An exception
-   *     of the listener is logged.
+   *     of the listener is logged. After an {@link OutOfMemoryError}, the listener gets the key
+   *     again.
    * @return the watch
    */
   public MapWatch watch(BiConsumer<String, @Nullable MapEntry> listener) {
     MapWatch watch = new MapWatch(sender, name, listener);
-    watch.awaitChange();
+    watch.start();
     return watch;
   }
 }

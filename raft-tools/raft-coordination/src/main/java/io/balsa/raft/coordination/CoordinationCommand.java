@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,12 @@ sealed interface CoordinationCommand {
           CoordinationCommand::decode,
           CoordinationResult::encode,
           CoordinationResult::decode);
+
+  /** Sends this command with a function of a node, client or session. */
+  default CompletableFuture<CoordinationResult> send(
+      Function<byte[], CompletableFuture<byte[]>> propose) {
+    return CallbackGuard.map(propose.apply(CODEC.encode(this)), CODEC::decodeResult);
+  }
 
   /**
    * Takes a permit of a lock, or a place in its queue. The claim ends with its session.

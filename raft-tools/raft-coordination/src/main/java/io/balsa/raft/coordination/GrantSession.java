@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * A session with the cluster, and the grants that end with it. The session also ends if a command
@@ -27,6 +27,10 @@ final class GrantSession {
   private final CommandQueue commands = new CommandQueue();
   private final WaitingClaims waitingClaims;
   private final Set<Grant> grants = new LinkedHashSet<>();
+
+  /** Closes the session after an error, because the cluster could keep a lock for ever. */
+  private final CallbackGuard closing = new CallbackGuard(error -> close());
+
   private boolean hasEnded;
 
   GrantSession(RequestSender sender, Session session, Duration timeout) {
@@ -34,7 +38,8 @@ final class GrantSession {
     this.session = session;
     this.timeout = timeout;
     waitingClaims = new WaitingClaims(sender.access(), timeout.dividedBy(CHECKS));
-    session.onEnd(this::end);
+    Consumer<GrantSession> end = GrantSession::loseGrants;
+    session.onEnd(() -> CallbackGuard.untilDone(end, this));
   }
 
   /** Returns whether the cluster certainly has the session. Once false, the result stays false. */
@@ -51,18 +56,7 @@ final class GrantSession {
     session.close();
   }
 
-  /** Ends all grants. Waits while memory is exhausted, because their tasks would never stop. */
-  private void end() {
-    while (true) {
-      try {
-        loseGrants();
-        return;
-      } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(RequestSender.RETRY_DELAY.toNanos());
-      }
-    }
-  }
-
+  /** Ends all grants. The action must not fail, because their tasks would never stop. */
   private void loseGrants() {
     List<Grant> lost;
     synchronized (this) {
@@ -106,7 +100,11 @@ final class GrantSession {
 
   /** Ends a claim now, or after some time if it has the lock. */
   void release(String lock, long claim, Duration delay) {
-    execute(new CoordinationCommand.Release(lock, claim, delay.toMillis()));
+    try {
+      execute(new CoordinationCommand.Release(lock, claim, delay.toMillis()));
+    } catch (Error e) {
+      closing.fail(e);
+    }
   }
 
   boolean isIdle() {
@@ -120,27 +118,34 @@ final class GrantSession {
   /** Executes a command exactly once. The future fails only if the session has ended. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
     CompletableFuture<CoordinationResult> result = new CompletableFuture<>();
-    commands.add(() -> send(command, result));
+    CallbackGuard guard =
+        new CallbackGuard(
+            error -> {
+              close();
+              result.completeExceptionally(error);
+            });
+    Runnable send = () -> send(command, result, guard);
+    commands.add(() -> guard.run(send));
     return result;
   }
 
-  private void send(CoordinationCommand command, CompletableFuture<CoordinationResult> result) {
-    sender
-        .retry(
-            () -> CoordinationCommand.CODEC.send(command, bytes -> session.propose(bytes, timeout)),
-            RequestSender::isRefused)
-        .whenComplete(
-            (response, failure) -> {
-              Throwable cause = RequestSender.cause(failure);
-              if (cause instanceof RaftException || cause instanceof Error) {
-                close();
-              }
-              commands.completed();
-              if (cause == null) {
-                result.complete(response);
-              } else {
-                result.completeExceptionally(cause);
-              }
-            });
+  private void send(
+      CoordinationCommand command,
+      CompletableFuture<CoordinationResult> result,
+      CallbackGuard guard) {
+    guard.whenComplete(
+        sender.retry(
+            () -> command.send(bytes -> session.propose(bytes, timeout)), RequestSender::isRefused),
+        (response, failure) -> {
+          if (failure instanceof RaftException || failure instanceof Error) {
+            close();
+          }
+          commands.completed();
+          if (failure == null) {
+            result.complete(response);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
   }
 }

@@ -138,7 +138,8 @@ public final class MapUpdate {
    * @throws IllegalArgumentException if the update has no changes, or more than 1,000
    */
   public CompletableFuture<@Nullable Long> execute() {
-    return send().thenApply(result -> result.status() == Status.DONE ? result.value() : null);
+    return CallbackGuard.map(
+        send(), result -> result.status() == Status.DONE ? result.value() : null);
   }
 
   CompletableFuture<CoordinationResult> send() {

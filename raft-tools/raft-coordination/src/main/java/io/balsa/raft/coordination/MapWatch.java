@@ -22,6 +22,9 @@ public final class MapWatch implements AutoCloseable {
   private static final BackgroundLogger LOG = new BackgroundLogger(MapWatch.class);
   private static final Duration REFUSED_DELAY = Duration.ofMinutes(1);
 
+  /** The listener may have processed only a part of the latest change. */
+  private static final Long UNKNOWN_VERSION = 0L;
+
   private final RequestSender sender;
   private final String map;
   private final BiConsumer<String, @Nullable MapEntry> listener;
@@ -42,6 +45,7 @@ public final class MapWatch implements AutoCloseable {
   private volatile @Nullable CompletableFuture<MapChanges> next;
 
   private final CompletableFuture<@Nullable Void> listed = new CompletableFuture<>();
+  private final CallbackGuard guard = new CallbackGuard(this::onError);
   private volatile boolean isClosed;
 
   MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
@@ -65,34 +69,39 @@ public final class MapWatch implements AutoCloseable {
     return listed;
   }
 
-  void awaitChange() {
+  /** Starts the watch, or continues it after a failure. */
+  void start() {
+    guard.run(this::awaitChange);
+  }
+
+  private void awaitChange() {
     AwaitChanges query = new AwaitChanges(map, index, behind);
     CompletableFuture<MapChanges> answer =
         behind.isEmpty()
             ? sender.await(MapTable.topic(map), query)
             : sender.retry(() -> sender.read(query), RequestSender::isTemporary);
     next = answer;
-    answer.whenComplete(
-        (changes, failure) -> {
-          if (isClosed || sender.isClosed()) {
-            listed.completeExceptionally(Coordination.closedException());
-            return;
-          } else if (failure != null) {
-            onFailed(RequestSender.cause(failure));
-            return;
-          }
-          try {
-            report(changes);
-          } catch (Throwable e) { // for example, there is no memory for a part of the listing
-            LOG.error("the watch of the map {} could not report all changes; trying again", map, e);
-            sender.access().schedule(RequestSender.RETRY_DELAY, this::awaitChange);
-            return;
-          }
-          awaitChange();
-        });
     if (isClosed) { // meanwhile
       answer.cancel(false);
     }
+    guard.whenComplete(
+        answer,
+        (changes, failure) -> {
+          if (isClosed || sender.isClosed()) {
+            listed.completeExceptionally(Coordination.closedException());
+          } else if (failure != null) {
+            onFailed(failure);
+          } else {
+            report(changes);
+            awaitChange();
+          }
+        });
+  }
+
+  /** For example, there is no memory for a part of the listing. */
+  private void onError(Throwable error) {
+    LOG.error("the watch of the map {} could not report all changes; trying again", map, error);
+    sender.access().schedule(RequestSender.RETRY_DELAY, this::start);
   }
 
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */
@@ -104,7 +113,7 @@ public final class MapWatch implements AutoCloseable {
         canContinue ? "gets no changes; trying again in a minute" : "has ended",
         cause.toString());
     if (canContinue) {
-      sender.access().schedule(REFUSED_DELAY, this::awaitChange);
+      sender.access().schedule(REFUSED_DELAY, this::start);
     } else {
       listed.completeExceptionally(cause);
     }
@@ -136,17 +145,25 @@ public final class MapWatch implements AutoCloseable {
   }
 
   private void report(String key, @Nullable Entry entry) {
-    Long before = entry == null ? reported.remove(key) : reported.put(key, entry.version());
+    Long before = reported.get(key);
     if (entry == null ? before == null : before != null && before == entry.version()) {
       return; // known from a listing
     }
     if (isClosed) {
       return;
     }
+    reported.put(key, UNKNOWN_VERSION);
     try {
       listener.accept(key, MapEntry.of(entry));
-    } catch (Throwable e) { // the watch continues after any failure
+    } catch (OutOfMemoryError e) {
+      throw e; // else a local copy would lack the change for ever
+    } catch (Throwable e) {
       LOG.error("the listener of the map {} failed for the key {}", map, key, e);
+    }
+    if (entry == null) {
+      reported.remove(key);
+    } else {
+      reported.put(key, entry.version());
     }
   }
 }

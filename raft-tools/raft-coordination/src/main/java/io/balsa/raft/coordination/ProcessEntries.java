@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import static io.balsa.raft.coordination.CallbackGuard.compose;
+
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
@@ -57,7 +59,10 @@ final class ProcessEntries {
 
   synchronized void restore() {
     for (List<String> entry : entries.keySet()) {
-      restoring = restoring.thenCompose(done -> restore(entry)).exceptionally(this::failed);
+      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+      CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(failure)));
+      guard.then(restoring, before -> guard.then(restore(entry), done::complete));
+      restoring = done;
     }
   }
 
@@ -72,43 +77,42 @@ final class ProcessEntries {
     Change change = entries.get(entry);
     return change == null
         ? CompletableFuture.completedFuture(null)
-        : sender.session().thenCompose(open -> restore(entry, change, open));
+        : compose(sender.session(), open -> restore(entry, change, open));
   }
 
   private CompletableFuture<@Nullable Void> restore(
       List<String> entry, Change change, GrantSession open) {
     Set<Long> sessions = attempts.computeIfAbsent(entry, e -> new ConcurrentSkipListSet<>());
     sessions.add(open.id());
-    return open.execute(new Write(entry.get(0), List.of(change)))
-        .thenCompose(
-            result -> {
-              if (result.checkLimit().status() == Status.CONFLICT) {
-                sessions.remove(open.id()); // a later change of this process has this session
-                return resolve(entry, change, sessions);
-              }
-              attempts.remove(entry);
-              restored(entry, change, result.value());
-              return CompletableFuture.completedFuture(null);
-            });
+    return compose(
+        open.execute(new Write(entry.get(0), List.of(change))),
+        result -> {
+          if (result.checkLimit().status() == Status.CONFLICT) {
+            sessions.remove(open.id()); // a later change of this process has this session
+            return resolve(entry, change, sessions);
+          }
+          attempts.remove(entry);
+          restored(entry, change, result.value());
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   /** Replaces an entry of an earlier session of this process, because it ends with that session. */
   private CompletableFuture<@Nullable Void> resolve(
       List<String> entry, Change change, Set<Long> earlierSessions) {
     GetEntry query = new GetEntry(entry.get(0), entry.get(1));
-    return sender
-        .retry(() -> sender.read(query), RequestSender::isRefused)
-        .thenCompose(
-            found -> {
-              if (found == null || earlierSessions.contains(found.session())) {
-                long version = found == null ? change.expected() : found.version();
-                entries.replace(entry, change, expecting(change, version));
-                return restore(entry);
-              }
-              attempts.remove(entry);
-              entries.remove(entry, change);
-              return CompletableFuture.completedFuture(null);
-            });
+    return compose(
+        sender.retry(() -> sender.read(query), RequestSender::isRefused),
+        found -> {
+          if (found == null || earlierSessions.contains(found.session())) {
+            long version = found == null ? change.expected() : found.version();
+            entries.replace(entry, change, expecting(change, version));
+            return restore(entry);
+          }
+          attempts.remove(entry);
+          entries.remove(entry, change);
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   private void restored(List<String> entry, Change change, long version) {

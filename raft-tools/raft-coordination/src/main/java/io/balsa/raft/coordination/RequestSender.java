@@ -1,5 +1,8 @@
 package io.balsa.raft.coordination;
 
+import static io.balsa.raft.coordination.CallbackGuard.compose;
+import static io.balsa.raft.coordination.CallbackGuard.map;
+
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
@@ -7,7 +10,6 @@ import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -82,7 +84,7 @@ final class RequestSender {
       last = session;
     }
     if (last != null) {
-      last.thenAccept(GrantSession::close);
+      CallbackGuard.of(last).then(last, GrantSession::close);
     }
   }
 
@@ -101,10 +103,11 @@ final class RequestSender {
 
   private CompletableFuture<GrantSession> openSession() {
     // An unknown session that was opened ends after its timeout.
-    return retry(
+    return map(
+        retry(
             () -> access.openSession(sessionTimeout),
-            failure -> isRefused(failure) || failure instanceof OutcomeUnknownException)
-        .thenApply(opened -> new GrantSession(this, opened, sessionTimeout));
+            failure -> isRefused(failure) || failure instanceof OutcomeUnknownException),
+        opened -> new GrantSession(this, opened, sessionTimeout));
   }
 
   static boolean isRefused(Throwable failure) {
@@ -131,62 +134,43 @@ final class RequestSender {
     if (result.isDone()) {
       return; // the caller has given up
     }
-    call(request)
-        .whenComplete(
-            (value, failure) -> {
-              Throwable cause = cause(failure);
-              if (cause == null) {
-                result.complete(value);
-              } else if (isClosed) {
+    CallbackGuard guard =
+        new CallbackGuard(
+            failure -> {
+              if (isClosed) {
                 result.completeExceptionally(Coordination.closedException());
-              } else if (isRetryable.test(cause)) {
+              } else if (isRetryable.test(failure)) {
                 access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               } else {
-                result.completeExceptionally(cause);
+                result.completeExceptionally(failure);
               }
             });
-  }
-
-  /** Returns a failed future if the call throws, for example because a command is too large. */
-  private static <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
-    try {
-      return request.get();
-    } catch (RuntimeException | Error e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? failure.getCause()
-        : failure;
+    guard.run(() -> guard.then(request.get(), result::complete));
   }
 
   /** Executes a command that needs no session of this process. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
-    return CoordinationCommand.CODEC
-        .send(command, access::propose)
-        .thenApply(CoordinationResult::checkLimit);
+    return map(command.send(access::propose), CoordinationResult::checkLimit);
   }
 
   /** Executes the changes of a map. */
   CompletableFuture<CoordinationResult> write(Write write) {
     boolean endsWithProcess = write.changes().stream().anyMatch(c -> c.lifetime().isOfProcess());
     return endsWithProcess
-        ? session().thenCompose(open -> write(open, write))
-        : execute(write).thenApply(result -> record(write, result));
+        ? compose(session(), open -> write(open, write))
+        : map(execute(write), result -> record(write, result));
   }
 
   private CompletableFuture<CoordinationResult> write(GrantSession open, Write write) {
-    return open.execute(write)
-        .thenApply(
-            result -> {
-              record(write, result.checkLimit());
-              if (!open.isOpen()) { // perhaps before the entry was recorded
-                sessionEnded();
-              }
-              return result;
-            });
+    return map(
+        open.execute(write),
+        result -> {
+          record(write, result.checkLimit());
+          if (!open.isOpen()) { // perhaps before the entry was recorded
+            sessionEnded();
+          }
+          return result;
+        });
   }
 
   private CoordinationResult record(Write write, CoordinationResult result) {
@@ -217,13 +201,15 @@ final class RequestSender {
               return request;
             },
             RequestSender::isTemporary);
-    result.whenComplete(
-        (value, failure) -> {
-          CompletableFuture<?> last = sent.get();
-          if (last != null) {
-            last.cancel(false); // else the query of a caller that has given up would still wait
-          }
-        });
+    CallbackGuard.of(result)
+        .whenComplete(
+            result,
+            (value, failure) -> {
+              CompletableFuture<?> last = sent.get();
+              if (last != null) {
+                last.cancel(false); // else the query of a caller that has given up would still wait
+              }
+            });
     return result;
   }
 }

@@ -39,8 +39,8 @@ final class WaitingClaims {
 
   private void scheduleCheck() {
     if (!isCheckScheduled && !withdrawals.isEmpty()) {
-      isCheckScheduled = true;
       access.schedule(period, () -> claimsToWithdraw().forEach(Runnable::run));
+      isCheckScheduled = true;
     }
   }
 
