@@ -31,7 +31,7 @@ public class MeasurementBenchmark {
   @Setup
   public void setUp() {
     Duration timeout = Duration.ofDays(1); // no command is slow
-    EventRecorder events = new EventRecorder("n1", Instant::now);
+    EventRecorder events = new EventRecorder("n1", Instant::now, text -> true);
     measurements = new Measurements(events, timeout, System::nanoTime, () -> 0);
     times = new CommitTimes(measurements.now());
     times.syncedAt = times.appendedAt;

@@ -100,7 +100,8 @@ public final class NodeRuntime {
     this.settings = settings;
     Environment environment = settings.environment();
     limits = settings.limits();
-    events = new EventRecorder(settings.node(), environment::timeOfDay);
+    events =
+        new EventRecorder(settings.node(), environment::timeOfDay, environment::permitsLogLine);
     budget = new ByteBudget(limits.proposedBytes());
     measurements =
         new Measurements(

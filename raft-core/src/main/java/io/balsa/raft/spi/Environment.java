@@ -95,6 +95,17 @@ public interface Environment {
   }
 
   /**
+   * Returns whether a node logs a line of the level INFO or WARN as such. Otherwise, the line gets
+   * the level DEBUG. Thread-safe.
+   *
+   * @param text the line, without the group and the node
+   * @return true, unless overridden
+   */
+  default boolean permitsLogLine(String text) {
+    return true;
+  }
+
+  /**
    * Returns the random number generator for incarnations and election timeouts. Two nodes must not
    * get the same numbers.
    *

@@ -24,7 +24,7 @@ final class TestSettings {
   private TestSettings() {}
 
   static EventRecorder events() {
-    return new EventRecorder("default/n1", () -> Instant.EPOCH);
+    return new EventRecorder("default/n1", () -> Instant.EPOCH, text -> true);
   }
 
   static Measurements measurements() {

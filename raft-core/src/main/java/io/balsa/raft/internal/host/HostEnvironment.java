@@ -36,6 +36,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final RunnerPool loops;
   private final Runnable check;
   private final long checkNanos;
+  private final LogLimiter logLimiter;
   private volatile long checkedAt;
 
   /**
@@ -61,6 +62,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     tickNanos = checkNanos / HostLink.TICKS;
     this.onTick = onTick;
     checkedAt = machine.nanoTime();
+    logLimiter = new LogLimiter(host, checkedAt);
     String name = "balsa-" + host;
     log = new RunnerPool(machine, number -> machine.runner(name + "-log", 0), 1, () -> {});
     service =
@@ -153,6 +155,11 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   @Override
   public Instant timeOfDay() {
     return machine.timeOfDay();
+  }
+
+  @Override
+  public boolean permitsLogLine(String text) {
+    return logLimiter.permits(text, nanoTime());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.event.Level;
@@ -30,6 +31,7 @@ public final class EventRecorder {
 
   private final String node;
   private final Supplier<Instant> clock;
+  private final Predicate<String> permitsLine;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
   private final Map<Kind, NodeEvent> latest = new EnumMap<>(Kind.class);
   private long term;
@@ -40,8 +42,10 @@ public final class EventRecorder {
    *
    * @param node the group and the node; all log lines begin with them
    * @param clock returns the time of day
+   * @param permitsLine returns whether a line of the level INFO or WARN keeps its level
    */
-  public EventRecorder(String node, Supplier<Instant> clock) {
+  public EventRecorder(String node, Supplier<Instant> clock, Predicate<String> permitsLine) {
+    this.permitsLine = permitsLine;
     this.node = node;
     this.clock = clock;
   }
@@ -93,7 +97,8 @@ public final class EventRecorder {
 
   private void record(
       Level level, Kind kind, long firstIndex, long lastIndex, String text, Throwable cause) {
-    LOG.log(level, "{}: {}", node, text, cause);
+    boolean isLimited = (level == Level.INFO || level == Level.WARN) && !permitsLine.test(text);
+    LOG.log(isLimited ? Level.DEBUG : level, "{}: {}", node, text, cause);
     boolean isProblem = level.toInt() >= Level.WARN.toInt();
     NodeEvent event;
     synchronized (this) {
