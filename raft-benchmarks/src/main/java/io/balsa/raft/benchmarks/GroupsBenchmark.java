@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -168,8 +169,10 @@ public final class GroupsBenchmark {
 
   private void awaitLeaders(List<RaftHost> running) {
     long end = System.nanoTime() + LIMIT_NANOS;
+    List<? extends Map<String, RaftNode<?>>> all = running.stream().map(RaftHost::groups).toList();
     for (int g = 0; g < groups; g++) {
-      List<? extends RaftNode<?>> nodes = nodes(running, "g" + g);
+      String name = "g" + g;
+      List<? extends RaftNode<?>> nodes = all.stream().map(host -> host.get(name)).toList();
       while (nodes.stream().noneMatch(node -> node.status().role() == Role.LEADER)) {
         if (System.nanoTime() > end) {
           throw new IllegalStateException("group g" + g + " has no leader");

@@ -6,19 +6,40 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * The free space on the disk of the log.
- *
- * @param directory the directory of the log
- * @param segmentBytes the size of a segment
- */
-record DiskSpace(Path directory, long segmentBytes) {
+/** The free space on the disk of the log. Thread-safe. */
+final class DiskSpace {
   private static final BackgroundLogger LOG = new BackgroundLogger(DiskSpace.class);
+
+  private final Path directory;
+  private final long segmentBytes;
+
+  /** Kept because each look-up reads the table of mounts, and each group of a host asks. */
+  private volatile FileStore disk;
+
+  DiskSpace(Path directory, long segmentBytes) {
+    this.directory = directory;
+    this.segmentBytes = segmentBytes;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  long segmentBytes() {
+    return segmentBytes;
+  }
+
+  private long usableSpace() throws IOException {
+    if (disk == null) {
+      disk = Files.getFileStore(directory);
+    }
+    return disk.getUsableSpace();
+  }
 
   /** Returns the free space on the disk, -1 if it is unknown. */
   long free() {
     try {
-      return Files.getFileStore(directory).getUsableSpace();
+      return usableSpace();
     } catch (IOException e) {
       LOG.debug("{}: cannot determine the free space", directory, e);
       return -1;
@@ -32,11 +53,10 @@ record DiskSpace(Path directory, long segmentBytes) {
    */
   String warning(boolean hasNext) {
     try {
-      FileStore disk = Files.getFileStore(directory);
-      return disk.isReadOnly()
+      return !Files.isWritable(directory) && Files.getFileStore(directory).isReadOnly()
           ? ("the file system of " + directory + " is read-only. Check the disk for errors, and")
               + " mount it writable; until then, this node neither votes nor acknowledges entries"
-          : warning(disk.getUsableSpace(), hasNext);
+          : warning(usableSpace(), hasNext);
     } catch (IOException e) {
       return ("cannot determine the free space in " + directory + ": " + e)
           + ". Check the directory, and that the process has free file descriptors";

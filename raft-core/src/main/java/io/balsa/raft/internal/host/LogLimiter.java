@@ -46,10 +46,11 @@ final class LogLimiter {
 
   private static String pattern(String text) {
     StringBuilder pattern = new StringBuilder();
-    text.chars()
-        .filter(c -> !Character.isDigit(c))
-        .limit(PATTERN_LENGTH)
-        .forEach(pattern::appendCodePoint);
+    for (int i = 0; i < text.length() && pattern.length() < PATTERN_LENGTH; i++) {
+      if (!Character.isDigit(text.charAt(i))) {
+        pattern.append(text.charAt(i));
+      }
+    }
     return pattern.toString();
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -188,6 +189,9 @@ final class MountProvider extends FileSystemProvider {
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
     mount.driver().attributes(mount, names(path));
+    if (mount.isReadOnly() && Arrays.asList(modes).contains(AccessMode.WRITE)) {
+      throw new FileSystemException(path.toString(), null, "Read-only file system");
+    }
   }
 
   @Override
