@@ -56,6 +56,8 @@ final class RestingState {
           "HostLink.silentTicks",
           "SharedLink.peers",
           "SharedLink.remotes",
+          // the kinds of log lines of one minute
+          "LogLimiter.counts",
           // snapshots of interrupted backups, for a minute
           "BackupSnapshots.keptUntil",
           "FileSnapshots.kept",
