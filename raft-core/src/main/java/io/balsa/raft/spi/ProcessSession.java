@@ -202,13 +202,16 @@ final class ProcessSession implements Session {
   @Override
   public void onEnd(Runnable action) {
     Objects.requireNonNull(action, "action");
-    ended.thenRun(() -> process.callbacks.execute(() -> run(action)));
+    ServiceFuture<Void> notice =
+        new ServiceFuture<>(process.callbacks); // outlasts a lack of memory
+    notice.thenRun(() -> run(action));
+    ended.thenRun(() -> notice.succeed(null));
   }
 
   private void run(Runnable action) {
     try {
       action.run();
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       LOG.warn("an action for the end of session {} threw an exception", key, e);
     }
   }

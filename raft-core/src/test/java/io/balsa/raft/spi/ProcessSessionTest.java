@@ -22,13 +22,14 @@ class ProcessSessionTest {
 
   private long now;
   private Thread closedBy;
+  private int failingCallbacks;
   private Fault fault = Fault.NONE;
   private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
   private final ProcessSessions sessions =
       new ProcessSessions(
           this::execute,
           clock,
-          Runnable::run,
+          this::runCallback,
           new SplittableRandom(1),
           Duration.ofMinutes(1),
           new RequestLimits(1 << 20, 1 << 10, 1 << 10));
@@ -47,6 +48,13 @@ class ProcessSessionTest {
         request instanceof ClientRequest.OpenSession
             ? new ClientResponse.Opened(7)
             : new ClientResponse.Executed(8, new byte[0]));
+  }
+
+  private void runCallback(Runnable callback) {
+    if (failingCallbacks-- > 0) {
+      throw new OutOfMemoryError("test");
+    }
+    callback.run();
   }
 
   private CompletableFuture<byte[]> propose(Fault during) {
@@ -80,6 +88,17 @@ class ProcessSessionTest {
         () -> CompletableFuture.runAsync(session::close, t -> new Thread(t).start()).join());
     session.close();
     assertThat(closedBy).isSameAs(Thread.currentThread());
+  }
+
+  /** Otherwise, the task of a lost lock would never be interrupted. */
+  @Test
+  void reportsItsEndAfterALackOfMemory() {
+    Session session = sessions.open(Duration.ofMinutes(1), clock.deadline()).join();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    session.onEnd(() -> ended.complete(null));
+    failingCallbacks = 2;
+    session.close();
+    assertThat(ended).isCompleted();
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -31,6 +32,9 @@ final class CallbackThreads implements Executor {
   /** The number of completed futures at the last check. Confined to the reactor. */
   private long completedBefore;
 
+  /** Whether the latest start of a thread has failed. Confined to the reactor. */
+  private boolean lacksThreads;
+
   CallbackThreads(Reactor reactor, ThreadFactory factory) {
     threads =
         new ThreadPoolExecutor(
@@ -51,30 +55,51 @@ final class CallbackThreads implements Executor {
       threads.setCorePoolSize(1);
       threads.setMaximumPoolSize(threads.getActiveCount() + 1);
     } else if (completed == completedBefore) {
+      addThreads();
+    }
+    completedBefore = completed;
+  }
+
+  private void addThreads() {
+    try {
       threads.setMaximumPoolSize(MAX_THREADS);
       threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
       threads.prestartCoreThread(); // if an earlier start has failed
+      lacksThreads = false;
+    } catch (OutOfMemoryError e) {
+      if (!lacksThreads) {
+        LOG.warn(
+            "client: callbacks block all threads, and no other thread can start, so futures complete late: {}",
+            e.toString());
+      }
+      lacksThreads = true;
     }
-    completedBefore = completed;
   }
 
   /** Runs a task that completes a future. */
   @Override
   public void execute(Runnable completion) {
-    threads.execute(
+    Runnable task =
         () -> {
           try {
             completion.run();
           } catch (Throwable e) {
             LOG.error("client: could not complete a future", e);
           }
-        });
+        };
+    try {
+      threads.execute(task);
+    } catch (OutOfMemoryError e) { // the pool could not start another thread
+      threads.getQueue().add(task);
+    }
   }
 
   /** Waits until the callbacks of all earlier tasks have begun. The reactor still runs. */
   void close(Duration timeout) {
     try {
-      threads.submit(() -> {}).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      FutureTask<Void> last = new FutureTask<>(() -> null);
+      execute(last);
+      last.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
@@ -56,6 +57,29 @@ class CallbackThreadsTest {
       reactor.call(callbacks::replaceBlocked, LONG);
     }
     hasThreads.set(true);
+    assertThat(next).succeedsWithin(LONG);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
+  /** Otherwise, the thread of the connections would wait for another thread for ever. */
+  @Test
+  void continuesWithOneThreadAfterASlowCallback() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    CompletableFuture<Void> isBlocked = new CompletableFuture<>();
+    callbacks.execute(
+        () -> {
+          isBlocked.complete(null);
+          released.join();
+        });
+    assertThat(isBlocked).succeedsWithin(LONG);
+    hasThreads.set(false);
+    callbacks.execute(() -> {});
+    reactor.call(callbacks::replaceBlocked, LONG);
+    reactor.call(callbacks::replaceBlocked, LONG);
+    CompletableFuture<Void> next = new CompletableFuture<>();
+    assertThatCode(() -> callbacks.execute(() -> next.complete(null))).doesNotThrowAnyException();
+    released.complete(null);
     assertThat(next).succeedsWithin(LONG);
     callbacks.close(LONG);
     reactor.close(LONG);

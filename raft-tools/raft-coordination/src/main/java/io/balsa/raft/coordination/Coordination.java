@@ -7,6 +7,7 @@ import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -43,11 +44,11 @@ public final class Coordination implements AutoCloseable {
   /** The threads of elections. */
   private final List<Thread> candidates = new ArrayList<>();
 
+  private final Future<?> timerThread = Timers.SHARED.keepThread();
   private volatile boolean isClosed;
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
-    ClusterAccess.startTimers();
   }
 
   /**
@@ -183,6 +184,7 @@ public final class Coordination implements AutoCloseable {
     candidates.forEach(Thread::interrupt);
     awaitCandidates();
     sender.close();
+    timerThread.cancel(false);
   }
 
   private void awaitCandidates() {

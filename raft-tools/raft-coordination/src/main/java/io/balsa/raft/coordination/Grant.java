@@ -4,7 +4,7 @@ import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ public final class Grant implements AutoCloseable {
   /** The time of the monotonic clock at which the grant ends, if there is a timer for it. */
   private long end;
 
-  private @Nullable CompletableFuture<?> endTimer;
+  private @Nullable Future<?> endTimer;
 
   Grant(GrantSession session, String lock, long claim, long token) {
     this.session = session;

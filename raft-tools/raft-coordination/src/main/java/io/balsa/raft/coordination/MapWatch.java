@@ -46,6 +46,7 @@ public final class MapWatch implements AutoCloseable {
 
   private final CompletableFuture<@Nullable Void> listed = new CompletableFuture<>();
   private final CallbackGuard guard = new CallbackGuard(this::onError);
+  private volatile boolean isListed;
   private volatile boolean isClosed;
 
   MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
@@ -96,6 +97,9 @@ public final class MapWatch implements AutoCloseable {
             awaitChange();
           }
         });
+    if (isListed) {
+      listed.complete(null); // only now, because a callback of the service may block
+    }
   }
 
   /** For example, there is no memory for a part of the listing. */
@@ -106,7 +110,7 @@ public final class MapWatch implements AutoCloseable {
 
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */
   private void onFailed(Throwable cause) {
-    boolean canContinue = listed.isDone() && !(cause instanceof ClosedException);
+    boolean canContinue = isListed && !(cause instanceof ClosedException);
     LOG.error(
         "the watch of the map {} {}: {}",
         map,
@@ -139,9 +143,7 @@ public final class MapWatch implements AutoCloseable {
     changes.entries().forEach(this::report);
     index = isComplete ? listedAt : index;
     behind = isComplete ? "" : changes.entries().lastKey();
-    if (isComplete) {
-      listed.complete(null);
-    }
+    isListed = isListed || isComplete;
   }
 
   private void report(String key, @Nullable Entry entry) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The service cannot stop retries, time limits and periodic checks. */
@@ -52,6 +53,27 @@ class DelayedTasksTest {
     released.countDown();
   }
 
+  @Test
+  void serviceThatBlocksTheTimerThreadOfTheJdkDelaysNoTask() {
+    CountDownLatch blocked = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    CompletableFuture<Void> timeout = new CompletableFuture<>();
+    timeout.thenRun(
+        () -> {
+          blocked.countDown();
+          await(released);
+        });
+    timeout.completeOnTimeout(null, 0, TimeUnit.SECONDS);
+    await(blocked);
+    try {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      new NoCluster().schedule(SHORT, () -> done.complete(null));
+      assertThat(done).succeedsWithin(Duration.ofMinutes(2));
+    } finally {
+      released.countDown();
+    }
+  }
+
   private static void await(CountDownLatch latch) {
     try {
       latch.await();
@@ -65,15 +87,15 @@ class DelayedTasksTest {
   void taskWaitsUntilTheProcessCanStartAThread() {
     List<Runnable> attempts = new ArrayList<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
-    ClusterAccess.start(
-        task -> {
-          attempts.add(task);
-          if (attempts.size() < 3) {
-            throw new OutOfMemoryError("unable to create native thread");
-          }
-          task.run();
-        },
-        () -> done.complete(null));
+    new Timers(
+            task -> {
+              attempts.add(task);
+              if (attempts.size() < 3) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              task.run();
+            })
+        .schedule(SHORT, () -> done.complete(null));
     assertThat(done).succeedsWithin(Duration.ofMinutes(2));
   }
 

@@ -308,6 +308,19 @@ class MapWatchTest {
     assertThat(reported.join()).containsExactly("a", "b");
   }
 
+  /** For example, the service runs its main loop in the callback. */
+  @Test
+  void copyChangesDuringTheCallbackOfItsFuture() {
+    IdleAccess access = new IdleAccess();
+    CompletableFuture<Integer> queriesInCallback =
+        new Coordination(access, Duration.ofMinutes(1))
+            .map("m")
+            .localCopy()
+            .thenApply(listed -> access.queries.size());
+    access.answer(0, new MapChanges(1, true, new TreeMap<>()));
+    assertThat(queriesInCallback).isCompletedWithValue(2);
+  }
+
   @Test
   void closedCoordinationHasNoCopy() {
     Coordination closed = cluster.connect();
