@@ -21,6 +21,11 @@ interface ClientThread {
   /** Runs a task when this thread has ended, for example after an error. */
   void whenEnded(Runnable task);
 
+  /** Returns false once this thread has ended. */
+  default boolean isRunning() {
+    return true;
+  }
+
   /** Returns why this thread has ended. */
   String failure();
 

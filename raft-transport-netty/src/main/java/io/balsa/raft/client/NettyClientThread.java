@@ -46,6 +46,11 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks) implements 
   }
 
   @Override
+  public boolean isRunning() {
+    return reactor.isRunning();
+  }
+
+  @Override
   public String failure() {
     return reactor.isClosed()
         ? "the client is closed"

@@ -366,6 +366,17 @@ public final class RaftClient implements AutoCloseable {
   }
 
   /**
+   * Returns whether this client accepts requests, for example for a liveness probe. The result does
+   * not depend on the cluster. Thread-safe, and does not block.
+   *
+   * @return false after {@link #close}, or after an error such as an {@link OutOfMemoryError} has
+   *     ended the client. Then open another client, or restart the process.
+   */
+  public boolean isOpen() {
+    return groups.thread().isRunning();
+  }
+
+  /**
    * Closes the session and the connection. Pending requests fail with a {@link ClosedException}, or
    * with an {@link io.balsa.raft.OutcomeUnknownException} if the cluster may have executed the
    * command. Idempotent. Blocks for a few seconds at most.

@@ -193,11 +193,13 @@ class NodeConnectionTest {
           connection.close("test");
           end.countDown();
         });
+    assertThat(thread.isRunning()).isTrue();
     thread.execute(
         () -> {
           throw new NoClassDefFoundError("test");
         });
     end.await();
+    assertThat(thread.isRunning()).isFalse();
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
     thread.call(() -> connection.send(new ClientRequest.Report(), false, LONG, response));
     assertThat(response).isCompletedExceptionally();

@@ -34,8 +34,9 @@ class BalsaMonitoringAutoConfiguration {
   static class Node {
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
-    NodeAvailability nodeAvailability(RaftNode<?> node) {
-      return new NodeAvailability(node);
+    ReplicaAvailability nodeAvailability(RaftNode<?> node) {
+      return new ReplicaAvailability(
+          () -> node.status().ready().ok(), () -> node.status().live().ok());
     }
 
     @Bean
@@ -54,6 +55,12 @@ class BalsaMonitoringAutoConfiguration {
   @Configuration(proxyBeanMethods = false)
   @Conditional(ProcessRole.Client.class)
   static class Client {
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    ReplicaAvailability clientAvailability(RaftClient client) {
+      return new ReplicaAvailability(client::isOpen, client::isOpen);
+    }
+
     @Bean
     @ConditionalOnClass(name = ENDPOINT)
     ClientEndpoint clientEndpoint(

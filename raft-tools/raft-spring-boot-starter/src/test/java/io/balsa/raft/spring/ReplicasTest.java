@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.model.NodeId;
@@ -118,6 +119,19 @@ class ReplicasTest {
     try (ConfigurableApplicationContext client =
         start("web", "balsa.members=" + freeAddresses("n5"), "balsa.insecure=true")) {
       assertThat(client.getBean(ClientEndpoint.class).status().problem()).isNotEmpty();
+    }
+  }
+
+  @Test
+  void probesOfAReplicaWithoutNodeFailOnlyAfterTheEndOfItsClient() throws Exception {
+    try (ConfigurableApplicationContext client =
+        start("web", "balsa.members=" + freeAddresses("n5"), "balsa.insecure=true")) {
+      ApplicationAvailability availability = client.getBean(ApplicationAvailability.class);
+      assertThat(availability.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+      assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+      client.getBean(RaftClient.class).close();
+      assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
+      assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
     }
   }
 

@@ -55,6 +55,7 @@ class TransportThread {
 
   private final Thread thread;
   private volatile boolean closed;
+  private volatile boolean isRunning = true;
 
   /** Whether the thread runs no more tasks. */
   private volatile boolean isOver;
@@ -108,6 +109,7 @@ class TransportThread {
     } catch (Throwable e) {
       LOG.error(problem, e);
     }
+    isRunning = false;
     runLastTasks(0);
     while (!closed || !lastTasks.isEmpty() || !lateTasks.isEmpty()) {
       runLastTasks(PAUSE_NANOS);
@@ -175,6 +177,11 @@ class TransportThread {
   /** Returns whether {@link #close} was called. Otherwise, an error can end the event loop. */
   public final boolean isClosed() {
     return closed;
+  }
+
+  /** Returns false once the event loop was closed, or an error has ended it. */
+  public final boolean isRunning() {
+    return isRunning && !closed;
   }
 
   /** Returns the error that has ended the event loop. */
