@@ -368,6 +368,7 @@ class RuntimeTest {
         "no thread of a node is left",
         () ->
             Thread.getAllStackTraces().keySet().stream()
+                .filter(t -> !t.getName().equals("balsa-coordination")) // of other tests
                 .noneMatch(t -> t.getName().startsWith("balsa-")));
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -13,11 +14,18 @@ import java.util.random.RandomGenerator;
 
 /** Runs a client on the thread of a reactor. */
 record NettyClientThread(Reactor reactor, CallbackThreads callbacks) implements ClientThread {
+  private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   NettyClientThread(Reactor reactor) {
     this(reactor, new CallbackThreads(reactor, DaemonThreads.named("balsa-client-callbacks")));
+    reactor.whenEnded(
+        () -> {
+          if (!reactor.isClosed()) {
+            LOG.error("client: {}", failure());
+          }
+        });
   }
 
   @Override

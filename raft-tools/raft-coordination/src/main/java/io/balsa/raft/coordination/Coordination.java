@@ -7,7 +7,6 @@ import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -44,7 +43,6 @@ public final class Coordination implements AutoCloseable {
   /** The threads of elections. */
   private final List<Thread> candidates = new ArrayList<>();
 
-  private final Future<?> timerThread = Timers.SHARED.keepThread();
   private volatile boolean isClosed;
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
@@ -79,9 +77,15 @@ public final class Coordination implements AutoCloseable {
     return of(node, service -> state);
   }
 
+  private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
+    Coordination opened = new Coordination(access, sessionTimeout);
+    Timers.SHARED.addUser(opened);
+    return opened;
+  }
+
   private static Coordination of(RaftNode<?> node, Function<Object, CoordinationState> state) {
     Duration elections = node.status().electionTimeout().multipliedBy(ELECTIONS_PER_SESSION);
-    return new Coordination(
+    return open(
         new NodeAccess(node, state),
         elections.compareTo(SHORTEST_SESSION) > 0 ? elections : SHORTEST_SESSION);
   }
@@ -104,7 +108,7 @@ public final class Coordination implements AutoCloseable {
    * @return the object
    */
   public static Coordination connect(RaftClient client) {
-    return new Coordination(new ClientAccess(client), SHORTEST_SESSION);
+    return open(new ClientAccess(client), SHORTEST_SESSION);
   }
 
   /**
@@ -184,7 +188,7 @@ public final class Coordination implements AutoCloseable {
     candidates.forEach(Thread::interrupt);
     awaitCandidates();
     sender.close();
-    timerThread.cancel(false);
+    Timers.SHARED.removeUser(this);
   }
 
   private void awaitCandidates() {

@@ -52,6 +52,9 @@ public final class Election {
         runOnce(task);
         TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
       } catch (ClosedException e) {
+        if (!coordination.isClosed()) {
+          LOG.error("this process has left the election {}: {}", name, e.getMessage());
+        }
         return;
       } catch (InterruptedException e) {
         LOG.debug("the candidate for the election {} was interrupted", name);

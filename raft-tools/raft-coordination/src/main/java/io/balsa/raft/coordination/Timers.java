@@ -2,49 +2,64 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
-import java.util.concurrent.Executor;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Runs delayed tasks, each on a thread of its own. The timer thread and the common pool of the JDK
- * are not used, because the service can block them. Idle threads end after a second.
+ * are not used, because the service can block them.
+ *
+ * <p>While a {@link Coordination} is open, the timer thread and one thread for tasks stay, because
+ * a later start may fail. Other idle threads end after a second.
  */
 final class Timers {
-  static final Timers SHARED =
-      new Timers(
-          new ThreadPoolExecutor(
-              0,
-              Integer.MAX_VALUE,
-              1,
-              TimeUnit.SECONDS,
-              new SynchronousQueue<>(),
-              Timers::newThread));
+  static final Timers SHARED = new Timers(Timers::newThread);
 
   private static final BackgroundLogger LOG = new BackgroundLogger(Timers.class);
   private static final Consumer<Runnable> RUN = Runnable::run;
 
-  private final ScheduledThreadPoolExecutor clock =
-      new ScheduledThreadPoolExecutor(1, Timers::newThread);
-  private final Executor threads;
+  private final ScheduledThreadPoolExecutor clock;
+  private final ThreadPoolExecutor workers;
+  private final Set<Object> users = new HashSet<>();
 
   /** Whether the latest start of a task has failed. Confined to the timer thread. */
   private boolean isLate;
 
-  Timers(Executor threads) {
-    this.threads = threads;
+  Timers(ThreadFactory threads) {
+    clock = new ScheduledThreadPoolExecutor(1, threads);
     clock.setRemoveOnCancelPolicy(true);
     clock.setKeepAliveTime(1, TimeUnit.SECONDS);
-    clock.allowCoreThreadTimeOut(true);
+    workers =
+        new ThreadPoolExecutor(
+            1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    keepThreads();
   }
 
-  /** Keeps the timer thread until the result is cancelled, because a later start may fail. */
-  Future<?> keepThread() {
-    return clock.schedule(() -> {}, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+  synchronized void addUser(Object user) {
+    users.add(user);
+    keepThreads();
+  }
+
+  synchronized void removeUser(Object user) {
+    users.remove(user);
+    keepThreads();
+  }
+
+  private void keepThreads() {
+    for (ThreadPoolExecutor pool : List.of(clock, workers)) {
+      pool.allowCoreThreadTimeOut(users.isEmpty());
+      if (!users.isEmpty()) {
+        pool.prestartCoreThread();
+      }
+    }
   }
 
   /** Runs a task after a delay, and repeats it while memory is exhausted. */
@@ -56,7 +71,7 @@ final class Timers {
 
   private void start(Runnable task) {
     try {
-      threads.execute(() -> CallbackGuard.untilDone(RUN, task));
+      workers.execute(() -> CallbackGuard.untilDone(RUN, task));
       isLate = false;
     } catch (OutOfMemoryError e) {
       if (!isLate) {

@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** The service cannot stop retries, time limits and periodic checks. */
@@ -84,19 +86,31 @@ class DelayedTasksTest {
 
   /** Otherwise, a lock would stay taken if the first attempt to release it has failed. */
   @Test
-  void taskWaitsUntilTheProcessCanStartAThread() {
-    List<Runnable> attempts = new ArrayList<>();
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    new Timers(
+  void tasksRunWhileNoThreadCanStart() throws InterruptedException {
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    AtomicBoolean hasThreads = new AtomicBoolean(true);
+    Timers timers =
+        new Timers(
             task -> {
-              attempts.add(task);
-              if (attempts.size() < 3) {
+              if (!hasThreads.get()) {
                 throw new OutOfMemoryError("unable to create native thread");
               }
-              task.run();
-            })
-        .schedule(SHORT, () -> done.complete(null));
-    assertThat(done).succeedsWithin(Duration.ofMinutes(2));
+              Thread thread = new Thread(task);
+              threads.add(thread);
+              return thread;
+            });
+    timers.addUser(this);
+    hasThreads.set(false);
+    CountDownLatch done = new CountDownLatch(20);
+    for (int i = 0; i < 20; i++) { // some find the only thread busy
+      timers.schedule(SHORT, done::countDown);
+    }
+    assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
+    timers.removeUser(this);
+    for (Thread thread : threads) {
+      thread.join(Duration.ofMinutes(2).toMillis());
+    }
+    assertThat(threads).noneMatch(Thread::isAlive);
   }
 
   /** Otherwise, another process would never get a lock that was granted to this one. */
