@@ -86,6 +86,9 @@ final class ProcessSession implements Session {
   private boolean isOpening;
   private long openingDeadline;
 
+  /** The future of a caller that has asked for this session, or null. */
+  private volatile CompletableFuture<Session> promised;
+
   /** Whether the cluster or the process has ended the session. */
   private volatile boolean hasEnded;
 
@@ -107,10 +110,27 @@ final class ProcessSession implements Session {
 
   // ---- opening
 
-  CompletableFuture<Session> open(long deadline) {
+  CompletableFuture<Session> openForCaller(long deadline) {
     CompletableFuture<Session> opened = new CompletableFuture<>();
-    open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline, opened);
+    synchronized (this) {
+      openingDeadline = deadline;
+      promised = opened;
+    }
+    open(deadline, opened);
     return opened;
+  }
+
+  private void open(long deadline, CompletableFuture<Session> opened) {
+    open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline, opened);
+  }
+
+  /** Ends the wait of a caller for this session, if an error has lost the result. */
+  private void failOpening() {
+    if (promised != null && !promised.isDone()) {
+      NotExecutedException why = new NotExecutedException(openFailure);
+      close(why);
+      promised.completeExceptionally(why);
+    }
   }
 
   /** If the request waited for a leader for long, a keep-alive confirms the new session. */
@@ -317,7 +337,7 @@ final class ProcessSession implements Session {
       deadline = unsent.element().deadline;
       openingDeadline = deadline;
     }
-    open(deadline);
+    open(deadline, new CompletableFuture<>());
     return null;
   }
 
@@ -434,8 +454,13 @@ final class ProcessSession implements Session {
     failSent(
         command -> before - command.deadline >= 0,
         new OutcomeUnknownException("the command had no result within its timeout"));
+    boolean isLate;
     synchronized (this) {
-      isOpening &= before - openingDeadline < 0;
+      isLate = before - openingDeadline >= 0;
+      isOpening &= !isLate;
+    }
+    if (isLate) {
+      failOpening();
     }
     lastTick = now;
     take(retries).forEach(this::send);
@@ -507,6 +532,7 @@ final class ProcessSession implements Session {
 
   /** Ends the commands whose results an error has lost. No more ticks follow. */
   void abandon() {
+    failOpening();
     failSent(
         command -> true,
         new OutcomeUnknownException("the command had no result before the end of its session"));

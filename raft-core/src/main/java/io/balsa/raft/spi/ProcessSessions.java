@@ -95,7 +95,7 @@ public final class ProcessSessions {
    * @throws IllegalArgumentException if the timeout is less than 1 second or exceeds 7 days
    */
   public CompletableFuture<Session> open(Duration timeout, long deadline) {
-    return create(checkTimeout(timeout)).open(deadline);
+    return create(checkTimeout(timeout)).openForCaller(deadline);
   }
 
   private ProcessSession create(Duration timeout) {

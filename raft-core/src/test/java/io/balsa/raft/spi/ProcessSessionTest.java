@@ -101,6 +101,17 @@ class ProcessSessionTest {
     assertThat(ended).isCompleted();
   }
 
+  /** Otherwise, all later requests of this process for locks would wait for this session. */
+  @Test
+  void callerGetsAResultAfterALostResponseToTheOpening() {
+    fault = Fault.LOST_RESPONSE;
+    CompletableFuture<Session> opened = sessions.open(Duration.ofMinutes(1), clock.deadline());
+    sessions.tick();
+    assertThat(opened).isNotDone();
+    passDeadline();
+    assertThat(opened).isCompletedExceptionally();
+  }
+
   @Test
   void opensAgainAfterALostResponse() {
     CompletableFuture<byte[]> first = propose(Fault.LOST_RESPONSE);

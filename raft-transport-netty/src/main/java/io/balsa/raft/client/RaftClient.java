@@ -168,7 +168,8 @@ public final class RaftClient implements AutoCloseable {
    * @throws IllegalArgumentException if the session timeout is out of range
    */
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {
-    return forCaller(group.sessions().open(sessionTimeout, clock.deadline()));
+    return ServiceFuture.forService(
+        group.sessions().open(sessionTimeout, clock.deadline()), groups.thread().callbacks());
   }
 
   /**
@@ -297,10 +298,8 @@ public final class RaftClient implements AutoCloseable {
    *     ClosedException} if the client is closed.
    */
   public CompletableFuture<ClusterStatus> status() {
-    return forCaller(
-        group
-            .execute(new ClientRequest.Status(), clock.deadline())
-            .thenApply(response -> status((ClientResponse.Status) response)));
+    return execute(
+        new ClientRequest.Status(), response -> status((ClientResponse.Status) response), () -> {});
   }
 
   private static ClusterStatus status(ClientResponse.Status status) {
@@ -354,15 +353,33 @@ public final class RaftClient implements AutoCloseable {
     } catch (NotExecutedException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
-    return forCaller(
-        group
-            .execute(new ClientRequest.Read(copy, consistency), clock.deadline())
-            .whenComplete((response, failure) -> group.limits().release(copy))
-            .thenApply(response -> result.apply((ClientResponse.Value) response)));
+    return execute(
+        new ClientRequest.Read(copy, consistency),
+        response -> result.apply((ClientResponse.Value) response),
+        () -> group.limits().release(copy));
   }
 
-  private <T> CompletableFuture<T> forCaller(CompletableFuture<T> own) {
-    return ServiceFuture.forService(own, groups.thread().callbacks());
+  /** Uses no chain of futures, which would lose a failure while memory is exhausted. */
+  private <T> CompletableFuture<T> execute(
+      ClientRequest request, Function<ClientResponse, T> result, Runnable atEnd) {
+    ServiceFuture<T> future = new ServiceFuture<>(groups.thread().callbacks());
+    group
+        .execute(request, clock.deadline())
+        .handle(
+            (response, failure) -> {
+              try {
+                atEnd.run();
+                if (failure == null) {
+                  future.succeed(result.apply(response));
+                } else {
+                  future.fail(failure);
+                }
+              } catch (Throwable e) {
+                future.fail(e);
+              }
+              return null;
+            });
+    return future;
   }
 
   /**

@@ -308,7 +308,7 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void fail(PendingRequest request, RaftException failure) {
+    request.response.completeExceptionally(failure); // first, because it needs memory
     requests.remove(request);
-    request.response.completeExceptionally(failure);
   }
 }
