@@ -167,6 +167,17 @@ public class BackgroundLogger {
     }
   }
 
+  /**
+   * Keeps the thread that writes the lines for a second, because a later start may fail. A client
+   * calls this periodically, because it has no status that could report a lack of threads.
+   */
+  public static void keepThread() {
+    if (WRITER.getQueue().isEmpty()) {
+      WRITER.getQueue().offer(() -> {});
+    }
+    writeWaiting();
+  }
+
   /** Calls only methods that SLF4J 1.7 has, too. */
   private boolean isEnabled(Level level) {
     return switch (level) {

@@ -25,12 +25,16 @@ final class CallbackThreads implements Executor {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final Duration PERIOD = Duration.ofMillis(250);
   private static final int MAX_THREADS = 4096;
+  private static final int CHECKS_UNTIL_WARNING = 40;
 
   /** After the end of the pool, the calling thread completes the futures. */
   private final ThreadPoolExecutor threads;
 
   /** The number of completed futures at the last check. Confined to the reactor. */
   private long completedBefore;
+
+  /** The number of checks in a row with a blocked thread. Confined to the reactor. */
+  private long blockedChecks;
 
   /** Whether the latest start of a thread has failed. Confined to the reactor. */
   private boolean lacksThreads;
@@ -50,7 +54,15 @@ final class CallbackThreads implements Executor {
   }
 
   void replaceBlocked() {
+    BackgroundLogger.keepThread();
     long completed = threads.getCompletedTaskCount();
+    boolean isBlocked =
+        threads.getActiveCount() > 0 && (completed == completedBefore || threads.getPoolSize() > 1);
+    blockedChecks = isBlocked ? blockedChecks + 1 : 0;
+    if (blockedChecks == CHECKS_UNTIL_WARNING) {
+      LOG.warn(
+          "client: callbacks or listeners have blocked a thread balsa-client-callbacks for 10 s; run long tasks on another executor");
+    }
     if (threads.getQueue().isEmpty()) {
       threads.setCorePoolSize(1);
       threads.setMaximumPoolSize(threads.getActiveCount() + 1);

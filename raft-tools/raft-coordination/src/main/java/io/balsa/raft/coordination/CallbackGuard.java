@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 record CallbackGuard(Consumer<Throwable> handler) {
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** A constant, because the first use of a class needs memory. */
+  // Constants, because the first use of a class needs memory.
   private static final Class<?> WRAPPER = CompletionException.class;
+  private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
 
   /** Runs a callback now. */
   void run(Runnable callback) {
@@ -93,7 +94,10 @@ record CallbackGuard(Consumer<Throwable> handler) {
       try {
         action.accept(argument);
         return;
-      } catch (OutOfMemoryError e) {
+      } catch (Error e) { // the first use of a lambda can wrap the error
+        if (!NO_MEMORY.isInstance(e) && !NO_MEMORY.isInstance(e.getCause())) {
+          throw e;
+        }
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLock {
   private static final Duration UNLIMITED = Duration.ofSeconds(Long.MAX_VALUE);
+  private static final Consumer<Future<?>> CANCEL = request -> request.cancel(false);
+  private static final Consumer<CompletableFuture<Grant>> GIVE_UP = ClusterLock::giveUp;
 
   private final RequestSender sender;
   private final ReentrantAdapter.Owners owners;
@@ -75,20 +79,22 @@ public final class ClusterLock {
     try {
       return request.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      return request.cancel(false) ? null : await(request, UNLIMITED);
+      CallbackGuard.untilDone(CANCEL, request);
+      return request.isCancelled() ? null : await(request, UNLIMITED);
     } catch (ExecutionException e) {
       throw unchecked(e.getCause());
-    } catch (InterruptedException e) {
-      if (!request.cancel(false)) { // the caller has got the lock at the same time
-        request.thenAccept(ClusterLock::closeIfPresent);
-      }
+    } catch (InterruptedException | Error e) {
+      CallbackGuard.untilDone(GIVE_UP, request);
       throw e;
     }
   }
 
-  private static void closeIfPresent(@Nullable Grant grant) {
-    if (grant != null) {
-      grant.close();
+  private static void giveUp(CompletableFuture<Grant> request) {
+    if (!request.cancel(false) && !request.isCompletedExceptionally()) {
+      Grant grant = request.join(); // the caller has got the lock at the same time
+      if (grant != null) {
+        grant.close();
+      }
     }
   }
 

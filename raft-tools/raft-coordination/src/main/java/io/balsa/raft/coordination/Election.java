@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Elects one process of the cluster for a task. The election is independent of the leader of the
@@ -39,7 +40,9 @@ public final class Election {
    * @throws ClosedException if the {@link Coordination} is closed
    */
   public void whenElected(Grant.Task task) {
-    coordination.start(new Thread(() -> compete(task), "balsa-election-" + name));
+    Consumer<Grant.Task> compete = this::compete;
+    coordination.start(
+        new Thread(() -> CallbackGuard.untilDone(compete, task), "balsa-election-" + name));
   }
 
   ClusterLock lock() {

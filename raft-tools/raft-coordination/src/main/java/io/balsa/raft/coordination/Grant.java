@@ -38,6 +38,9 @@ public final class Grant implements AutoCloseable {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(Grant.class);
 
+  /** Not a constant of the compiler, whose first use would need memory. */
+  private static final String ACTION_FAILED = String.valueOf("an action of Grant.onLost failed");
+
   private enum State {
     HELD,
     LOST,
@@ -139,7 +142,9 @@ public final class Grant implements AutoCloseable {
     boolean isLost = end(State.LOST);
     if (isLost) {
       session.lockLost();
-      lossActions.forEach(this::run);
+      for (int i = 0; i < lossActions.size(); i++) { // needs no memory, unlike an iterator
+        run(lossActions.get(i));
+      }
     }
     return isLost;
   }
@@ -149,7 +154,7 @@ public final class Grant implements AutoCloseable {
     try {
       action.run();
     } catch (Throwable e) {
-      LOG.error("an action for the loss of {} failed", this, e);
+      LOG.error(ACTION_FAILED, e);
     }
   }
 
@@ -199,10 +204,22 @@ public final class Grant implements AutoCloseable {
         return;
       }
     }
-    if (lose()) {
-      LOG.warn("this process has lost {}, because the time limit of the grant is over", this);
-      release(Duration.ZERO);
+    // The actions come before the release, but must not prevent it if they block.
+    Future<?> late = session.access().schedule(RequestSender.RETRY_DELAY, this::releaseAtLimit);
+    boolean isLost = lose();
+    if (late.cancel(false) && isLost) {
+      releaseAtLimit();
     }
+  }
+
+  private void releaseAtLimit() {
+    synchronized (this) {
+      if (state != State.LOST) { // closed at the same time
+        return;
+      }
+    }
+    release(Duration.ZERO);
+    LOG.warn("this process has lost {}, because the time limit of the grant is over", this);
   }
 
   private void release(Duration delay) {

@@ -128,7 +128,7 @@ public final class LocalCoordination {
         return timer.getValue();
       }
     }
-    time = end;
+    time = end.compareTo(time) > 0 ? end : time; // a task may have let more time pass
     return null;
   }
 

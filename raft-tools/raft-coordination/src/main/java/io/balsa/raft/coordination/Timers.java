@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -44,6 +45,8 @@ final class Timers {
   }
 
   synchronized void addUser(Object user) {
+    // Starts the timer thread of the JDK, so that orTimeout cannot fail and abandon a request.
+    new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.SECONDS);
     users.add(user);
     keepThreads();
   }
@@ -76,7 +79,8 @@ final class Timers {
     } catch (OutOfMemoryError e) {
       if (!isLate) {
         LOG.warn(
-            "retries and time limits of locks and watches wait for a thread: {}", e.toString());
+            "retries and time limits of locks and watches wait for a thread or memory: {}",
+            e.toString());
       }
       isLate = true;
       throw e;

@@ -130,6 +130,36 @@ class GrantTest {
   }
 
   @Test
+  void actionThatBlocksAtTheLimitDoesNotKeepTheLock() throws Exception {
+    Grant grant = acquire(ann);
+    CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
+    List<Boolean> wasFree = new ArrayList<>();
+    grant.onLost(
+        () -> {
+          wasFree.add(next.isDone());
+          cluster.advance(MINUTE);
+          wasFree.add(next.isDone());
+        });
+    grant.limit(MINUTE);
+    cluster.advance(MINUTE);
+    assertThat(wasFree).containsExactly(false, true);
+  }
+
+  /** Otherwise, the request would get the lock later, and keep it for ever. */
+  @Test
+  void callerWithoutMemoryGivesUpItsRequest() {
+    CompletableFuture<Grant> request =
+        new CompletableFuture<>() {
+          @Override
+          public Grant get(long timeout, TimeUnit unit) {
+            throw new OutOfMemoryError("on purpose");
+          }
+        };
+    assertThatThrownBy(() -> ClusterLock.await(request, MINUTE)).hasMessage("on purpose");
+    assertThat(request).isCancelled();
+  }
+
+  @Test
   void countsLocks() throws Exception {
     Grant first = acquire(ann);
     CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
