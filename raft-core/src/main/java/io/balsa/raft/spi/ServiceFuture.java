@@ -38,6 +38,10 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   private static final AtomicReferenceFieldUpdater<ServiceFuture, Object> RECEIVER =
       AtomicReferenceFieldUpdater.newUpdater(ServiceFuture.class, Object.class, "receiver");
 
+  static {
+    LockSupport.parkNanos(0); // loads the class while there is memory for that
+  }
+
   private final Executor callbacks;
 
   /**

@@ -24,6 +24,10 @@ record CallbackGuard(Consumer<Throwable> handler) {
   private static final Class<?> WRAPPER = CompletionException.class;
   private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
 
+  static {
+    LockSupport.parkNanos(0); // loads the class while there is memory for that
+  }
+
   /** Runs a callback now. */
   void run(Runnable callback) {
     try {

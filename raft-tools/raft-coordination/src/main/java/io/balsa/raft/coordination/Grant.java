@@ -51,6 +51,10 @@ public final class Grant implements AutoCloseable {
   private final String lock;
   private final long claim;
   private final long token;
+
+  /** Calls {@link #lose}. Created in advance, because memory may be exhausted at the loss. */
+  final Runnable loss = this::lose;
+
   private final List<Runnable> lossActions = new ArrayList<>();
   private State state = State.HELD;
 

@@ -64,7 +64,9 @@ final class GrantSession {
       lost = List.copyOf(grants);
     }
     session.close(); // the cluster may still have it
-    lost.forEach(grant -> session.onEnd(grant::lose)); // a blocked action delays no other
+    for (Grant grant : lost) {
+      session.onEnd(grant.loss); // a blocked action delays no other
+    }
     synchronized (this) {
       grants.clear();
     }
