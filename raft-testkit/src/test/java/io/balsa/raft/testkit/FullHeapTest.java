@@ -6,6 +6,8 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.coordination.Coordination;
+import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +37,51 @@ class FullHeapTest {
 
   @RepeatedTest(10)
   void cl05_nodesAndClientWorkOrHaveFailedAfterwards(@TempDir Path directory) throws Exception {
+    runProcess(FullHeapTest.class, directory.toString());
+  }
+
+  /** A process without a node has loaded fewer classes, and the first use of one needs memory. */
+  @RepeatedTest(5)
+  void electedTaskOfAClientIsInterruptedAndElectedAgain(@TempDir Path directory) throws Exception {
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    try (RaftNode<?> node =
+        RaftNode.builder("n1", new CoordinationState())
+            .members("n1=" + transport.address())
+            .storage(FileStorage.open(directory))
+            .transport(transport)
+            .start()) {
+      node.ready().join();
+      runProcess(Candidate.class, transport.address());
+    }
+  }
+
+  /** Keeps the heap full until its session has ended. */
+  static final class Candidate {
+    public static void main(String[] args) throws Exception {
+      RaftClient client = RaftClient.builder(args[0]).insecure().open();
+      Semaphore starts = new Semaphore(0);
+      Semaphore ends = new Semaphore(0);
+      Coordination.connect(client)
+          .election("e")
+          .whenElected(
+              grant -> {
+                starts.release();
+                try {
+                  new CountDownLatch(1).await();
+                } finally {
+                  ends.release();
+                }
+              });
+      starts.acquire();
+      fillHeap(Duration.ofSeconds(9).toNanos());
+      boolean works =
+          ends.tryAcquire(30, TimeUnit.SECONDS)
+              && (starts.tryAcquire(30, TimeUnit.SECONDS) || !client.isOpen());
+      Runtime.getRuntime().halt(works ? 0 : 1);
+    }
+  }
+
+  private static void runProcess(Class<?> main, String argument) throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -40,8 +89,8 @@ class FullHeapTest {
                 "-XX:+UseG1GC",
                 "-cp",
                 System.getProperty("java.class.path"),
-                FullHeapTest.class.getName(),
-                directory.toString())
+                main.getName(),
+                argument)
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
