@@ -456,8 +456,8 @@ final class ProcessSession implements Session {
         new OutcomeUnknownException("the command had no result within its timeout"));
     boolean isLate;
     synchronized (this) {
-      isLate = before - openingDeadline >= 0;
-      isOpening &= !isLate;
+      isOpening &= before - openingDeadline < 0;
+      isLate = promised != null && before - openingDeadline >= 0;
     }
     if (isLate) {
       failOpening();

@@ -21,6 +21,9 @@ interface ClientThread {
   /** Runs a task when this thread has ended, for example after an error. */
   void whenEnded(Runnable task);
 
+  /** Logs a problem, and its repetitions rarely. */
+  default void warn(String problem) {}
+
   /** Returns false once this thread has ended. */
   default boolean isRunning() {
     return true;

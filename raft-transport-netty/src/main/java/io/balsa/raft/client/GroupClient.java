@@ -96,8 +96,12 @@ final class GroupClient {
 
   private void tick() {
     try {
+      String outage = dispatcher.outage(); // watches and locks retry without telling their callers
       dispatcher.onTick();
       sessions.tick();
+      if (outage != null) {
+        thread.warn("requests have found no leader for 10 s: " + outage);
+      }
     } finally {
       scheduleTick();
     }

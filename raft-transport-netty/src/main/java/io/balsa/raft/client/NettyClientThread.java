@@ -7,19 +7,24 @@ import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.internal.NodeConnection;
+import io.balsa.raft.transport.netty.internal.RateLimitedLog;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /** Runs a client on the thread of a reactor. */
-record NettyClientThread(Reactor reactor, CallbackThreads callbacks) implements ClientThread {
+record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimitedLog log)
+    implements ClientThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   NettyClientThread(Reactor reactor) {
-    this(reactor, new CallbackThreads(reactor, DaemonThreads.named("balsa-client-callbacks")));
+    this(
+        reactor,
+        new CallbackThreads(reactor, DaemonThreads.named("balsa-client-callbacks")),
+        new RateLimitedLog(LOG, System::nanoTime, "client"));
     reactor.whenEnded(
         () -> {
           if (!reactor.isClosed()) {
@@ -51,6 +56,11 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks) implements 
   @Override
   public void whenEnded(Runnable task) {
     reactor.whenEnded(task);
+  }
+
+  @Override
+  public void warn(String problem) {
+    log.warn("{}", problem);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.transport.netty.codec.Welcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 final class RequestDispatcher implements ResponseReceiver {
+  private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final LongSupplier nanoTime;
   private final LeaderConnection leader;
@@ -37,6 +39,9 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** After a refusal, no requests are sent during this pause. */
   private final RetryPause pause;
+
+  /** The latest time with a leader, without requests, or with a report. */
+  private long quietAt;
 
   private UUID clusterId;
 
@@ -62,6 +67,7 @@ final class RequestDispatcher implements ResponseReceiver {
     this.endSessions = endSessions;
     this.leader =
         new LeaderConnection(connector, this, addresses, acceptsFollowers, nanoTime, random);
+    this.quietAt = nanoTime.getAsLong();
     this.pause = new RetryPause(nanoTime.getAsLong(), random);
   }
 
@@ -98,6 +104,20 @@ final class RequestDispatcher implements ResponseReceiver {
               : closedBy);
     }
     leader.close();
+  }
+
+  /**
+   * Returns the reason if requests have found no leader for 10 seconds, otherwise null. The next
+   * reason follows after the same time. Called at each tick.
+   */
+  String outage() {
+    long now = nanoTime.getAsLong();
+    boolean isSearching = !leader.isReady() && !requests.isEmpty();
+    if (isSearching && now - quietAt < OUTAGE_NANOS) {
+      return null;
+    }
+    quietAt = now;
+    return isSearching ? leader.lastError() : null;
   }
 
   ReadToken token() {

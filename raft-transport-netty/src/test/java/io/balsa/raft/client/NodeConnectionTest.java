@@ -182,6 +182,18 @@ class NodeConnectionTest {
   }
 
   /** For example, a class could not be loaded, because there were no file descriptors. */
+  /** Each later step could need a class, so a probe must be able to ask for a restart. */
+  @Test
+  void clientEndsWithoutMetaspace() {
+    NettyClientThread thread = new NettyClientThread(reactor);
+    thread.execute(
+        () -> {
+          throw new OutOfMemoryError("Metaspace");
+        });
+    TestNode.until(() -> !thread.isRunning());
+    thread.close();
+  }
+
   @Test
   void cl05_endsRequestOfAdministratorAfterEndOfThread() throws InterruptedException {
     NettyClientThread thread = new NettyClientThread(reactor);

@@ -146,6 +146,11 @@ class RequestDispatcherTest {
     }
 
     @Override
+    public void warn(String problem) {
+      warnings.add(problem);
+    }
+
+    @Override
     public String failure() {
       return "no memory";
     }
@@ -176,6 +181,7 @@ class RequestDispatcherTest {
   private final TestConnector connector = new TestConnector();
   private final TestThread thread = new TestThread();
   private final RaftClient client = client(false, "a:1", "b:1", "c:1");
+  private final List<String> warnings = new ArrayList<>();
   private final List<Object> results = new ArrayList<>();
 
   private RaftClient client(boolean acceptsFollowers, String... addresses) {
@@ -262,6 +268,19 @@ class RequestDispatcherTest {
 
   private static ClientResponse.Failed failed(Failure problem) {
     return new ClientResponse.Failed(problem, "test");
+  }
+
+  /** The caller of a watch gets no failure, so only the log can name the reason. */
+  @Test
+  void logsWhyRequestsFindNoLeader() {
+    advance(Duration.ofHours(1));
+    readWhen();
+    connector.client.onDisconnected("Too many open files");
+    advance(Duration.ofSeconds(1));
+    assertThat(warnings).isEmpty();
+    advance(Duration.ofSeconds(9));
+    advance(Duration.ofSeconds(1));
+    assertThat(warnings).singleElement().asString().contains("Too many open files");
   }
 
   @Test

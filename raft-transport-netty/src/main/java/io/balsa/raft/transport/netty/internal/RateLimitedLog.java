@@ -48,7 +48,7 @@ public final class RateLimitedLog {
     periodStart = nanoTime.getAsLong();
   }
 
-  void warn(String format, Object... arguments) {
+  public void warn(String format, Object... arguments) {
     log(Level.WARN, MessageFormatter.arrayFormat(format, arguments).getMessage());
   }
 

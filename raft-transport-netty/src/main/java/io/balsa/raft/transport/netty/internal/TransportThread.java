@@ -38,6 +38,9 @@ class TransportThread {
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> FATAL = LinkageError.class;
 
+  /** The message of this {@link OutOfMemoryError}. A literal would need memory at its first use. */
+  private static final String NO_METASPACE = String.valueOf("Metaspace");
+
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
 
@@ -161,14 +164,16 @@ class TransportThread {
 
   /**
    * Logs an error that no code expects. A class that could not be loaded, for example without file
-   * descriptors, is never loaded again. So the event loop ends after such an error.
+   * descriptors, is never loaded again. So the event loop ends after such an error, and also if the
+   * JVM has no room for more classes.
    */
   final void logAndEndIfFatal(Throwable error) {
     if (error instanceof RejectedExecutionException && isEnding()) {
       return; // follows from the end, for each connection and group
     }
     LOG.error(problem, error);
-    if (FATAL.isInstance(error)) {
+    if (FATAL.isInstance(error) || NO_METASPACE.equals(error.getMessage())) {
+      isRunning = false; // first, because the next steps may need classes
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
