@@ -26,6 +26,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.LogStore;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
@@ -157,6 +158,7 @@ public final class NodeLoop {
       health.onSuspended(diverged);
     }
     publish();
+    MetaspaceReserve.take();
     failedStatus(new OutOfMemoryError()); // the first call needs memory for classes
   }
 
@@ -576,6 +578,7 @@ public final class NodeLoop {
    */
   void failWith(Throwable thrown) {
     error = error == null ? thrown : error;
+    MetaspaceReserve.releaseAfter(thrown);
   }
 
   /** Ends the requests that are left. Called after the end of the event loop and the applier. */

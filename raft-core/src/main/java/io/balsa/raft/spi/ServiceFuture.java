@@ -87,6 +87,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
         finish(failure == null ? () -> complete(value) : () -> failNow(failure));
         return;
       } catch (OutOfMemoryError e) {
+        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

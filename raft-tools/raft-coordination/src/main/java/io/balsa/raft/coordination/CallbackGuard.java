@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.spi.MetaspaceReserve;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +27,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
 
   static {
     LockSupport.parkNanos(0); // loads the class while there is memory for that
+    MetaspaceReserve.take();
   }
 
   /** Runs a callback now. */
@@ -102,6 +104,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
         if (!NO_MEMORY.isInstance(e) && !NO_MEMORY.isInstance(e.getCause())) {
           throw e;
         }
+        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * user.
  */
 public final class ClusterLock {
-  private static final Duration UNLIMITED = Duration.ofSeconds(Long.MAX_VALUE);
+  static final Duration UNLIMITED = Duration.ofSeconds(Long.MAX_VALUE);
   private static final Consumer<Future<?>> CANCEL = request -> request.cancel(false);
   private static final Consumer<CompletableFuture<Grant>> GIVE_UP = ClusterLock::giveUp;
 
@@ -102,12 +102,18 @@ public final class ClusterLock {
     return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
   }
 
-  /** Waits also if the thread is interrupted, and preserves its interrupt status. */
-  static @Nullable Grant join(CompletableFuture<@Nullable Grant> request) {
+  /** Like {@link #await}, but waits also if the thread is interrupted, and preserves its status. */
+  static @Nullable Grant awaitUninterruptibly(CompletableFuture<Grant> request, Duration limit) {
     try {
+      if (!limit.equals(UNLIMITED)) {
+        request.completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS);
+      }
       return request.join();
     } catch (CompletionException e) {
       throw unchecked(e.getCause());
+    } catch (Error e) {
+      CallbackGuard.untilDone(GIVE_UP, request);
+      throw e;
     }
   }
 

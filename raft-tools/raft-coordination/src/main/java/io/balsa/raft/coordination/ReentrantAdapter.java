@@ -44,7 +44,12 @@ final class ReentrantAdapter implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      owners.ownerships.put(key(), new Ownership(grant));
+      try {
+        owners.ownerships.put(key(), new Ownership(grant));
+      } catch (Error e) { // the caller will not unlock
+        grant.close();
+        throw e;
+      }
     }
     return grant != null;
   }
@@ -63,7 +68,7 @@ final class ReentrantAdapter implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      own(ClusterLock.join(lock.acquireAsync()));
+      own(ClusterLock.awaitUninterruptibly(lock.acquireAsync(), ClusterLock.UNLIMITED));
     }
   }
 
@@ -80,10 +85,8 @@ final class ReentrantAdapter implements Lock {
     return hasOwnership()
         ? reenterOrEnd()
         : own(
-            ClusterLock.join(
-                lock.tryAcquireAsync()
-                    .completeOnTimeout(
-                        null, Coordination.SHORTEST_SESSION.toSeconds(), TimeUnit.SECONDS)));
+            ClusterLock.awaitUninterruptibly(
+                lock.tryAcquireAsync(), Coordination.SHORTEST_SESSION));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Session;
 import java.lang.reflect.Proxy;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A process has no memory for some steps in a row. The tests try each position of these steps. */
@@ -107,6 +109,22 @@ class LackOfMemoryTest {
           assertThat(other.tryAcquireAsync().join()).as(position()).isNotNull();
           assertThat(process.lockStatistics().waiting()).as(position()).isZero();
         });
+  }
+
+  @Test
+  void callerWithoutMemoryForItsTimerLeavesNoGrant() {
+    cluster = new LocalCoordination();
+    CompletableFuture<Grant> request =
+        new CompletableFuture<>() {
+          @Override
+          public CompletableFuture<Grant> completeOnTimeout(Grant none, long time, TimeUnit unit) {
+            throw new OutOfMemoryError("on purpose");
+          }
+        };
+    request.complete(cluster.connect().lock("l").acquireAsync().join());
+    assertThatThrownBy(() -> ClusterLock.awaitUninterruptibly(request, Duration.ofSeconds(1)))
+        .isInstanceOf(OutOfMemoryError.class);
+    assertThat(cluster.connect().lock("l").tryAcquireAsync().join()).isNotNull();
   }
 
   @Test

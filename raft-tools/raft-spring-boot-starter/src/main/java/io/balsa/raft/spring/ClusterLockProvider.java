@@ -4,6 +4,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -41,12 +42,15 @@ final class ClusterLockProvider implements LockProvider {
 
   /** Returns null if another process has the lock, or if the cluster does not respond. */
   private @Nullable Grant acquire(String name) {
+    CompletableFuture<@Nullable Grant> request = coordination.lock(name).tryAcquireAsync();
     try {
-      return coordination
-          .lock(name)
-          .tryAcquireAsync()
-          .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
-          .join();
+      return request.orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
+    } catch (Error e) { // a grant without a caller would keep the lock for ever
+      request.complete(null); // needs no memory, unlike a cancellation
+      if (!request.isCompletedExceptionally() && request.join() != null) {
+        request.join().close();
+      }
+      throw e;
     } catch (CompletionException e) {
       String reason =
           e.getCause() instanceof RaftException failure

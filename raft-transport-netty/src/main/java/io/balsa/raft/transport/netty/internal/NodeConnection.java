@@ -129,7 +129,7 @@ public final class NodeConnection {
   }
 
   public boolean isWritable() {
-    return channel.isWritable();
+    return channel != null && channel.isWritable(); // an error may have prevented the connection
   }
 
   Channel channel() {

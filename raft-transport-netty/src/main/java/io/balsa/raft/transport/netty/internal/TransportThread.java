@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
@@ -38,9 +39,6 @@ class TransportThread {
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> FATAL = LinkageError.class;
 
-  /** The message of this {@link OutOfMemoryError}. A literal would need memory at its first use. */
-  private static final String NO_METASPACE = String.valueOf("Metaspace");
-
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
 
@@ -66,6 +64,7 @@ class TransportThread {
   private volatile String failure = "probably, the process had no memory left (see the log)";
 
   TransportThread(String name) {
+    MetaspaceReserve.take();
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
@@ -110,6 +109,7 @@ class TransportThread {
     try {
       eventLoop.run();
     } catch (Throwable e) {
+      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
     isRunning = false;
@@ -129,6 +129,7 @@ class TransportThread {
       lastTasks.removeIf(this::isDone);
       run(lateTasks.size(), lateTasks::poll);
     } catch (Throwable e) {
+      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
   }
@@ -171,8 +172,9 @@ class TransportThread {
     if (error instanceof RejectedExecutionException && isEnding()) {
       return; // follows from the end, for each connection and group
     }
+    boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
     LOG.error(problem, error);
-    if (FATAL.isInstance(error) || NO_METASPACE.equals(error.getMessage())) {
+    if (isMetaspaceFull || FATAL.isInstance(error)) {
       isRunning = false; // first, because the next steps may need classes
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
