@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.Principal;
+import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class Authorizations {
     this.reactor = reactor;
     this.security = security;
     this.limit = limit;
-    this.threads = DaemonThreads.pool(threadName, MAX_THREADS);
+    this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
     if (security.isTls()) {
       reactor.repeat(() -> decisions.values().removeIf(CompletableFuture::isDone), VALIDITY);
     }

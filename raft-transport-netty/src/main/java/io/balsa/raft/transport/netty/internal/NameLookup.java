@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -19,7 +20,6 @@ import java.util.concurrent.RejectedExecutionException;
  *   <li>A node finds a peer again that has moved to another address, because each look-up asks the
  *       resolver. The addresses of the latest success are used only if a look-up fails.
  *   <li>The returned future reports all errors, for any kind of address.
- *   <li>The threads for look-ups end after a short time without work.
  * </ul>
  */
 public final class NameLookup {
@@ -37,7 +37,7 @@ public final class NameLookup {
 
   public NameLookup(Resolver resolver, String threadName) {
     this.resolver = resolver;
-    this.threads = DaemonThreads.pool(threadName, MAX_THREADS);
+    this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
   }
 
   /**
