@@ -58,14 +58,18 @@ final class ClosedLog extends LogState {
 
   @Override
   boolean propose(List<Proposal> waiting) {
-    waiting.forEach(proposal -> proposal.failed(refusal));
+    for (Proposal proposal : waiting) { // a lambda would need metaspace
+      proposal.failed(refusal);
+    }
     waiting.clear();
     return true;
   }
 
   @Override
   void read(List<ReadRequest<?>> requests, boolean byLease) {
-    requests.forEach(read -> read.failed(refusal));
+    for (ReadRequest<?> read : requests) {
+      read.failed(refusal);
+    }
   }
 
   @Override

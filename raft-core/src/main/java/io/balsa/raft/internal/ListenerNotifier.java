@@ -80,6 +80,17 @@ public final class ListenerNotifier {
     recipients.forEach(Recipient::notifySoon);
   }
 
+  /** Returns the reason why a listener does not know the latest state, or an empty string. */
+  String problem() {
+    for (int i = 0; i < recipients.size(); i++) {
+      if (recipients.get(i).hasFailed) {
+        return "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
+            + " listener again until it succeeds";
+      }
+    }
+    return "";
+  }
+
   private final class Recipient {
     private final RaftListener listener;
 
@@ -99,7 +110,7 @@ public final class ListenerNotifier {
     private NodeStatus.Health health;
 
     /** Whether the latest call had no memory. */
-    private boolean hasFailed;
+    private volatile boolean hasFailed;
 
     Recipient(RaftListener listener) {
       this.listener = listener;

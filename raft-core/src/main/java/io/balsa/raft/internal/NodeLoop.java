@@ -202,13 +202,15 @@ public final class NodeLoop {
   }
 
   /**
-   * Informs the listeners that do not know the latest state. Ends the leadership for them while the
-   * event loop is silent, because the other nodes have a new leader by then. When the event loop
-   * continues, it publishes its own state again. Called periodically by a thread for callbacks.
+   * Informs the listeners that do not know the latest state. Ends the leadership for them, and old
+   * sessions, while the event loop is silent, because other nodes have taken over by then. When the
+   * event loop continues, it publishes its own state again. Called periodically by a thread for
+   * callbacks.
    */
   public void checkListeners() {
     if (isSilent() || error != null) {
       listeners.update(0, status());
+      context.sessions().endUnconfirmed();
       mailbox.wakeReader(); // a node at rest has no ticks
     }
     listeners.repeat();
@@ -392,7 +394,7 @@ public final class NodeLoop {
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
     health.tick(
         ticks,
-        callbackProblem,
+        callbackProblem.isEmpty() ? listeners.problem() : callbackProblem,
         context.applier().state.sessions().problem(),
         requests.cutOffReason(log, now),
         log.snapshotProblem());
@@ -640,8 +642,10 @@ public final class NodeLoop {
   private NodeStatus.Health currentHealth() {
     String waitingFor = membership.waitingFor();
     if (!waitingFor.isEmpty()) {
+      String own = health.current().problem(); // for example, a new node cannot store a snapshot
       return new NodeStatus.Health(
-          NodeStatus.State.WAITING, waitingFor + requests.missingConnections());
+          NodeStatus.State.WAITING,
+          (own.isEmpty() ? "" : own + "; ") + waitingFor + requests.missingConnections());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

@@ -149,21 +149,37 @@ public class BackgroundLogger {
         FormattingTuple line = MessageFormatter.arrayFormat(text, values);
         Runnable task = () -> write(level, line.getMessage(), line.getThrowable());
         DROPPED.addAndGet(WRITER.getQueue().offer(task) ? 0 : 1);
-        writeWaiting();
+        startWriter();
       }
     } catch (Throwable e) { // for example, there is no memory for the line
       DROPPED.incrementAndGet();
     }
   }
 
-  /** Writes the lines for which no thread could be started. A node calls this periodically. */
-  public static void writeWaiting() {
+  /** Returns false if lines wait, and no thread can be started. */
+  private static boolean startWriter() {
     try {
       if (!WRITER.getQueue().isEmpty()) {
         WRITER.prestartCoreThread();
       }
+      return true;
     } catch (OutOfMemoryError e) {
-      return; // no thread can be started, so the lines wait for the next call
+      return false;
+    }
+  }
+
+  /**
+   * Writes the waiting lines on the thread of the caller if no other thread can be started. A node
+   * calls this periodically, on a thread that may block.
+   */
+  public static void writeWaiting() {
+    if (!startWriter()) {
+      for (int left = WRITER.getQueue().size(); left > 0; left--) {
+        Runnable line = WRITER.getQueue().poll();
+        if (line != null) {
+          line.run();
+        }
+      }
     }
   }
 
@@ -175,7 +191,7 @@ public class BackgroundLogger {
     if (WRITER.getQueue().isEmpty()) {
       WRITER.getQueue().offer(() -> {});
     }
-    writeWaiting();
+    startWriter();
   }
 
   /** Calls only methods that SLF4J 1.7 has, too. */

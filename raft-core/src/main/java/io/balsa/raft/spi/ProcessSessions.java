@@ -152,6 +152,15 @@ public final class ProcessSessions {
     }
   }
 
+  /** Ends the sessions that the cluster may have ended. For the time in which no ticks come. */
+  public void endUnconfirmed() {
+    for (ProcessSession session : sessions) {
+      if (session.wasOpened()) {
+        session.isOpen();
+      }
+    }
+  }
+
   /** Asks the cluster to end all sessions, without waiting for their commands. */
   public void closeInCluster() {
     sessions.forEach(ProcessSession::closeInCluster);

@@ -84,7 +84,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   private void finish(T value, Throwable failure) {
     while (true) {
       try {
-        finish(failure == null ? () -> complete(value) : () -> failNow(failure));
+        finish(() -> finishNow(value, failure)); // one lambda, whose class exists before a failure
         return;
       } catch (OutOfMemoryError e) {
         MetaspaceReserve.releaseAfter(e);
@@ -93,7 +93,11 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     }
   }
 
-  private void failNow(Throwable failure) {
+  private void finishNow(T value, Throwable failure) {
+    if (failure == null) {
+      complete(value);
+      return;
+    }
     while (!isDone()) {
       try {
         completeExceptionally(failure);

@@ -152,7 +152,7 @@ class BackgroundLoggerTest {
 
   /** The lines name the cause of the lack, for example a service with too many threads. */
   @Test
-  void keepsLinesUntilAThreadIsFree() {
+  void callerWritesTheLinesWhileNoThreadIsFree() {
     ThreadPoolExecutor writer = BackgroundLogger.WRITER;
     ThreadFactory threads = writer.getThreadFactory();
     writer.setKeepAliveTime(1, TimeUnit.MICROSECONDS);
@@ -167,13 +167,10 @@ class BackgroundLoggerTest {
           });
       log.warn("no thread is free");
       assertThat(BackgroundLogger.flush(SECONDS)).isFalse();
+      BackgroundLogger.writeWaiting();
     } finally {
       writer.setThreadFactory(threads);
       writer.setKeepAliveTime(1, TimeUnit.SECONDS);
-    }
-    BackgroundLogger.writeWaiting();
-    while (lines.isEmpty()) {
-      Thread.yield();
     }
     assertThat(lines).containsExactly("WARN no thread is free");
   }

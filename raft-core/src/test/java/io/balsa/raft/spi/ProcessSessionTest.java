@@ -80,6 +80,18 @@ class ProcessSessionTest {
     assertThat(propose(Fault.NONE)).isCompleted();
   }
 
+  /** For example, the event loop of the node has no memory, while a task has a lock. */
+  @Test
+  void sessionEndsWithoutTicks() {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    sessions.open(Duration.ofMinutes(1), clock.deadline()).join().onEnd(() -> ended.complete(null));
+    sessions.endUnconfirmed();
+    assertThat(ended).isNotDone();
+    now += Duration.ofMinutes(1).toNanos();
+    sessions.endUnconfirmed();
+    assertThat(ended).isDone();
+  }
+
   /** The first caller may close its node next, which would refuse the request of another thread. */
   @Test
   void firstCallerOfCloseEndsTheSessionInTheCluster() {

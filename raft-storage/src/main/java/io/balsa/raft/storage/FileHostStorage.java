@@ -155,7 +155,10 @@ public final class FileHostStorage implements HostStorage {
   private void checkIsClosed(String group) throws StorageException {
     if (open.contains(group)) {
       throw new StorageException(
-          directory.path() + ": group " + group + " is already open. Close it first");
+          directory.path()
+              + ": group "
+              + group
+              + " is already open. Close it first. If it is closed, the disk does not respond yet");
     }
   }
 

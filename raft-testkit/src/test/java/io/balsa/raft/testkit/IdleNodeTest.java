@@ -63,6 +63,10 @@ class IdleNodeTest {
       calls.set(0);
       runFor(10);
       assertThat(calls.get()).as("once in each step of the clock").isBetween(900, 1100);
+      assertThat(node.status().health().problem()).contains("a listener has no memory or thread");
+      calls.set(10_000);
+      runFor(1);
+      assertThat(node.status().health().problem()).isEmpty();
     }
   }
 

@@ -63,10 +63,10 @@ final class GrantSession {
       hasEnded = true;
       lost = List.copyOf(grants);
     }
-    session.close(); // the cluster may still have it
-    for (Grant grant : lost) {
+    for (Grant grant : lost) { // first, because it needs no new class
       session.onEnd(grant.loss); // a blocked action delays no other
     }
+    session.close(); // the cluster may still have it
     synchronized (this) {
       grants.clear();
     }

@@ -96,9 +96,9 @@ public final class FrameDecoder {
     if (type == Message.AppendEntries.class) {
       return appendEntries();
     } else if (type == Packet.Proposals.class) {
-      return new Packet.Proposals(items("proposals", this::proposal));
+      return new Packet.Proposals(items(this::proposal));
     } else if (type == Packet.Outcomes.class) {
-      return new Packet.Outcomes(items("outcomes", this::outcome));
+      return new Packet.Outcomes(items(this::outcome));
     }
     return RecordCodec.read(type, in);
   }
@@ -174,11 +174,11 @@ public final class FrameDecoder {
     T read() throws MalformedFrameException;
   }
 
-  private <T> List<T> items(String name, ItemReader<T> reader) throws IOException {
+  private <T> List<T> items(ItemReader<T> reader) throws IOException {
     List<T> items = new ArrayList<>(capacity());
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == (1 << 3 | MessageWriter.LENGTH_DELIMITED)) {
-        require(items.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " " + name);
+        require(items.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " proposals or outcomes");
         readItem();
         items.add(reader.read());
       } else {

@@ -320,8 +320,9 @@ public final class RecordCodec {
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       int position = (tag >>> 3) - 1;
       if ((tag & 7) == MessageWriter.LENGTH_DELIMITED && position < choices.size()) {
-        MalformedFrameException.require(
-            value == null, "two messages in one " + type.getSimpleName());
+        if (value != null) {
+          throw new MalformedFrameException("two messages in one " + type.getSimpleName());
+        }
         int outer = enter(in);
         value = type.cast(reader.read(choices.get(position), in));
         in.popLimit(outer);
@@ -330,7 +331,9 @@ public final class RecordCodec {
         isUnknown = true;
       }
     }
-    MalformedFrameException.require(value != null || isUnknown, "missing " + type.getSimpleName());
+    if (value == null && !isUnknown) {
+      throw new MalformedFrameException("missing " + type.getSimpleName());
+    }
     return value;
   }
 

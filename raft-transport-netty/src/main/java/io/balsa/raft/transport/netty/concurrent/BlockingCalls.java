@@ -20,13 +20,18 @@ public final class BlockingCalls extends ThreadPoolExecutor {
     allowCoreThreadTimeOut(true);
   }
 
-  /** The call must not throw. */
-  @Override
-  public synchronized void execute(Runnable call) {
+  /** Starts the thread that remains, unless it runs. */
+  public synchronized void start() {
     if (!hasKeptThread) {
       super.execute(this::runQueuedCalls);
       hasKeptThread = true;
     }
+  }
+
+  /** The call must not throw. */
+  @Override
+  public void execute(Runnable call) {
+    start();
     try {
       super.execute(call);
     } catch (OutOfMemoryError e) { // no thread is left

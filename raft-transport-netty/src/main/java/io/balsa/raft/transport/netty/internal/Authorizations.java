@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 
 /**
@@ -33,7 +32,7 @@ final class Authorizations {
   private final Reactor reactor;
   private final Security security;
   private final Duration limit;
-  private final ExecutorService threads;
+  private final BlockingCalls threads;
   private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
@@ -43,6 +42,13 @@ final class Authorizations {
     this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
     if (security.isTls()) {
       reactor.repeat(() -> decisions.values().removeIf(CompletableFuture::isDone), VALIDITY);
+    }
+  }
+
+  /** Starts a thread in advance, because a later start may fail. */
+  void start() {
+    if (security.isTls()) {
+      threads.start();
     }
   }
 

@@ -135,6 +135,7 @@ public final class Reactor extends TransportThread {
    * @param initializer adds the handlers of an accepted connection
    */
   public ChannelFuture listen(InetSocketAddress address, Consumer<Channel> initializer) {
+    authorizations.start();
     return new ServerBootstrap()
         .group(group)
         .channelFactory(Listener::new)

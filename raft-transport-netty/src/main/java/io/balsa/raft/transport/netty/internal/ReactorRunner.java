@@ -37,10 +37,11 @@ public final class ReactorRunner implements Runner {
   @Override
   public void start(Runnable nodePoll) {
     poll = nodePoll;
-    reactor.repeat(this::run, period); // throws if the transport is closed, so that the start fails
+    Runnable run = this::run;
+    reactor.repeat(run, period); // throws if the transport is closed, so that the start fails
     reactor.repeatWhenEnded(
         () -> {
-          reactor.execute(this::run); // an error of the poll then ends only this poll
+          reactor.execute(run); // an error of the poll then ends only this poll
           return stopped;
         });
     task.request();

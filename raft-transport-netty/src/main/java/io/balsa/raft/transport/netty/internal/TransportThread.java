@@ -54,6 +54,11 @@ class TransportThread {
   /** The tasks that wait for the end of the event loop. Each is repeated until it returns true. */
   private final Queue<BooleanSupplier> lastTasks = new ConcurrentLinkedQueue<>();
 
+  // Created in advance, because the first use of a lambda needs metaspace.
+  private final Supplier<Runnable> nextLeft = tasks::pollLeft;
+  private final Supplier<Runnable> nextLate = lateTasks::poll;
+  private final Predicate<BooleanSupplier> runsToEnd = this::isDone;
+
   private final Thread thread;
   private volatile boolean closed;
   private volatile boolean isRunning = true;
@@ -125,9 +130,9 @@ class TransportThread {
   private void runLastTasks(long pauseNanos) {
     try {
       LockSupport.parkNanos(pauseNanos);
-      run(tasks.size(), tasks::pollLeft);
-      lastTasks.removeIf(this::isDone);
-      run(lateTasks.size(), lateTasks::poll);
+      run(tasks.size(), nextLeft);
+      lastTasks.removeIf(runsToEnd);
+      run(lateTasks.size(), nextLate);
     } catch (Throwable e) {
       MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
