@@ -1,6 +1,7 @@
 package io.balsa.raft.model;
 
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     up-to-date voter of higher priority. Elections ignore the priority.
  */
 public record Member(NodeId id, String address, @Nullable UUID incarnation, int priority) {
+  private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
   private static final int MAX_PRIORITY = 100;
   private static final int MAX_ADDRESS_LENGTH = 255;
 
@@ -128,7 +130,7 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
   }
 
   private static boolean isPort(String text) {
-    int port = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+    int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : 0;
     return port >= 1 && port <= 65_535;
   }
 

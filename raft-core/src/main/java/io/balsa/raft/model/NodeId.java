@@ -1,6 +1,7 @@
 package io.balsa.raft.model;
 
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The id of a node, unique in its cluster. A {@link Member} has the address of a node, which is
@@ -23,6 +24,17 @@ public record NodeId(String value) implements Comparable<NodeId> {
       throw new IllegalArgumentException(
           "node id must have 1 to 64 letters, digits, '.', '_' or '-': \"" + value + "\"");
     }
+  }
+
+  // The generated methods are slow until they are compiled, and each message needs them.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NodeId id && value.equals(id.value);
+  }
+
+  @Override
+  public int hashCode() {
+    return value.hashCode();
   }
 
   @Override

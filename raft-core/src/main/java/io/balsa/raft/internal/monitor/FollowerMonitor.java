@@ -34,7 +34,9 @@ public final class FollowerMonitor {
   }
 
   public void tick(Raft raft) {
-    followers = raft.followers().stream().map(p -> describe(raft, p)).toList();
+    List<FollowerProgress> progress = raft.followers();
+    followers =
+        progress.isEmpty() ? List.of() : progress.stream().map(p -> describe(raft, p)).toList();
     unreachable.removeIf(id -> followers.stream().noneMatch(f -> f.id().equals(id)));
     for (NodeStatus.Follower follower : followers) {
       NodeId id = follower.id();
