@@ -774,12 +774,12 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Sets the executor that completes the futures of this node and runs their callbacks. By
      * default, the node uses its own threads, and a callback that blocks delays other callbacks for
      * at most 1/25 of an election timeout, and no response to a client or to another node.
-     * Listeners always run on threads of the node.
+     * Listeners and {@link Session#onEnd} always run on threads of the node.
      *
      * @param executor runs one task for each request. A task that the executor refuses, or runs on
      *     the calling thread, runs on one of the node's threads for callbacks. The executor must
-     *     not discard tasks. If it begins none for two election timeouts, the status of the node
-     *     says so.
+     *     not discard tasks. If a task has not begun after two election timeouts, the status of the
+     *     node says so.
      * @return this
      */
     public Builder<M> callbackExecutor(Executor executor) {

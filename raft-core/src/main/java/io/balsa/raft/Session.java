@@ -71,8 +71,8 @@ public interface Session extends AutoCloseable {
 
   /**
    * Runs an action once when {@link #isOpen} becomes false, within 1/25 of an election timeout if
-   * the process runs. If the session has already ended, the action runs soon. The action runs like
-   * a callback of a future of the node.
+   * the process runs. If the session has already ended, the action runs soon. The action runs on a
+   * thread for callbacks, before the callbacks that wait, and never on a {@code callbackExecutor}.
    *
    * @param action for example interrupts a task that needs the session. The node logs its
    *     exceptions.

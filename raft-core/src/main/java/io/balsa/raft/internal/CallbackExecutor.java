@@ -7,8 +7,10 @@ import io.balsa.raft.internal.monitor.UserCodeMonitor;
 import io.balsa.raft.spi.Runner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,8 +25,9 @@ import java.util.function.Consumer;
  *       from one tick of the event loop to the next, other workers take over: first one, and twice
  *       as many at each further tick at which all are blocked. So some hundred blocked callbacks
  *       delay the others for a few ticks only. Afterwards, the threads of idle workers end.
- *   <li>With an executor of the service, each future is completed by its own task. Listeners do not
- *       use that executor, so that they learn of a lost leadership while it is blocked.
+ *   <li>With an executor of the service, each future is completed by its own task.
+ *   <li>Listeners and the ends of sessions wait neither for that executor nor for queued callbacks,
+ *       because they stop tasks that another node takes over.
  * </ul>
  */
 final class CallbackExecutor implements Executor {
@@ -32,14 +35,22 @@ final class CallbackExecutor implements Executor {
   /** The maximum number of workers that take over at one tick. */
   private static final int MAX_REPLACEMENTS = 64;
 
+  private static final String BACKLOG =
+      "callbacks take more time than one thread has, so futures of this node complete more than two"
+          + " election timeouts late; run long tasks on another executor";
   private static final String STALLED =
-      "the callbackExecutor has begun no task for two election timeouts, so futures of this node do"
-          + " not complete. Check whether its threads are blocked, and that it discards no tasks";
+      "the callbackExecutor has not begun a task for two election timeouts, so futures of this node"
+          + " complete late or never. Check whether its threads are blocked or too few. If it has"
+          + " discarded the task, restart the process with an executor that discards none";
 
   private final NodeSettings settings;
   private final EventRecorder events;
   private final Consumer<Runnable> asOwn;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+  /** The ends of a leadership or a session, which must not wait for other callbacks. */
+  private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
+
   private Runnable check = () -> {};
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
   private volatile Worker current;
@@ -51,16 +62,25 @@ final class CallbackExecutor implements Executor {
   /** Confined to the event loop: the ticks since other workers had to take over. */
   private long ticksInOrder;
 
-  /** The highest numbers of the tasks for the executor of the service: offered, accepted, begun. */
+  /** The number of the latest task for the executor of the service. */
   private final AtomicLong offered = new AtomicLong();
 
-  private final AtomicLong accepted = new AtomicLong();
-  private final AtomicLong begun = new AtomicLong();
+  /** The numbers of the tasks that this executor has not begun. */
+  private final NavigableSet<Long> unbegun = new ConcurrentSkipListSet<>();
 
-  /** Confined to the event loop: the last begun task at the last tick, and the ticks since it. */
-  private long begunAtLastTick;
+  /** Measures the wait in the queue: a task behind all others. */
+  private final Runnable marker = this::unmark;
 
-  private long ticksStalled;
+  private volatile boolean isMarked;
+
+  /** Whether the periodic task must run between two callbacks, because the poll does not end. */
+  private volatile boolean isCheckDue;
+
+  /** Confined to the event loop: the latest task for the service at the start of its delay. */
+  private long awaited;
+
+  private final Delay ownDelay = new Delay();
+  private final Delay serviceDelay = new Delay();
 
   private int workersStarted;
   private boolean lacksThreads;
@@ -104,12 +124,25 @@ final class CallbackExecutor implements Executor {
   @Override
   public void execute(Runnable completion) {
     Executor chosen = settings.callbackExecutor();
-    executeOnWorker(chosen == null ? completion : () -> dispatch(chosen, completion));
+    add(tasks, chosen == null ? completion : () -> dispatch(chosen, completion));
   }
 
-  /** Runs a task on a thread of the node; any thread may call this. */
-  void executeOnWorker(Runnable task) {
-    tasks.add(task);
+  /** Runs a task on a thread of the node, before waiting callbacks; any thread may call this. */
+  void executeFirst(Runnable task) {
+    add(urgent, task);
+  }
+
+  private boolean hasTasks() {
+    return !urgent.isEmpty() || !tasks.isEmpty();
+  }
+
+  private Runnable nextTask() {
+    Runnable first = urgent.poll();
+    return first == null ? tasks.poll() : first;
+  }
+
+  private void add(Queue<Runnable> queue, Runnable task) {
+    queue.add(task);
     if (stopped) {
       completeRest();
     } else if (current.thread != Thread.currentThread()) { // otherwise, its poll runs the task
@@ -123,7 +156,7 @@ final class CallbackExecutor implements Executor {
   private void completeRest() {
     ThreadState before = ThreadState.ofCurrentThread();
     Runnable completion;
-    while ((completion = tasks.poll()) != null) {
+    while ((completion = nextTask()) != null) {
       complete(completion);
       before.restore();
     }
@@ -146,7 +179,7 @@ final class CallbackExecutor implements Executor {
     if (ticksInOrder >= limit) {
       endIdleWorkers();
     }
-    if (tasks.isEmpty()) {
+    if (!hasTasks()) {
       replacements = 1;
     } else if (current.isIdle()) {
       current.runner.wake(); // a task may have woken the worker that was current before
@@ -156,22 +189,52 @@ final class CallbackExecutor implements Executor {
       replacements = Math.min(2 * replacements, MAX_REPLACEMENTS);
       ticksInOrder = 0;
     }
+    boolean hasBacklog = hasBacklog(ticks, limit);
+    boolean isStalled = isStalled(ticks, limit);
     if (thread != null) {
       return "a callback blocks thread " + thread + "; run long tasks on another executor";
     }
-    return isStalled(ticks, limit) ? STALLED : "";
+    return isStalled ? STALLED : hasBacklog ? BACKLOG : "";
+  }
+
+  private boolean hasBacklog(long ticks, long limit) {
+    boolean isEmpty = tasks.isEmpty();
+    boolean isLate = ownDelay.tick(ticks, isEmpty, !isMarked) >= limit;
+    if (!isEmpty && !isMarked) {
+      isMarked = true;
+      add(tasks, marker);
+    }
+    isCheckDue = isLate;
+    return isLate;
+  }
+
+  private void unmark() {
+    isMarked = false;
   }
 
   private boolean isStalled(long ticks, long limit) {
-    long now = begun.get();
-    ticksStalled = now == begunAtLastTick && accepted.get() > now ? ticksStalled + ticks : 0;
-    begunAtLastTick = now;
-    return ticksStalled >= limit;
+    Long oldest = unbegun.ceiling(0L);
+    boolean hasPassed = oldest == null || oldest > awaited;
+    awaited = hasPassed ? offered.get() : awaited;
+    return serviceDelay.tick(ticks, oldest == null, hasPassed) >= limit;
+  }
+
+  /** Measures how long a queue needs for the tasks that it has at one moment. */
+  private static final class Delay {
+    private long present;
+    private long previous;
+
+    /** Returns the delay in ticks. The next measurement begins when the tasks have passed. */
+    long tick(long ticks, boolean isEmpty, boolean hasPassed) {
+      previous = isEmpty ? 0 : hasPassed ? present : previous;
+      present = isEmpty || hasPassed ? 0 : present + ticks;
+      return Math.max(present, previous);
+    }
   }
 
   /** Returns whether no callback runs, or waits for the executor of the service. */
   boolean isIdle() {
-    return busyThreads() == 0 && accepted.get() <= begun.get();
+    return busyThreads() == 0 && unbegun.isEmpty();
   }
 
   /** Returns the number of threads that run a callback now; thread-safe. */
@@ -215,36 +278,29 @@ final class CallbackExecutor implements Executor {
     stopped = true;
     replaceCurrent(1);
     workers.stream().filter(Worker::isIdle).forEach(worker -> worker.runner.stop());
-    for (int left = tasks.size(); left > 0 && !tasks.isEmpty(); left--) {
+    for (int left = urgent.size() + tasks.size(); left > 0 && hasTasks(); left--) {
       newWorker(); // the last worker is blocked, too
     }
   }
 
   /** The executor of the user may block, or run the task at once on the thread of the worker. */
   private void dispatch(Executor chosen, Runnable completion) {
-    long number = offered.incrementAndGet();
+    Long number = offered.incrementAndGet();
     try {
+      unbegun.add(number);
       chosen.execute(
           () -> {
-            raise(begun, number);
+            unbegun.remove(number);
             ThreadState before = ThreadState.ofCurrentThread();
             complete(completion);
             before.restore();
           });
-      raise(accepted, number);
     } catch (RuntimeException | OutOfMemoryError e) {
+      unbegun.remove(number);
       // Under load, this concerns each callback.
       events.debug(
           Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
       completion.run();
-    }
-  }
-
-  /** Needs no memory, unlike the first call with a method reference. */
-  private static void raise(AtomicLong highest, long number) {
-    long now = highest.get();
-    while (now < number && !highest.compareAndSet(now, number)) {
-      now = highest.get();
     }
   }
 
@@ -276,10 +332,14 @@ final class CallbackExecutor implements Executor {
         if (current == this) {
           check.run();
         }
-        while (!tasks.isEmpty()) {
+        while (hasTasks()) {
+          if (isCheckDue && current == this) {
+            isCheckDue = false;
+            check.run();
+          }
           calls.begin("callback", 0); // may have no memory, and then the task is still there
           try {
-            Runnable completion = tasks.poll();
+            Runnable completion = nextTask();
             if (completion != null) {
               complete(completion);
             }

@@ -4,6 +4,7 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.core.Effects;
+import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.NodeId;
@@ -77,6 +78,7 @@ final class DiskReader {
   private record Verification(UUID snapshot, CorruptDataException corruption, long until) {}
 
   private final EventRecorder events;
+  private final DiskMonitor disk;
   private final Mailbox<Task> tasks;
   private final Mailbox<LoopEvent> loop;
   private final Limits limits;
@@ -90,11 +92,13 @@ final class DiskReader {
 
   DiskReader(
       EventRecorder events,
+      DiskMonitor disk,
       Mailbox<Task> tasks,
       Mailbox<LoopEvent> loop,
       Limits limits,
       LongSupplier nanoTime) {
     this.events = events;
+    this.disk = disk;
     this.tasks = tasks;
     this.loop = loop;
     this.limits = limits;
@@ -111,11 +115,13 @@ final class DiskReader {
     }
     for (Task task : taken) {
       if (task instanceof Read entries) {
+        disk.beginRead();
         loop.put(read(entries));
       } else if (task instanceof Piece piece
           && (piece == lastOf.get(piece.receiver) || !piece.isForPeer())) {
         readPiece(piece);
       }
+      disk.endRead();
     }
   }
 
@@ -133,6 +139,9 @@ final class DiskReader {
       }
     } catch (Throwable e) {
       events.warn(Kind.SNAPSHOT, "could not read a snapshot for " + task.receiver + ": " + e);
+      if (task.isForPeer() && !(e instanceof CorruptDataException)) { // a new snapshot follows
+        disk.setReadFailure("other nodes cannot load the snapshot of this node: " + e);
+      }
       task.result.completeExceptionally(
           new NotExecutedException("could not read the snapshot: " + Throwables.message(e)));
     }
@@ -149,7 +158,9 @@ final class DiskReader {
       if (isLatest && offset == 0 && task.isForPeer() && isRepeated(task)) {
         verify(store, latest);
       }
+      disk.beginRead(); // only now, because a verification takes long
       byte[] bytes = store.read(id, offset, limits.snapshotPieceBytes());
+      disk.setReadFailure("");
       return bytes == null
           ? null
           : new Packet.SnapshotPiece(id, offset, SnapshotDownload.checksum(bytes), bytes);

@@ -142,7 +142,7 @@ public final class NodeLoop {
     requests = new RequestRouter(context, membership, reads);
     decisions = new DecisionLogger(events, measurements);
     jfr = new JfrPublisher(settings.node(), measurements);
-    listeners = new ListenerNotifier(events, context.callbacks()::executeOnWorker);
+    listeners = new ListenerNotifier(events, context.callbacks()::executeFirst);
     blockedTicks = 2L * options.electionTicks();
     health =
         new HealthMonitor(

@@ -143,7 +143,8 @@ public final class NodeRuntime {
             writerTasks,
             mailbox,
             task -> writerRunner.afterRound(ownTask(task)));
-    DiskReader reader = new DiskReader(events, readerTasks, mailbox, limits, environment::nanoTime);
+    DiskReader reader =
+        new DiskReader(events, disk, readerTasks, mailbox, limits, environment::nanoTime);
     snapshotRate =
         new SnapshotRateLimiter(readerTasks, limits.snapshotPieceBytes(), environment::nanoTime);
     checkApplied(store);
@@ -159,6 +160,7 @@ public final class NodeRuntime {
             sessionRequests,
             clock,
             callbacks,
+            callbacks::executeFirst,
             environment.random(),
             SHARED_SESSION,
             sessionRequests.ownCommands);

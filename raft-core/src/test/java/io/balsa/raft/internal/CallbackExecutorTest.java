@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -165,6 +167,24 @@ class CallbackExecutorTest {
     assertThat(executed).hasValue(0);
     runner.poll.run();
     assertThat(executed).hasValue(1);
+  }
+
+  /** No single callback blocks, but each takes a tick. */
+  @Test
+  void backlogIsAProblemAndDelaysNoListener() {
+    PolledRunner runner = new PolledRunner();
+    CallbackExecutor executor =
+        new CallbackExecutor(TestSettings.of(() -> runner), events, Runnable::run);
+    executor.start(() -> {});
+    List<String> seen = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      executor.execute(() -> seen.add(executor.tick(1, 10)));
+    }
+    executor.executeFirst(() -> seen.add("listener"));
+    runner.poll.run();
+    assertThat(seen).startsWith("listener", "", "");
+    assertThat(seen.get(20)).contains("callbacks take more time");
+    assertThat(executor.tick(1, 10)).isEmpty();
   }
 
   /** Polls when the test does. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.core.Effects;
+import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.LogPosition;
@@ -15,6 +16,7 @@ import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -46,8 +48,10 @@ class DiskReaderTest {
   private final Mailbox<LoopEvent> loop = new Mailbox<>(new IdleRunner());
   private final List<String> served = new ArrayList<>();
   private long nanos = -5;
+  private final DiskMonitor disk =
+      new DiskMonitor(TestSettings.events(), Duration.ofNanos(100), 10, () -> nanos, () -> {});
   private final DiskReader reader =
-      new DiskReader(TestSettings.events(), tasks, loop, Limits.forHeap(6_400), () -> nanos);
+      new DiskReader(TestSettings.events(), disk, tasks, loop, Limits.forHeap(6_400), () -> nanos);
 
   private LoopEvent read(LogStore log, Effects.Replication replication) {
     tasks.put(new DiskReader.Read(log, 20, 21, replication));
@@ -92,6 +96,36 @@ class DiskReaderTest {
     reader.poll();
     assertThat(loop.take()).isEmpty(); // the follower repeats its request
     assertThat(served).isEmpty();
+    assertThat(problemAfter(1)).contains("cannot load the snapshot", "no heap");
+    request(new Corrupt(), "n2", 1);
+    reader.poll();
+    assertThat(problemAfter(1)).isEmpty();
+  }
+
+  private String problemAfter(int ticks) {
+    for (int i = 0; i < ticks; i++) {
+      disk.endWrite(); // the inspection
+      disk.tick(1);
+    }
+    return disk.problem();
+  }
+
+  @Test
+  void readThatHangsIsAProblemOfTheDisk() {
+    List<String> problems = new ArrayList<>();
+    read(
+        new NoStore() {
+          @Override
+          public List<Entry> read(long firstIndex, long lastIndex, long maxBytes) {
+            problems.add(problemAfter(15));
+            problems.add(problemAfter(15));
+            return List.of();
+          }
+        },
+        null);
+    assertThat(problems.get(0)).isEmpty();
+    assertThat(problems.get(1)).contains("has not responded to a read");
+    assertThat(problemAfter(1)).isEmpty();
   }
 
   /** A snapshot whose pieces are readable, but whose checksum is wrong. */

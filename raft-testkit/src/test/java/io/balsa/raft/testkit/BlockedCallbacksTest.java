@@ -116,8 +116,9 @@ class BlockedCallbacksTest {
     environment.runUntil(() -> node.status().health().problem().isEmpty());
   }
 
+  /** Its future never completes, so a watch or the wait for a lock has stopped. */
   @Test
-  void discardedCallbackIsAProblemOnlyUntilTheExecutorRunsAnother() {
+  void discardedCallbackRemainsAProblem() {
     node.propose(TestCluster.bytes(1));
     environment.runUntil(() -> node.status().health().problem().contains("callbackExecutor"));
     callbacks.clear();
@@ -126,7 +127,19 @@ class BlockedCallbacksTest {
     callbacks.remove().run();
     long end = environment.nanoTime() + Duration.ofSeconds(5).toNanos();
     environment.runUntil(() -> environment.nanoTime() > end);
-    assertThat(node.status().health().problem()).isEmpty();
+    assertThat(node.status().health().problem()).contains("discarded");
+  }
+
+  /** Otherwise, an elected task would continue beside that of the next winner. */
+  @Test
+  void delayNoEndOfASession() {
+    CompletableFuture<Session> opened = node.openSession(SESSION_TIMEOUT);
+    environment.runUntil(() -> !callbacks.isEmpty());
+    callbacks.forEach(Runnable::run);
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    opened.join().onEnd(() -> ended.complete(null));
+    opened.join().close();
+    environment.runUntil(ended::isDone);
   }
 
   /** Otherwise, a leader task would continue beside that of the next leader. */

@@ -3,6 +3,8 @@ package io.balsa.raft.client;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -24,11 +26,15 @@ import java.util.concurrent.TimeoutException;
 final class CallbackThreads implements Executor {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final Duration PERIOD = Duration.ofMillis(250);
+  private static final Runnable NOTHING = () -> {};
   private static final int MAX_THREADS = 4096;
   private static final int CHECKS_UNTIL_WARNING = 40;
 
   /** After the end of the pool, the calling thread completes the futures. */
   private final ThreadPoolExecutor threads;
+
+  /** The ends of sessions, which must not wait for other callbacks. */
+  private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
 
   /** The number of completed futures at the last check. Confined to the reactor. */
   private long completedBefore;
@@ -93,16 +99,29 @@ final class CallbackThreads implements Executor {
   public void execute(Runnable completion) {
     Runnable task =
         () -> {
-          try {
-            completion.run();
-          } catch (Throwable e) {
-            LOG.error("client: could not complete a future", e);
+          for (Runnable first = urgent.poll(); first != null; first = urgent.poll()) {
+            run(first);
           }
+          run(completion);
         };
     try {
       threads.execute(task);
     } catch (OutOfMemoryError e) { // the pool could not start another thread
       threads.getQueue().add(task);
+    }
+  }
+
+  /** Runs a task before those that wait. */
+  void executeFirst(Runnable task) {
+    urgent.add(task);
+    execute(NOTHING);
+  }
+
+  private static void run(Runnable completion) {
+    try {
+      completion.run();
+    } catch (Throwable e) {
+      LOG.error("client: could not complete a future", e);
     }
   }
 

@@ -38,6 +38,7 @@ final class GroupClient {
             (request, deadline) -> execute((ClientRequest) request, deadline),
             client.clock(),
             thread.callbacks(),
+            thread::executeCallbackFirst,
             thread.random(),
             client.sessionTimeout(),
             limits);

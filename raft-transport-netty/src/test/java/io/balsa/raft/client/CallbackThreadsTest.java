@@ -40,6 +40,24 @@ class CallbackThreadsTest {
     return thread;
   }
 
+  @Test
+  void endOfASessionOvertakesWaitingCallbacks() {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    reactor.call( // no other thread starts meanwhile
+        () -> {
+          callbacks.execute(
+              () -> {
+                callbacks.execute(() -> first.complete("callback"));
+                callbacks.executeFirst(() -> first.complete("end"));
+              });
+          first.join();
+        },
+        LONG);
+    assertThat(first).isCompletedWithValue("end");
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   /** The blocked callback waits for another one, which needs a thread. */
   @Test
   void blockedThreadIsReplacedAfterALongLackOfThreads() {

@@ -21,6 +21,9 @@ import java.util.function.LongSupplier;
  */
 public final class DiskMonitor {
   private static final int MEMORY = 10;
+  private static final String HANGING_READ =
+      "the disk has not responded to a read for two election timeouts, so this node or its followers"
+          + " cannot catch up. Check the disk, or transfer the leadership";
 
   /** The time between two questions for warnings of the storage, in election timeouts. */
   private static final int INSPECTION = 5;
@@ -41,6 +44,17 @@ public final class DiskMonitor {
 
   private long observedNanos;
 
+  /** The same for reads, which have numbers. */
+  private long observedRead;
+
+  private long readNanos;
+  private long reads;
+
+  /** The number of the read in progress, or 0. */
+  private volatile long read;
+
+  private volatile String readFailure = "";
+  private volatile long readFailedAt;
   private volatile boolean isWriting;
   private volatile long startedAt;
   private volatile String warning = "";
@@ -95,6 +109,22 @@ public final class DiskMonitor {
     usage = store.usage();
   }
 
+  // ---- called by the read thread
+
+  public void beginRead() {
+    read = ++reads;
+  }
+
+  public void endRead() {
+    read = 0;
+  }
+
+  /** Sets why the latest read of a snapshot for another node has failed, or an empty string. */
+  public void setReadFailure(String failure) {
+    readFailedAt = nanoTime.getAsLong();
+    readFailure = failure;
+  }
+
   // ---- called by the event loop
 
   /**
@@ -114,7 +144,8 @@ public final class DiskMonitor {
       inspection.run();
     }
     boolean wasSlow = problem.equals(slow) && Math.abs(now - slowAt) < MEMORY * timeoutNanos;
-    String next = isSlow || wasSlow ? slow : warning;
+    String reading = readProblem(ticks, now);
+    String next = isSlow || wasSlow ? slow : reading.isEmpty() ? warning : reading;
     if (next.equals(problem)) {
       return;
     }
@@ -124,6 +155,17 @@ public final class DiskMonitor {
     } else {
       events.warn(Kind.STORAGE, next);
     }
+  }
+
+  private String readProblem(long ticks, long now) {
+    long present = read;
+    readNanos = present != 0 && present == observedRead ? readNanos + ticks * tickNanos : 0;
+    observedRead = present;
+    if (readNanos > 2 * timeoutNanos) {
+      return HANGING_READ;
+    }
+    String failure = readFailure;
+    return Math.abs(now - readFailedAt) < MEMORY * timeoutNanos ? failure : "";
   }
 
   private boolean takesLong(long ticks) {

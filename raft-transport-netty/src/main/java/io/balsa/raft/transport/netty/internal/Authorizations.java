@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Calls the authorizer on separate threads. Used on the loop's thread only.
+ * Calls the authorizer on separate threads. Used on the loop's thread only, except {@link
+ * #warning}.
  *
  * <ul>
  *   <li>Each decision is valid for {@link #VALIDITY} at most, so a busy client costs one call per
@@ -34,6 +35,8 @@ final class Authorizations {
   private final Duration limit;
   private final BlockingCalls threads;
   private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
+  private volatile boolean hasBlocked;
+  private volatile long blockedAt;
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
     this.reactor = reactor;
@@ -73,7 +76,10 @@ final class Authorizations {
   }
 
   private void refuse(Question q, CompletableFuture<Boolean> decision, Future<?> call) {
-    if (decision.complete(false)) {
+    if (!decision.isDone()) {
+      blockedAt = System.nanoTime();
+      hasBlocked = true;
+      decision.complete(false);
       call.cancel(true); // the thread is needed for other questions
       LOG.error(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
@@ -81,6 +87,13 @@ final class Authorizations {
           q.action,
           q.principal);
     }
+  }
+
+  /** Returns a warning for some time after a call has not returned, or an empty string. */
+  String warning(long nanoTime) {
+    return hasBlocked && nanoTime - blockedAt < 2 * limit.plus(VALIDITY).toNanos()
+        ? "the Authorizer does not return in time, so this node refuses clients or peers"
+        : "";
   }
 
   void close() {

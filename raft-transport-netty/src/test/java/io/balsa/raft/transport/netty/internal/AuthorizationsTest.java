@@ -62,7 +62,11 @@ class AuthorizationsTest {
                 (proxy, method, arguments) -> respond(method.getName()));
     Authorizations authorizations =
         new Authorizations(reactor, security, Duration.ofMillis(50), "balsa-test-authorizer");
+    assertThat(authorizations.warning(System.nanoTime())).isEmpty();
+    long before = System.nanoTime();
     assertThat(ask(authorizations, reactor)).isFalse();
+    assertThat(authorizations.warning(before)).contains("Authorizer");
+    assertThat(authorizations.warning(before + Duration.ofHours(1).toNanos())).isEmpty();
     while (!ask(authorizations, reactor)) {
       Thread.yield(); // the refusal is valid for a second
     }
