@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Calls the authorizer on separate threads. Used on the loop's thread only, except {@link
@@ -25,6 +26,7 @@ import java.util.concurrent.Future;
  */
 final class Authorizations {
   static final Duration VALIDITY = Duration.ofSeconds(1);
+  private static final Duration SLOW = Duration.ofSeconds(2);
   static final int MAX_THREADS = 64;
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
 
@@ -35,8 +37,7 @@ final class Authorizations {
   private final Duration limit;
   private final BlockingCalls threads;
   private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
-  private volatile boolean hasBlocked;
-  private volatile long blockedAt;
+  private final AtomicInteger slowCalls = new AtomicInteger();
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
     this.reactor = reactor;
@@ -72,14 +73,19 @@ final class Authorizations {
               reactor.execute(() -> decision.complete(permitted));
             });
     reactor.schedule(() -> refuse(q, decision, call), limit);
+    reactor.schedule(() -> countIfSlow(decision), SLOW);
     return decision;
   }
 
-  private void refuse(Question q, CompletableFuture<Boolean> decision, Future<?> call) {
+  private void countIfSlow(CompletableFuture<Boolean> decision) {
     if (!decision.isDone()) {
-      blockedAt = System.nanoTime();
-      hasBlocked = true;
-      decision.complete(false);
+      decision.thenRun(slowCalls::decrementAndGet);
+      slowCalls.incrementAndGet();
+    }
+  }
+
+  private void refuse(Question q, CompletableFuture<Boolean> decision, Future<?> call) {
+    if (decision.complete(false)) {
       call.cancel(true); // the thread is needed for other questions
       LOG.error(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
@@ -89,10 +95,10 @@ final class Authorizations {
     }
   }
 
-  /** Returns a warning for some time after a call has not returned, or an empty string. */
-  String warning(long nanoTime) {
-    return hasBlocked && nanoTime - blockedAt < 2 * limit.plus(VALIDITY).toNanos()
-        ? "the Authorizer does not return in time, so this node refuses clients or peers"
+  /** Returns a warning while a call is slow, or an empty string. */
+  String warning() {
+    return slowCalls.get() > 0
+        ? "the Authorizer has not returned for 2 s, so this node refuses some clients or peers"
         : "";
   }
 

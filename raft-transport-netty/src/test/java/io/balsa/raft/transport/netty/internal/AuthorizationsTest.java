@@ -51,22 +51,36 @@ class AuthorizationsTest {
     return decision;
   }
 
-  /** For example, the authorizer asks a directory service that lost the request. */
-  @Test
-  void authorizerThatNeverReturnsIsCalledAgain() throws Exception {
+  private Authorizations withBlockedFirstCall(Duration limit) {
     Security security =
         (Security)
             Proxy.newProxyInstance(
                 Security.class.getClassLoader(),
                 new Class<?>[] {Security.class},
                 (proxy, method, arguments) -> respond(method.getName()));
-    Authorizations authorizations =
-        new Authorizations(reactor, security, Duration.ofMillis(50), "balsa-test-authorizer");
-    assertThat(authorizations.warning(System.nanoTime())).isEmpty();
-    long before = System.nanoTime();
+    return new Authorizations(reactor, security, limit, "balsa-test-authorizer");
+  }
+
+  @Test
+  void slowCallIsAWarningUntilItReturns() {
+    Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
+    ask(authorizations, reactor, "ann");
+    while (authorizations.warning().isEmpty()) {
+      Thread.yield();
+    }
+    released.countDown();
+    while (!authorizations.warning().isEmpty()) {
+      Thread.yield();
+    }
+    authorizations.close();
+    reactor.close(Duration.ofSeconds(10));
+  }
+
+  /** For example, the authorizer asks a directory service that lost the request. */
+  @Test
+  void authorizerThatNeverReturnsIsCalledAgain() throws Exception {
+    Authorizations authorizations = withBlockedFirstCall(Duration.ofMillis(50));
     assertThat(ask(authorizations, reactor)).isFalse();
-    assertThat(authorizations.warning(before)).contains("Authorizer");
-    assertThat(authorizations.warning(before + Duration.ofHours(1).toNanos())).isEmpty();
     while (!ask(authorizations, reactor)) {
       Thread.yield(); // the refusal is valid for a second
     }
