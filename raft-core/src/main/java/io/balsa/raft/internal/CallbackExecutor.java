@@ -35,6 +35,8 @@ final class CallbackExecutor implements Executor {
   /** The maximum number of workers that take over at one tick. */
   private static final int MAX_REPLACEMENTS = 64;
 
+  private static final int MAX_UNBEGUN = 1 << 16;
+
   private static final String BACKLOG =
       "callbacks take more time than one thread has, so futures of this node complete more than two"
           + " election timeouts late; run long tasks on another executor";
@@ -76,8 +78,8 @@ final class CallbackExecutor implements Executor {
   /** Whether the periodic task must run between two callbacks, because the poll does not end. */
   private volatile boolean isCheckDue;
 
-  /** Confined to the event loop: the latest task for the service at the start of its delay. */
-  private long awaited;
+  /** The latest task for the service at the start of its delay. */
+  private volatile long awaited;
 
   private final Delay ownDelay = new Delay();
   private final Delay serviceDelay = new Delay();
@@ -287,7 +289,9 @@ final class CallbackExecutor implements Executor {
   private void dispatch(Executor chosen, Runnable completion) {
     Long number = offered.incrementAndGet();
     try {
-      unbegun.add(number);
+      if (number - awaited < MAX_UNBEGUN) { // an executor may discard any number of tasks
+        unbegun.add(number);
+      }
       chosen.execute(
           () -> {
             unbegun.remove(number);
@@ -295,7 +299,7 @@ final class CallbackExecutor implements Executor {
             complete(completion);
             before.restore();
           });
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | Error e) {
       unbegun.remove(number);
       // Under load, this concerns each callback.
       events.debug(

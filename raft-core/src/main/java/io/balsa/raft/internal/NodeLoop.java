@@ -214,7 +214,9 @@ public final class NodeLoop {
       mailbox.wakeReader(); // a node at rest has no ticks
     }
     listeners.repeat();
-    BackgroundLogger.writeWaiting();
+    if (!BackgroundLogger.startWriter()) {
+      context.callbacks().executeFirst(BackgroundLogger::writeWaiting); // may block like a callback
+    }
   }
 
   /** Returns whether this node needs no ticks until the next event; thread-safe. */

@@ -156,8 +156,12 @@ public class BackgroundLogger {
     }
   }
 
-  /** Returns false if lines wait, and no thread can be started. */
-  private static boolean startWriter() {
+  /**
+   * Starts the thread that writes the lines, if some wait. A node calls this periodically.
+   *
+   * @return false if no thread can be started; see {@link #writeWaiting}
+   */
+  public static boolean startWriter() {
     try {
       if (!WRITER.getQueue().isEmpty()) {
         WRITER.prestartCoreThread();
@@ -168,17 +172,12 @@ public class BackgroundLogger {
     }
   }
 
-  /**
-   * Writes the waiting lines on the thread of the caller if no other thread can be started. A node
-   * calls this periodically, on a thread that may block.
-   */
+  /** Writes the waiting lines on the thread of the caller, which may block. */
   public static void writeWaiting() {
-    if (!startWriter()) {
-      for (int left = WRITER.getQueue().size(); left > 0; left--) {
-        Runnable line = WRITER.getQueue().poll();
-        if (line != null) {
-          line.run();
-        }
+    for (int left = WRITER.getQueue().size(); left > 0; left--) {
+      Runnable line = WRITER.getQueue().poll();
+      if (line != null) {
+        line.run();
       }
     }
   }

@@ -167,6 +167,7 @@ class BackgroundLoggerTest {
           });
       log.warn("no thread is free");
       assertThat(BackgroundLogger.flush(SECONDS)).isFalse();
+      assertThat(BackgroundLogger.startWriter()).isFalse();
       BackgroundLogger.writeWaiting();
     } finally {
       writer.setThreadFactory(threads);

@@ -3,12 +3,11 @@ package io.balsa.raft.client;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,15 +25,13 @@ import java.util.concurrent.TimeoutException;
 final class CallbackThreads implements Executor {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final Duration PERIOD = Duration.ofMillis(250);
-  private static final Runnable NOTHING = () -> {};
   private static final int MAX_THREADS = 4096;
   private static final int CHECKS_UNTIL_WARNING = 40;
 
   /** After the end of the pool, the calling thread completes the futures. */
   private final ThreadPoolExecutor threads;
 
-  /** The ends of sessions, which must not wait for other callbacks. */
-  private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
+  private final BlockingDeque<Runnable> waiting = new LinkedBlockingDeque<>();
 
   /** The number of completed futures at the last check. Confined to the reactor. */
   private long completedBefore;
@@ -52,7 +49,7 @@ final class CallbackThreads implements Executor {
             MAX_THREADS,
             Long.MAX_VALUE, // only the maximum ends idle threads
             TimeUnit.NANOSECONDS,
-            new LinkedBlockingQueue<>(),
+            waiting,
             factory,
             (task, ended) -> task.run());
     reactor.execute(threads::prestartCoreThread); // a later start may fail
@@ -97,32 +94,31 @@ final class CallbackThreads implements Executor {
   /** Runs a task that completes a future. */
   @Override
   public void execute(Runnable completion) {
-    Runnable task =
-        () -> {
-          for (Runnable first = urgent.poll(); first != null; first = urgent.poll()) {
-            run(first);
-          }
-          run(completion);
-        };
+    Runnable task = logged(completion);
     try {
       threads.execute(task);
     } catch (OutOfMemoryError e) { // the pool could not start another thread
-      threads.getQueue().add(task);
+      waiting.add(task);
     }
   }
 
   /** Runs a task before those that wait. */
-  void executeFirst(Runnable task) {
-    urgent.add(task);
-    execute(NOTHING);
+  void executeFirst(Runnable action) {
+    Runnable task = logged(action);
+    waiting.addFirst(task);
+    if (threads.isShutdown() && waiting.remove(task)) {
+      task.run();
+    }
   }
 
-  private static void run(Runnable completion) {
-    try {
-      completion.run();
-    } catch (Throwable e) {
-      LOG.error("client: could not complete a future", e);
-    }
+  private static Runnable logged(Runnable completion) {
+    return () -> {
+      try {
+        completion.run();
+      } catch (Throwable e) {
+        LOG.error("client: could not complete a future", e);
+      }
+    };
   }
 
   /** Waits until the callbacks of all earlier tasks have begun. The reactor still runs. */

@@ -58,6 +58,20 @@ class CallbackThreadsTest {
     reactor.close(LONG);
   }
 
+  /** For example, the action waits for a task that waits for the future. */
+  @Test
+  void blockedEndOfASessionKeepsNoCallback() {
+    CompletableFuture<Void> result = new CompletableFuture<>();
+    callbacks.execute(
+        () -> {
+          callbacks.execute(() -> result.complete(null));
+          callbacks.executeFirst(result::join);
+        });
+    assertThat(result).succeedsWithin(LONG);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   /** The blocked callback waits for another one, which needs a thread. */
   @Test
   void blockedThreadIsReplacedAfterALongLackOfThreads() {
