@@ -200,8 +200,9 @@ public record NodeStatus(
      */
     STORAGE_FAILED,
     /**
-     * The node has stopped for good: the state machine threw an exception, the data is corrupt, or
-     * an invariant of Raft is broken. Solve the problem, then restart the process.
+     * The node has stopped for good: the state machine threw an exception, the data is corrupt, the
+     * clock stands still, or an invariant of Raft is broken. Solve the problem, then restart the
+     * process.
      */
     FAILED,
     /** The node was closed. */

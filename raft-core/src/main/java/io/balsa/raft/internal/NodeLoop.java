@@ -59,6 +59,12 @@ public final class NodeLoop {
           "the event loop of the node does not run: its thread is blocked, or the process has"
               + " no memory or processor time left. Restart the process if this continues");
 
+  private static final LoopEvent CLOCK_STOPPED =
+      new LoopEvent.Failed(
+          "the monotonic clock of this machine stands still, so no timeout or lease would end."
+              + " Repair the clock source, and restart the process",
+          null);
+
   private static final NodeStatus.Health UNKNOWN_ROLES =
       new NodeStatus.Health(
           NodeStatus.State.OUTDATED,
@@ -204,10 +210,13 @@ public final class NodeLoop {
   /**
    * Informs the listeners that do not know the latest state. Ends the leadership for them, and old
    * sessions, while the event loop is silent, because other nodes have taken over by then. When the
-   * event loop continues, it publishes its own state again. Called periodically by a thread for
-   * callbacks.
+   * event loop continues, it publishes its own state again. Also checks the clock. Called
+   * periodically by a thread for callbacks.
    */
   public void checkListeners() {
+    if (status.health().state() != NodeStatus.State.FAILED && environment.hasClockStopped()) {
+      mailbox.put(CLOCK_STOPPED);
+    }
     if (isSilent() || error != null) {
       listeners.update(0, status());
       context.sessions().endUnconfirmed();

@@ -43,6 +43,7 @@ class RestingGroupTest {
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
+  private Long stoppedAt;
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
@@ -50,7 +51,12 @@ class RestingGroupTest {
         @Override
         public long nanoTime() {
           onClock.run();
-          return super.nanoTime();
+          return stoppedAt == null ? super.nanoTime() : stoppedAt;
+        }
+
+        @Override
+        public boolean hasClockStopped() {
+          return stoppedAt != null;
         }
       };
 
@@ -104,6 +110,17 @@ class RestingGroupTest {
   @AfterEach
   void close() {
     host.close();
+  }
+
+  @Test
+  void groupFailsWhenTheClockStandsStill() {
+    turns.runUntil(node::isResting);
+
+    stoppedAt = turns.nanoTime();
+    runFor(3);
+
+    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.FAILED);
+    assertThat(node.status().health().problem()).contains("clock");
   }
 
   private void runFor(long seconds) {
