@@ -3,7 +3,7 @@
 #   raft-benchmarks/run.sh cluster [--outstanding 1,64,512] [--seconds 8] [--warmup 5] [--reads] [--clients] [--tls]
 #   raft-benchmarks/run.sh catch-up [--parts log,snapshot,capture,heap] [--entries 200000] [--state 256]
 #     [--captured 1024] [--received 1024] [--load 64]   (sizes in MiB)
-#   raft-benchmarks/run.sh groups [--groups 1000] [--outstanding 8] [--warmup 40] [--seconds 10] [--restart]
+#   raft-benchmarks/run.sh groups [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5] [--restart]
 #     [--timeout 1]
 #   raft-benchmarks/run.sh locks [--seconds 5] [--locks 100000] [--watches 10000]
 #   raft-benchmarks/run.sh lock-failover

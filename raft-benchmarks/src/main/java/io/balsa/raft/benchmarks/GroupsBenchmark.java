@@ -22,9 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 
@@ -33,13 +31,14 @@ import java.util.stream.LongStream;
  * sync to disk. Prints the time until all groups have a leader, the processor time of idle groups,
  * and the time until all groups have a leader again after the connections of a host have closed.
  *
- * <p>With {@code --outstanding}, measures commands of 256 bytes instead, with so many pending
- * commands in each group.
+ * <p>With {@code --outstanding}, measures commands instead, with so many pending commands in each
+ * group. Three other hosts have one group with as many pending commands as all groups together. The
+ * two loads alternate, so that a change in the speed of the machine affects both.
  *
- * <p>Arguments: {@code [--groups 1000] [--outstanding 8] [--warmup 40] [--seconds 10] [--restart]
- * [--timeout 1]}. With many groups, the just-in-time compiler needs half a minute to reach the full
- * speed. The last argument is the election timeout in seconds. On a busy machine, a longer one
- * shows how much processor time an idle machine needs.
+ * <p>Arguments: {@code [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5]
+ * [--restart] [--timeout 1]}. With many groups, the just-in-time compiler needs half a minute to
+ * reach the full speed. The last argument is the election timeout in seconds. On a busy machine, a
+ * longer one shows how much processor time an idle machine needs.
  */
 public final class GroupsBenchmark {
   private static final int HOSTS = 3;
@@ -91,7 +90,7 @@ public final class GroupsBenchmark {
   public static void main(String[] args) throws Exception {
     List<String> flags = List.of(args);
     int groups = number(flags, "--groups", 1000);
-    int seconds = number(flags, "--seconds", 10);
+    int seconds = number(flags, "--seconds", 5);
     Path dir = BenchmarkDirectory.create();
     Duration electionTimeout = Duration.ofSeconds(number(flags, "--timeout", 1));
     GroupsBenchmark benchmark = new GroupsBenchmark(groups, electionTimeout, dir);
@@ -102,8 +101,10 @@ public final class GroupsBenchmark {
         benchmark.start("restarted groups");
       }
       if (flags.contains("--outstanding")) {
-        benchmark.measureCommands(
-            number(flags, "--outstanding", 8), number(flags, "--warmup", 40), seconds);
+        GroupsBenchmark single = new GroupsBenchmark(1, electionTimeout, dir.resolve("single"));
+        single.start("new group");
+        benchmark.compareWith(single, flags, seconds);
+        single.close();
       } else {
         benchmark.measureIdle(seconds);
         benchmark.measureLoss();
@@ -198,9 +199,7 @@ public final class GroupsBenchmark {
 
   private void measureIdle(int seconds) throws InterruptedException {
     long rest = System.nanoTime();
-    while (resting() < (long) groups * HOSTS && seconds(rest) < 60) {
-      TimeUnit.MILLISECONDS.sleep(100);
-    }
+    awaitRest();
     System.out.printf("%d members rest after %.1f s%n", resting(), seconds(rest));
     double cpu = threadSeconds();
     long start = System.nanoTime();
@@ -214,6 +213,13 @@ public final class GroupsBenchmark {
         (ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 10)
             / groups
             / HOSTS);
+  }
+
+  private void awaitRest() throws InterruptedException {
+    long start = System.nanoTime();
+    while (resting() < (long) groups * HOSTS && seconds(start) < 60) {
+      TimeUnit.MILLISECONDS.sleep(100);
+    }
   }
 
   private long resting() {
@@ -246,31 +252,51 @@ public final class GroupsBenchmark {
         lost, seconds(start), cpuSeconds() - cpu);
   }
 
-  private void measureCommands(int outstanding, int warmup, int seconds)
+  private void compareWith(GroupsBenchmark single, List<String> flags, int seconds)
       throws InterruptedException {
-    AtomicLong completed = new AtomicLong();
-    AtomicLong failed = new AtomicLong();
-    byte[] command = new byte[256];
+    int outstanding = number(flags, "--outstanding", 8);
+    int warmup = number(flags, "--warmup", 40);
+    single.warmUp(groups * outstanding, Math.min(warmup, 15));
+    warmUp(outstanding, warmup);
+    double[] ratios = new double[number(flags, "--rounds", 5)];
+    for (int i = 0; i < ratios.length; i++) {
+      ratios[i] = measure(outstanding, seconds) / single.measure(groups * outstanding, seconds);
+    }
+    Arrays.sort(ratios);
+    System.out.printf(
+        "%d groups reach %.2f of the rate of one group (median; %.2f to %.2f)%n",
+        groups, ratios[ratios.length / 2], ratios[0], ratios[ratios.length - 1]);
+  }
+
+  private GroupLoad load(int outstanding) {
+    GroupLoad load = new GroupLoad();
     for (int g = 0; g < groups; g++) {
       List<? extends RaftNode<?>> nodes = nodes(hosts, "g" + g);
       for (int i = 0; i < outstanding; i++) {
-        propose(nodes, command, completed, failed);
+        load.add(nodes);
       }
     }
-    warmUp(warmup);
-    long before = completed.get();
-    long start = System.nanoTime();
-    double cpu = cpuSeconds();
-    TimeUnit.SECONDS.sleep(seconds);
-    long commands = completed.get() - before;
-    System.out.printf(
-        "%d groups with %d pending commands each: %,.0f commands/s, %.0f us of processor time for"
-            + " each command, %d failed%n",
-        groups,
-        outstanding,
-        commands / seconds(start),
-        (cpuSeconds() - cpu) * 1e6 / commands,
-        failed.get());
+    return load;
+  }
+
+  /** Returns the commands per second. Afterwards, the groups rest, and so use no processor. */
+  private double measure(int outstanding, int seconds) throws InterruptedException {
+    double rate;
+    try (GroupLoad load = load(outstanding)) {
+      TimeUnit.SECONDS.sleep(1);
+      long before = load.completed.get();
+      long start = System.nanoTime();
+      double cpu = cpuSeconds();
+      TimeUnit.SECONDS.sleep(seconds);
+      long commands = load.completed.get() - before;
+      rate = commands / seconds(start);
+      System.out.printf(
+          "%d groups with %d pending commands each: %,.0f commands/s, %.1f us of processor time for"
+              + " each command, %d failed%n",
+          groups, outstanding, rate, (cpuSeconds() - cpu) * 1e6 / commands, load.failed.get());
+    }
+    awaitRest();
+    return rate;
   }
 
   /**
@@ -278,46 +304,19 @@ public final class GroupsBenchmark {
    * just-in-time compiler then compiles the event loops again. A single busy group takes snapshots
    * from the first second on, but many groups would take the first ones during the measurement.
    */
-  private void warmUp(int seconds) throws InterruptedException {
+  private void warmUp(int outstanding, int seconds) throws InterruptedException {
+    GroupLoad load = load(outstanding);
     for (int i = 0; i < 2; i++) {
       TimeUnit.MILLISECONDS.sleep(100L * seconds);
       hosts.forEach(host -> host.groups().values().forEach(RaftNode::snapshot));
     }
-    TimeUnit.MILLISECONDS.sleep(800L * seconds);
-  }
-
-  /** Keeps one command pending, at the present leader. */
-  private static void propose(
-      List<? extends RaftNode<?>> nodes, byte[] command, AtomicLong completed, AtomicLong failed) {
-    RaftNode<?> leader = nodes.get(0);
-    for (RaftNode<?> node : nodes) {
-      leader = node.status().role() == Role.LEADER ? node : leader;
-    }
-    Runnable search = () -> propose(nodes, command, completed, failed);
-    proposeTo(leader, command, completed, failed, search);
-  }
-
-  private static void proposeTo(
-      RaftNode<?> leader,
-      byte[] command,
-      AtomicLong completed,
-      AtomicLong failed,
-      Runnable search) {
-    leader
-        .propose(command)
-        .whenComplete(
-            (response, problem) -> {
-              if (problem == null) {
-                if (completed.incrementAndGet() % 1000 == 0) { // the leader may have changed
-                  search.run();
-                } else {
-                  proposeTo(leader, command, completed, failed, search);
-                }
-              } else { // there may be no leader for a while
-                failed.incrementAndGet();
-                CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(search);
-              }
-            });
+    TimeUnit.MILLISECONDS.sleep(500L * seconds);
+    load.close();
+    awaitRest(); // the first rest, too, makes the compiler start again
+    load = load(outstanding);
+    TimeUnit.MILLISECONDS.sleep(300L * seconds);
+    load.close();
+    awaitRest();
   }
 
   private void close() throws IOException {
