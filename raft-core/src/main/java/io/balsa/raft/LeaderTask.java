@@ -1,13 +1,12 @@
 package io.balsa.raft;
 
+import io.balsa.raft.spi.BackgroundLogger;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a task while a node is the leader:
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 public final class LeaderTask implements RaftListener {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderTask.class);
+  private static final BackgroundLogger LOG = new BackgroundLogger(LeaderTask.class);
 
   /** The task that the leader runs. */
   @FunctionalInterface

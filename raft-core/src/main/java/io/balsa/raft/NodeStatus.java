@@ -168,7 +168,8 @@ public record NodeStatus(
      * The state machine has not returned from a call for two election timeouts, or has got no
      * thread. A blocked node still votes and replicates, but its commands and reads wait. A node is
      * also blocked if its event loop has not run for two election timeouts, for example after a
-     * pause of the process.
+     * pause of the process, or if its leader has committed no waiting entry for three election
+     * timeouts.
      */
     BLOCKED,
     /**
@@ -201,7 +202,7 @@ public record NodeStatus(
     STORAGE_FAILED,
     /**
      * The node has stopped for good: the state machine threw an exception, the data is corrupt, the
-     * clock stands still, or an invariant of Raft is broken. Solve the problem, then restart the
+     * clock is faulty, or an invariant of Raft is broken. Solve the problem, then restart the
      * process.
      */
     FAILED,

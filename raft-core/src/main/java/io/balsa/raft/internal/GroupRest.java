@@ -35,7 +35,7 @@ final class GroupRest {
   /** A node wakes after this time, even without an event. */
   private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /** The same for a node whose disk or transport has a problem, which may end during the rest. */
+  /** The same for a node whose disk has a problem, which may end during the rest. */
   private static final long LONGEST_WITH_PROBLEM = Duration.ofMinutes(1).toNanos();
 
   private final NodeContext context;
@@ -153,8 +153,7 @@ final class GroupRest {
   private void begin(long nanos) {
     resting = true;
     restsSince = context.settings().environment().nanoTime();
-    boolean isWell = context.disk().problem().isEmpty() && context.link().warning().isEmpty();
-    long longest = isWell ? LONGEST_NANOS : LONGEST_WITH_PROBLEM;
+    long longest = context.disk().problem().isEmpty() ? LONGEST_NANOS : LONGEST_WITH_PROBLEM;
     restNanos = Math.min(Math.min(nanos, longest), requests.nanosToDeadline(restsSince));
   }
 

@@ -124,6 +124,9 @@ sealed interface LoopEvent {
    */
   record Drain(CompletableFuture<Void> drained) implements LoopEvent {}
 
+  /** Ends the rest of the node, and has no other effect. */
+  record Wake() implements LoopEvent {}
+
   /** The service closes the node. */
   record Close() implements LoopEvent {}
 }

@@ -59,12 +59,6 @@ public final class NodeLoop {
           "the event loop of the node does not run: its thread is blocked, or the process has"
               + " no memory or processor time left. Restart the process if this continues");
 
-  private static final LoopEvent CLOCK_STOPPED =
-      new LoopEvent.Failed(
-          "the monotonic clock of this machine stands still, so no timeout or lease would end."
-              + " Repair the clock source, and restart the process",
-          null);
-
   private static final NodeStatus.Health UNKNOWN_ROLES =
       new NodeStatus.Health(
           NodeStatus.State.OUTDATED,
@@ -122,6 +116,7 @@ public final class NodeLoop {
   /** An unexpected error, until the node has failed because of it. */
   private volatile Throwable error;
 
+  private volatile LogStore openStore;
   private volatile NodeStatus status;
   private volatile long publishedAt;
 
@@ -152,7 +147,12 @@ public final class NodeLoop {
     blockedTicks = 2L * options.electionTicks();
     health =
         new HealthMonitor(
-            events, context.applier().userCode, context.disk(), context.link(), blockedTicks);
+            events,
+            context.applier().userCode,
+            context.disk(),
+            context.link(),
+            options.electionTicks(),
+            settings.requestTimeout().toNanos() / settings.tickNanos());
     rest = new GroupRest(context, clock, requests.openRequests, health);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
@@ -210,21 +210,32 @@ public final class NodeLoop {
   /**
    * Informs the listeners that do not know the latest state. Ends the leadership for them, and old
    * sessions, while the event loop is silent, because other nodes have taken over by then. When the
-   * event loop continues, it publishes its own state again. Also checks the clock. Called
-   * periodically by a thread for callbacks.
+   * event loop continues, it publishes its own state again. Called periodically by a thread for
+   * callbacks.
    */
   public void checkListeners() {
-    if (status.health().state() != NodeStatus.State.FAILED && environment.hasClockStopped()) {
-      mailbox.put(CLOCK_STOPPED);
-    }
     if (isSilent() || error != null) {
       listeners.update(0, status());
       context.sessions().endUnconfirmed();
       mailbox.wakeReader(); // a node at rest has no ticks
     }
     listeners.repeat();
+    if (rest.isResting()) {
+      checkAtRest();
+    }
     if (!BackgroundLogger.startWriter()) {
       context.callbacks().executeFirst(BackgroundLogger::writeWaiting); // may block like a callback
+    }
+  }
+
+  /** A node at rest has no ticks, so it would not notice these problems. */
+  private void checkAtRest() {
+    if (openStore.hasFailed()) {
+      context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
+    } else if (!listeners.problem().isEmpty()) {
+      mailbox.put(new LoopEvent.Wake());
+    } else if (!context.link().warning().equals(status.health().warning())) {
+      mailbox.wakeReader();
     }
   }
 
@@ -418,6 +429,7 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
+    health.checkProgress(ticks, status, timedOut > 0);
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;
@@ -507,6 +519,7 @@ public final class NodeLoop {
   // ---- storage
 
   private void open(LogStore store) {
+    openStore = store;
     RecoveredLog recovered = store.recovered();
     Raft raft =
         new Raft(

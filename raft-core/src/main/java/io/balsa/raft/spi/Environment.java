@@ -69,16 +69,6 @@ public interface Environment {
   long nanoTime();
 
   /**
-   * Returns whether the monotonic clock has stood still since an earlier call, although time has
-   * passed. A node then fails, because none of its leases and timeouts would end. Thread-safe.
-   *
-   * @return false, unless overridden; the default environment compares with the time of day
-   */
-  default boolean hasClockStopped() {
-    return false;
-  }
-
-  /**
    * Waits until a future is complete or the time limit is over. Returns early on an interrupted
    * thread. A simulator whose time stands still during a call returns at once.
    *

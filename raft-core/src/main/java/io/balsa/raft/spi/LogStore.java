@@ -130,6 +130,16 @@ public interface LogStore extends AutoCloseable {
   List<Entry> read(long firstIndex, long lastIndex, long maxBytes) throws IOException;
 
   /**
+   * Returns whether the store accepts no more writes, for example because a write of another group
+   * has failed. {@link #usage} then throws the cause. Thread-safe, and does not block.
+   *
+   * @return false, unless overridden
+   */
+  default boolean hasFailed() {
+    return false;
+  }
+
+  /**
    * Returns a problem that does not prevent writes yet, for example a disk that is almost full.
    *
    * @return the problem and the next step in a sentence, which stays the same while the problem

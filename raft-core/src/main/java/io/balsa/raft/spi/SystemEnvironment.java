@@ -15,7 +15,6 @@ enum SystemEnvironment implements Environment {
 
   private final RandomGenerator random = new SecureRandom();
   private final Limits limits = Limits.forHeap(Runtime.getRuntime().maxMemory());
-  private final ClockMonitor clock = new ClockMonitor(System::nanoTime, System::currentTimeMillis);
 
   @Override
   public Runner runner(String name, long periodNanos) {
@@ -30,11 +29,6 @@ enum SystemEnvironment implements Environment {
   @Override
   public long nanoTime() {
     return System.nanoTime();
-  }
-
-  @Override
-  public boolean hasClockStopped() {
-    return clock.hasStopped();
   }
 
   @Override

@@ -153,7 +153,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns a fact that will end the connections of this node unless an operator acts, for
-     * example that its certificate expires soon.
+     * example that its certificate expires soon. Thread-safe.
      *
      * @return the fact and the next step in a sentence, or an empty string
      */

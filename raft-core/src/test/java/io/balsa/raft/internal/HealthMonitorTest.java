@@ -31,7 +31,8 @@ class HealthMonitorTest {
               return warning;
             }
           },
-          BLOCKED);
+          BLOCKED / 2,
+          50);
 
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {

@@ -132,7 +132,7 @@ final class FileSnapshots implements SnapshotStore, Closeable {
   }
 
   private void createDirectory() throws IOException {
-    if (!created) {
+    if (!created || !Files.isDirectory(directory)) {
       FileIo.createDurably(directory);
       created = true;
     }

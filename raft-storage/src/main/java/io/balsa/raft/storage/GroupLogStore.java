@@ -145,6 +145,11 @@ final class GroupLogStore implements LogStore {
   }
 
   @Override
+  public boolean hasFailed() {
+    return log.hasFailed();
+  }
+
+  @Override
   public String warning() {
     return log.warning();
   }

@@ -41,6 +41,9 @@ final class SharedLog implements Closeable {
   /** The time between two calls of {@link #idle}. */
   private static final long IDLE_NANOS = 50_000_000;
 
+  /** The number of calls of {@link #idle} between two checks of the file. */
+  private static final int CHECK_ROUNDS = 100;
+
   /**
    * The number of runs after the latest snapshots that all groups share, and the least share. With
    * those after the snapshots before, they need about 64 MiB of memory.
@@ -71,6 +74,9 @@ final class SharedLog implements Closeable {
   private boolean hasUnlisted;
 
   private int roundsUnlisted;
+
+  /** The calls of {@link #idle} since the latest check of the file. */
+  private int roundsUnchecked;
 
   private volatile Throwable failure;
   private volatile boolean closed;
@@ -378,6 +384,14 @@ final class SharedLog implements Closeable {
     }
   }
 
+  /** Groups at rest do not use the log, so they would not notice that it was removed. */
+  private void checkFileIfDue() throws IOException {
+    if (++roundsUnchecked == CHECK_ROUNDS) {
+      roundsUnchecked = 0;
+      exclusively("find the log", appender::checkExists);
+    }
+  }
+
   private boolean needsList() {
     return hasUnlisted && groups.all().size() > 1;
   }
@@ -448,6 +462,7 @@ final class SharedLog implements Closeable {
     try {
       if (isUsable()) {
         listIfDue();
+        checkFileIfDue();
       }
       while (isPreparing && isUsable()) {
         exclusively("write to the log", appender::markIfIdle);

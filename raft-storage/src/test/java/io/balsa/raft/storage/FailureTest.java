@@ -160,6 +160,18 @@ class FailureTest {
         .hasMessageContaining("was truncated");
   }
 
+  /** Groups at rest neither write nor ask for the usage. */
+  @Test
+  void noticesARemovedSegmentWithoutAnyCall() throws IOException {
+    LogStore log = fixture.openInTerm100();
+    Files.delete(fixture.segment(1));
+    assertThat(log.hasFailed()).isFalse();
+    for (int i = 0; i < 100; i++) {
+      ((GroupLogStore) log).log.idle();
+    }
+    assertThat(log.hasFailed()).isTrue();
+  }
+
   /** An operator may have restored an old copy. A restart would find that copy. */
   @Test
   void reportsAReplacedSegment() throws IOException {

@@ -77,6 +77,12 @@ class SnapshotFilesTest {
     return "groups/1/snapshots/" + SnapshotFormat.fileName(snapshot, SnapshotFormat.SUFFIX);
   }
 
+  @Test
+  void nextSnapshotReplacesARemovedDirectory() throws IOException {
+    DataDirectory.removeAll(fixture.directory.resolve(name(publish(100))).getParent());
+    assertThat(fixture.directory.resolve(name(publish(150)))).exists();
+  }
+
   /** Compacts the log as far as possible and returns the remaining files. */
   private DirectoryImage compacted(SnapshotMetadata snapshot) throws IOException {
     log.discard(snapshot.index());

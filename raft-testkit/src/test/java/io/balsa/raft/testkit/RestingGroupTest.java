@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -43,7 +44,6 @@ class RestingGroupTest {
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
-  private Long stoppedAt;
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
@@ -51,12 +51,7 @@ class RestingGroupTest {
         @Override
         public long nanoTime() {
           onClock.run();
-          return stoppedAt == null ? super.nanoTime() : stoppedAt;
-        }
-
-        @Override
-        public boolean hasClockStopped() {
-          return stoppedAt != null;
+          return super.nanoTime();
         }
       };
 
@@ -110,17 +105,6 @@ class RestingGroupTest {
   @AfterEach
   void close() {
     host.close();
-  }
-
-  @Test
-  void groupFailsWhenTheClockStandsStill() {
-    turns.runUntil(node::isResting);
-
-    stoppedAt = turns.nanoTime();
-    runFor(3);
-
-    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.FAILED);
-    assertThat(node.status().health().problem()).contains("clock");
   }
 
   private void runFor(long seconds) {
@@ -177,6 +161,37 @@ class RestingGroupTest {
     alarm.isDiskFull = false;
     runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void noticesThatTheWriteOfAnotherGroupHasFailed() throws IOException {
+    RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();
+    turns.runUntil(() -> other.isResting() && node.isResting());
+
+    disk.setReadOnly(true);
+    other.propose(new byte[0]);
+    runFor(3);
+    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
+
+    disk.setReadOnly(false);
+    turns.runUntil(node::isResting);
+    CompletableFuture<byte[]> first = node.propose(new byte[0]);
+    turns.runUntil(first::isDone);
+    assertThat(first).isCompleted();
+  }
+
+  @Test
+  void namesAListenerThatHasNoThread() {
+    turns.runUntil(node::isResting);
+    node.addListener(
+        new RaftListener() {
+          @Override
+          public void leadershipGained(long term) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+        });
+    runFor(3);
+    assertThat(node.status().health().problem()).contains("LeaderTask does not run");
   }
 
   /** For example, a faulty machine sets its monotonic clock back. */

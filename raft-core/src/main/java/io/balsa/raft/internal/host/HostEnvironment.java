@@ -110,7 +110,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   private void checkIfDue() {
     long now = machine.nanoTime();
-    if (Math.abs(now - checkedAt) >= checkNanos || machine.hasClockStopped()) {
+    if (Math.abs(now - checkedAt) >= checkNanos) {
       checkedAt = now;
       check.run();
     }
@@ -145,11 +145,6 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   @Override
   public long nanoTime() {
     return machine.nanoTime();
-  }
-
-  @Override
-  public boolean hasClockStopped() {
-    return machine.hasClockStopped();
   }
 
   @Override

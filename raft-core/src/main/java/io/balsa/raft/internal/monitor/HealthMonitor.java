@@ -6,14 +6,15 @@ import io.balsa.raft.spi.Transport;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
- * callback, a client with too many sessions, a slow disk, and a failed snapshot. Confined to the
- * event loop.
+ * callback, a client with too many sessions, a slow disk, a failed snapshot, and missing results.
+ * Confined to the event loop.
  */
 public final class HealthMonitor {
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
   private final DiskMonitor disk;
   private final Transport.Link link;
+  private final ProgressMonitor progress;
 
   /** The duration of a call, in ticks, from which on the call counts as blocked. */
   private final long blockedTicks;
@@ -36,17 +37,30 @@ public final class HealthMonitor {
   /** The reason why this node cannot take or download a snapshot, or an empty string. */
   private String snapshotProblem = "";
 
+  /** The problems of {@link #progress} at the latest tick. */
+  private String stall = "";
+
+  private String timeouts = "";
+
+  /**
+   * Creates the monitor.
+   *
+   * @param electionTicks the election timeout
+   * @param requestTicks the default timeout of requests
+   */
   public HealthMonitor(
       EventRecorder events,
       UserCodeMonitor userCode,
       DiskMonitor disk,
       Transport.Link link,
-      long blockedTicks) {
+      long electionTicks,
+      long requestTicks) {
     this.events = events;
     this.userCode = userCode;
     this.disk = disk;
     this.link = link;
-    this.blockedTicks = blockedTicks;
+    blockedTicks = 2 * electionTicks;
+    progress = new ProgressMonitor(electionTicks, requestTicks);
   }
 
   /**
@@ -69,6 +83,13 @@ public final class HealthMonitor {
     disk.tick(ticks);
   }
 
+  /** Looks for missing results. Called after {@link #tick}, with the latest status. */
+  public void checkProgress(long ticks, NodeStatus status, boolean hasTimeouts) {
+    progress.tick(ticks, status, hasTimeouts);
+    stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
+    timeouts = logBegin(Kind.NO_RESULT, timeouts, progress.timeouts());
+  }
+
   /** Logs only the first text of a problem, because its details can change. Returns the text. */
   private String logBegin(Kind kind, String before, String problem) {
     if (before.isEmpty() && !problem.isEmpty()) {
@@ -82,7 +103,9 @@ public final class HealthMonitor {
     return userCode.isBusy()
         || !blockedCall.isEmpty()
         || !callbackProblem.isEmpty()
-        || !snapshotProblem.isEmpty();
+        || !snapshotProblem.isEmpty()
+        || !stall.isEmpty()
+        || progress.isWatching();
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */
@@ -132,10 +155,16 @@ public final class HealthMonitor {
     if (!blockedCall.isEmpty()) {
       return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall);
     }
+    if (!stall.isEmpty()) {
+      String own = disk.problem();
+      return new NodeStatus.Health(
+          NodeStatus.State.BLOCKED, own.isEmpty() ? stall : own + "; " + stall, link.warning());
+    }
     String problem = callbackProblem.isEmpty() ? disk.problem() : callbackProblem;
     problem = problem.isEmpty() ? snapshotProblem : problem;
     problem = problem.isEmpty() ? connectionProblem : problem;
     problem = problem.isEmpty() ? sessionProblem : problem;
+    problem = problem.isEmpty() ? timeouts : problem;
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 }

@@ -196,6 +196,7 @@ public final class GroupLink implements Transport.Link {
   @Override
   public String warning() {
     String failure = groups.acceptFailure;
+    failure = failure.isEmpty() ? reactor.warning() : failure;
     failure = failure.isEmpty() ? reactor.authorizations().warning() : failure;
     return failure.isEmpty() ? reactor.security().warning() : failure;
   }

@@ -62,7 +62,7 @@ public final class Reactor extends TransportThread {
       Security security,
       NameLookup.Resolver resolver,
       RandomGenerator random) {
-    super(name);
+    super(name, System::nanoTime);
     this.limits = limits;
     this.security = security;
     this.random = random;

@@ -3,10 +3,11 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
-import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SelectStrategy;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.IntSupplier;
 import io.netty.util.concurrent.DefaultEventExecutorChooserFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -21,6 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -36,8 +38,13 @@ class TransportThread {
   /** The pause between two rounds after the end of the event loop. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /** The time for which a lack of memory is a warning. */
+  private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> FATAL = LinkageError.class;
+
+  private static final Class<?> SHORTAGE = OutOfMemoryError.class;
 
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
@@ -59,6 +66,8 @@ class TransportThread {
   private final Supplier<Runnable> nextLate = lateTasks::poll;
   private final Predicate<BooleanSupplier> runsToEnd = this::isDone;
 
+  private final LongSupplier nanoTime;
+  private final ClockMonitor clock;
   private final Thread thread;
   private volatile boolean closed;
   private volatile boolean isRunning = true;
@@ -68,8 +77,15 @@ class TransportThread {
 
   private volatile String failure = "probably, the process had no memory left (see the log)";
 
-  TransportThread(String name) {
+  /** Whether the event loop has survived a lack of memory, and the time of the latest one. */
+  private volatile boolean hadShortage;
+
+  private volatile long shortageAt;
+
+  TransportThread(String name, LongSupplier nanoTime) {
     MetaspaceReserve.take();
+    this.nanoTime = nanoTime;
+    this.clock = new ClockMonitor(nanoTime);
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
@@ -97,9 +113,21 @@ class TransportThread {
         executor,
         DefaultEventExecutorChooserFactory.INSTANCE,
         SelectorProvider.provider(),
-        DefaultSelectStrategyFactory.INSTANCE,
+        () -> this::beginRound,
         RejectedExecutionHandlers.reject(),
         capacity -> tasks);
+  }
+
+  /** Checks the clock in each round of the event loop, because a timer would need that clock. */
+  @SuppressWarnings("deprecation") // a graceful shutdown waits for the clock
+  private int beginRound(IntSupplier selectNow, boolean hasTasks) throws Exception {
+    String fault = isRunning ? clock.check() : "";
+    if (!fault.isEmpty()) {
+      isRunning = false;
+      failure = fault;
+      group.shutdown();
+    }
+    return hasTasks || !fault.isEmpty() ? selectNow.get() : SelectStrategy.SELECT;
   }
 
   private boolean isEnding() {
@@ -177,6 +205,10 @@ class TransportThread {
     if (error instanceof RejectedExecutionException && isEnding()) {
       return; // follows from the end, for each connection and group
     }
+    if (SHORTAGE.isInstance(error)) {
+      shortageAt = nanoTime.getAsLong();
+      hadShortage = true;
+    }
     boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
     LOG.error(problem, error);
     if (isMetaspaceFull || FATAL.isInstance(error)) {
@@ -184,6 +216,15 @@ class TransportThread {
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** Returns that connections have failed lately for a lack of memory, or an empty string. */
+  final String warning() {
+    if (!hadShortage || nanoTime.getAsLong() - shortageAt > SHORTAGE_NANOS) {
+      return "";
+    }
+    return "connections fail, because the process has no memory left. See the OutOfMemoryError in"
+        + " the log, and check -Xmx and -XX:MaxDirectMemorySize";
   }
 
   /** Returns whether {@link #close} was called. Otherwise, an error can end the event loop. */

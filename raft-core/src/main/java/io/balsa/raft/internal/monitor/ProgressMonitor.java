@@ -1,0 +1,82 @@
+package io.balsa.raft.internal.monitor;
+
+import io.balsa.raft.NodeStatus;
+import java.util.stream.Collectors;
+
+/**
+ * Finds a node that has a leader but no results, whatever the cause is. The other monitors look for
+ * known causes. Confined to the event loop; all times are ticks.
+ */
+final class ProgressMonitor {
+  /** The time without a commit that is a problem, in election timeouts. */
+  private static final int STALL = 3;
+
+  /** The duration of a series of timeouts that is a problem, in election timeouts. */
+  private static final int SERIES = 5;
+
+  private static final String TIMEOUTS =
+      "requests of this node keep reaching their timeout, although it has a leader. Check whether"
+          + " commands or queries take too long, or are too many, and see the status of the leader";
+
+  private final long electionTicks;
+
+  /** The time without a timeout that ends a series. A caller may send one request at a time. */
+  private final long gapTicks;
+
+  private long committed;
+  private long ticksStalled;
+  private String stall = "";
+
+  /** The time since the first and the latest timeout of the present series. */
+  private long sinceFirst;
+
+  private long sinceLatest;
+
+  ProgressMonitor(long electionTicks, long requestTicks) {
+    this.electionTicks = electionTicks;
+    gapTicks = requestTicks + 2 * electionTicks;
+    sinceLatest = gapTicks;
+  }
+
+  void tick(long ticks, NodeStatus status, boolean hasTimeouts) {
+    boolean waits =
+        status.leaderCommitIndex() == committed && status.lastIndex() > status.leaderCommitIndex();
+    committed = status.leaderCommitIndex();
+    ticksStalled = waits ? ticksStalled + (status.leader() == null ? 0 : ticks) : 0;
+    boolean isStalled = status.leader() != null && ticksStalled >= STALL * electionTicks;
+    stall = isStalled ? describeStall(status) : "";
+
+    sinceFirst = isWatching() ? sinceFirst + ticks : 0;
+    sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
+    if (!status.ready().ok()) { // the status has a better explanation
+      sinceLatest = gapTicks;
+    }
+  }
+
+  private static String describeStall(NodeStatus status) {
+    String lagging =
+        status.followers().stream()
+            .filter(follower -> follower.matchIndex() <= status.commitIndex())
+            .map(follower -> follower.id().value())
+            .collect(Collectors.joining(", "));
+    return "the leader has committed no entry for three election timeouts, so commands wait. "
+        + (lagging.isEmpty()
+            ? "See the status of the leader, node " + status.leader()
+            : "Check the disk, memory and network of the nodes that store no entries: " + lagging);
+  }
+
+  /** Returns why no command is executed, or an empty string. */
+  String stall() {
+    return stall;
+  }
+
+  /** Returns that requests keep failing, or an empty string. */
+  String timeouts() {
+    return isWatching() && sinceFirst - sinceLatest >= SERIES * electionTicks ? TIMEOUTS : "";
+  }
+
+  /** Returns whether a series of timeouts has begun, and not ended. */
+  boolean isWatching() {
+    return sinceLatest < gapTicks;
+  }
+}

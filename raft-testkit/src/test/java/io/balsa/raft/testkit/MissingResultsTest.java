@@ -1,0 +1,168 @@
+package io.balsa.raft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.NodeEvent;
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Runner;
+import io.balsa.raft.storage.TestStorage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A cluster has a leader, and all heartbeats arrive, but requests have no results. */
+class MissingResultsTest {
+  private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
+
+  private final TurnEnvironment turns = new TurnEnvironment();
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final List<RaftNode<?>> nodes = new ArrayList<>();
+  private final Map<String, Runner> runners = new HashMap<>();
+  private Predicate<String> hangs = name -> false;
+  private RaftNode<?> leader;
+
+  private final Environment environment =
+      new ForwardingEnvironment(turns) {
+        @Override
+        public Runner runner(String name, long periodNanos) {
+          Runner real = super.runner(name, periodNanos);
+          runners.put(name, real);
+          return new Runner() {
+            @Override
+            public void start(Runnable poll) {
+              real.start(
+                  () -> {
+                    if (!hangs.test(name)) {
+                      poll.run();
+                    }
+                  });
+            }
+
+            @Override
+            public void wake() {
+              real.wake();
+            }
+
+            @Override
+            public void stop() {
+              real.stop();
+            }
+          };
+        }
+      };
+
+  @BeforeEach
+  void start() throws IOException {
+    for (String id : List.of("n1", "n2", "n3")) {
+      nodes.add(
+          RaftNode.builder(id, new TestCluster.Counter())
+              .members(MEMBERS)
+              .storage(TestStorage.inMemory())
+              .transport(network.transport())
+              .environment(environment)
+              .start());
+    }
+    turns.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
+    runFor(5000);
+    leader = nodes.stream().filter(n -> n.status().role() == Role.LEADER).findAny().orElseThrow();
+  }
+
+  @AfterEach
+  void close() {
+    resume();
+    nodes.forEach(RaftNode::close);
+  }
+
+  private void resume() {
+    hangs = name -> false;
+    runners.values().forEach(Runner::wake);
+    turns.runUntilIdle();
+  }
+
+  private void runFor(long millis) {
+    long end = turns.nanoTime() + Duration.ofMillis(millis).toNanos();
+    turns.runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  @Test
+  void allNodesAreBlockedWhileTheDisksOfTheFollowersHang() {
+    String own = leader.status().id().value();
+    hangs = name -> name.endsWith("-log") && !name.contains(own);
+    leader.propose(TestCluster.bytes(1));
+    runFor(2500);
+    assertThat(leader.status().ready().ok()).isTrue();
+
+    runFor(1000);
+    assertThat(nodes).allMatch(node -> node.status().health().state() == NodeStatus.State.BLOCKED);
+    assertThat(leader.status().ready().ok()).isFalse();
+    String others =
+        String.join(
+            ", ", List.of("n1", "n2", "n3").stream().filter(id -> !id.equals(own)).toList());
+    assertThat(leader.status().health().problem()).endsWith("store no entries: " + others);
+    runFor(5000);
+    assertThat(leader.events())
+        .extracting(NodeEvent::text)
+        .containsOnlyOnce(leader.status().health().problem());
+
+    resume();
+    runFor(500);
+    assertThat(nodes).allMatch(node -> node.status().ready().ok());
+    assertThat(leader.status().health().problem()).isEmpty();
+  }
+
+  /** Under load, some entries are uncommitted at each moment. */
+  @Test
+  void slowCommitsAreNoProblem() {
+    for (int i = 0; i < 10; i++) {
+      hangs = name -> name.endsWith("-log");
+      leader.propose(TestCluster.bytes(1));
+      runFor(450);
+      assertThat(leader.status().lastIndex()).isGreaterThan(leader.status().commitIndex());
+      assertThat(leader.status().ready().ok()).isTrue();
+      resume();
+    }
+  }
+
+  /** The state machine is slow, but not for long enough to count as blocked. */
+  private void letReadTimeOut() {
+    hangs = name -> name.endsWith("-apply");
+    CompletableFuture<Integer> read = leader.withTimeout(Duration.ofMillis(100)).read(state -> 1);
+    runFor(1000);
+    assertThat(read).isCompletedExceptionally();
+    resume();
+  }
+
+  @Test
+  void repeatedTimeoutsAreAProblemUntilTheyEnd() {
+    for (int i = 0; i < 7; i++) {
+      letReadTimeOut();
+    }
+    assertThat(leader.status().health().problem()).contains("keep reaching their timeout");
+    assertThat(leader.status().ready().ok()).as("other requests may succeed").isTrue();
+
+    runFor(15_000);
+    assertThat(leader.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void rareTimeoutsAreNoProblem() {
+    for (int i = 0; i < 3; i++) {
+      letReadTimeOut();
+      for (int second = 0; second < 15; second++) {
+        assertThat(leader.status().health().problem()).isEmpty();
+        runFor(1000);
+      }
+    }
+  }
+}

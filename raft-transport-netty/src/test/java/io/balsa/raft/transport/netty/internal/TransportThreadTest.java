@@ -1,0 +1,62 @@
+package io.balsa.raft.transport.netty.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TransportThreadTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private final AtomicLong nanos = new AtomicLong();
+  private volatile boolean stands;
+  private final TransportThread thread =
+      new TransportThread("test", () -> stands ? nanos.get() : nanos.incrementAndGet());
+
+  @AfterEach
+  void close() {
+    thread.close(LIMIT);
+  }
+
+  private String failureAfter(Runnable fault) {
+    CompletableFuture<String> failure = new CompletableFuture<>();
+    thread.whenEnded(() -> failure.complete(thread.failure()));
+    thread.repeat(() -> {}, Duration.ofMillis(10));
+    thread.execute(fault);
+    return failure.join();
+  }
+
+  @Test
+  void endsWhenTheClockStandsStill() {
+    assertThat(failureAfter(() -> stands = true)).endsWith("stands still");
+  }
+
+  @Test
+  void endsWhenTheClockGoesBack() {
+    long step = Duration.ofSeconds(40).toNanos() + 1000;
+    assertThat(failureAfter(() -> nanos.addAndGet(-step))).endsWith("went back by 40000 ms");
+  }
+
+  @Test
+  void coarseClockAndSmallStepBackAreNoFault() {
+    ClockMonitor monitor = new ClockMonitor(() -> nanos.incrementAndGet() / 1000 * 1000);
+    for (int i = 0; i < 10; i++) {
+      assertThat(monitor.check()).isEmpty();
+    }
+    assertThat(nanos).as("only the first check waits").hasValueLessThan(2000);
+    nanos.addAndGet(-Duration.ofMillis(900).toNanos());
+    assertThat(monitor.check()).isEmpty();
+  }
+
+  @Test
+  void lackOfMemoryIsAWarningForSomeTime() {
+    assertThat(thread.warning()).isEmpty();
+    thread.logAndEndIfFatal(new OutOfMemoryError("Cannot reserve direct buffer memory"));
+    assertThat(thread.warning()).contains("no memory");
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    assertThat(thread.warning()).isEmpty();
+  }
+}
