@@ -105,8 +105,8 @@ public final class DiskMonitor {
    * @throws IOException if the storage has failed
    */
   public void inspect(LogStore store) throws IOException {
+    usage = store.usage(); // first, because the warning of a failed store would outlast it
     warning = store.warning();
-    usage = store.usage();
   }
 
   // ---- called by the read thread

@@ -48,8 +48,8 @@ final class ProgressMonitor {
 
     sinceFirst = isWatching() ? sinceFirst + ticks : 0;
     sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
-    if (!status.ready().ok()) { // the status has a better explanation
-      sinceLatest = gapTicks;
+    if (status.leader() == null || status.health().state() != NodeStatus.State.OK) {
+      sinceLatest = gapTicks; // the status has a better explanation
     }
   }
 

@@ -392,7 +392,9 @@ public final class GroupLink implements Transport.Link {
   }
 
   private void disconnect() {
-    if (peers.isEmpty() && inbound.isEmpty() && clients.isEmpty()) {
+    if (!reactor.isRunning() && !reactor.isClosed()) {
+      reactor.execute(this::closeConnections); // Netty may throw, which would hide the first fault
+    } else if (peers.isEmpty() && inbound.isEmpty() && clients.isEmpty()) {
       reactor.execute(this::closeConnections); // a host has thousands of such groups
     } else if (!reactor.call(this::closeConnections, CLOSE_TIMEOUT)) {
       LOG.warn(

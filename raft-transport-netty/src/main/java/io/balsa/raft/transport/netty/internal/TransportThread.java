@@ -119,12 +119,12 @@ class TransportThread {
   }
 
   /** Checks the clock in each round of the event loop, because a timer would need that clock. */
-  @SuppressWarnings("deprecation") // a graceful shutdown waits for the clock
+  @SuppressWarnings("deprecation") // a graceful shutdown would wait for the clock
   private int beginRound(IntSupplier selectNow, boolean hasTasks) throws Exception {
     String fault = isRunning ? clock.check() : "";
     if (!fault.isEmpty()) {
-      isRunning = false;
       failure = fault;
+      isRunning = false;
       group.shutdown();
     }
     return hasTasks || !fault.isEmpty() ? selectNow.get() : SelectStrategy.SELECT;
@@ -205,12 +205,16 @@ class TransportThread {
     if (error instanceof RejectedExecutionException && isEnding()) {
       return; // follows from the end, for each connection and group
     }
+    boolean isRepeated = false;
     if (SHORTAGE.isInstance(error)) {
+      isRepeated = lacksMemory();
       shortageAt = nanoTime.getAsLong();
       hadShortage = true;
     }
     boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
-    LOG.error(problem, error);
+    if (isMetaspaceFull || !isRepeated) {
+      LOG.error(problem, error);
+    }
     if (isMetaspaceFull || FATAL.isInstance(error)) {
       isRunning = false; // first, because the next steps may need classes
       failure = error.toString();
@@ -220,11 +224,14 @@ class TransportThread {
 
   /** Returns that connections have failed lately for a lack of memory, or an empty string. */
   final String warning() {
-    if (!hadShortage || nanoTime.getAsLong() - shortageAt > SHORTAGE_NANOS) {
-      return "";
-    }
-    return "connections fail, because the process has no memory left. See the OutOfMemoryError in"
-        + " the log, and check -Xmx and -XX:MaxDirectMemorySize";
+    return lacksMemory()
+        ? "connections fail, because the process has no memory left. See the OutOfMemoryError in"
+            + " the log, and check -Xmx and -XX:MaxDirectMemorySize"
+        : "";
+  }
+
+  private boolean lacksMemory() {
+    return hadShortage && nanoTime.getAsLong() - shortageAt < SHORTAGE_NANOS;
   }
 
   /** Returns whether {@link #close} was called. Otherwise, an error can end the event loop. */
