@@ -85,7 +85,10 @@ class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> ENTRY_POINT =
       DescribedPredicate.describe(
           "entry point",
-          c -> c.getName().matches(".*\\.(RaftNode|RaftHost|NettyTransport|RaftClient)(\\$.*)?"));
+          c ->
+              c.getName()
+                  .matches(
+                      ".*\\.(RaftNode|RaftHost|LeaderTask|NettyTransport|RaftClient)(\\$.*)?"));
 
   private static final JavaClasses LIBRARY =
       compiled("classes", "core", "storage", "transport-netty");
