@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.TaskListener;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The task starts on a separate thread when the node becomes the leader. When the node loses
  *       the leadership, it interrupts that thread.
  *   <li>A node never runs the task twice at the same time. If the task ignores the interrupt, the
- *       next run starts when the task has ended, and the log says so.
+ *       next run starts when the task has ended. After two election timeouts, the status and the
+ *       log of the node name this problem.
  *   <li>A task that returns or throws an exception starts again only when the node becomes the
  *       leader again.
  *   <li>Two nodes can run the task at the same time, because an old leader may notice late that it
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       describes.
  * </ul>
  */
-public final class LeaderTask implements RaftListener {
+public final class LeaderTask implements TaskListener {
   private static final BackgroundLogger LOG = new BackgroundLogger(LeaderTask.class);
 
   /** The task that the leader runs. */
@@ -49,6 +51,11 @@ public final class LeaderTask implements RaftListener {
           1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LeaderTask::newThread);
   private @Nullable Future<?> run;
 
+  /** The term of the leadership, and that of the running task; 0 for none. */
+  private volatile long leadingTerm;
+
+  private volatile long runningTerm;
+
   /**
    * Creates a listener that runs the task. Register the listener with one node only.
    *
@@ -65,18 +72,24 @@ public final class LeaderTask implements RaftListener {
 
   @Override
   public void leadershipGained(long term) {
-    if (thread.getActiveCount() > 0) {
-      LOG.warn("the leader task of term {} waits for the end of the previous run", term);
-    }
+    leadingTerm = term;
     run = thread.submit(() -> run(term));
   }
 
   @Override
   public void leadershipLost(long term) {
+    leadingTerm = 0;
     run.cancel(true);
   }
 
+  @Override
+  public boolean isStopping() {
+    long running = runningTerm;
+    return running != 0 && running != leadingTerm;
+  }
+
   private void run(long term) {
+    runningTerm = term;
     try {
       task.run(term);
     } catch (InterruptedException e) {
@@ -87,6 +100,8 @@ public final class LeaderTask implements RaftListener {
               + " becomes the leader again",
           term,
           e);
+    } finally {
+      runningTerm = 0;
     }
   }
 }

@@ -532,7 +532,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @param listener the listener; called until this node is closed
    */
   public void addListener(RaftListener listener) {
-    runtime.loop.listeners.add(Objects.requireNonNull(listener, "listener"));
+    runtime.loop.addListener(Objects.requireNonNull(listener, "listener"));
   }
 
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */

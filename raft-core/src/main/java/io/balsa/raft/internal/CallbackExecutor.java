@@ -200,7 +200,7 @@ final class CallbackExecutor implements Executor {
   }
 
   private boolean hasBacklog(long ticks, long limit) {
-    boolean isEmpty = tasks.isEmpty();
+    boolean isEmpty = !hasTasks();
     boolean isLate = ownDelay.tick(ticks, isEmpty, !isMarked) >= limit;
     if (!isEmpty && !isMarked) {
       isMarked = true;
@@ -234,9 +234,9 @@ final class CallbackExecutor implements Executor {
     }
   }
 
-  /** Returns whether no callback runs, or waits for the executor of the service. */
+  /** Returns whether no callback runs, and no listener or task for the service waits. */
   boolean isIdle() {
-    return busyThreads() == 0 && unbegun.isEmpty();
+    return busyThreads() == 0 && urgent.isEmpty() && unbegun.isEmpty();
   }
 
   /** Returns the number of threads that run a callback now; thread-safe. */

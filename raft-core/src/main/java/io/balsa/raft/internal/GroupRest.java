@@ -151,6 +151,7 @@ final class GroupRest {
 
   /** Queries can wait for a change of the state during the rest, until their deadlines. */
   private void begin(long nanos) {
+    health.onRest();
     resting = true;
     restsSince = context.settings().environment().nanoTime();
     long longest = context.disk().problem().isEmpty() ? LONGEST_NANOS : LONGEST_WITH_PROBLEM;

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.TaskListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +35,9 @@ public final class ListenerNotifier {
   private final Executor callbacks;
   private final List<Recipient> recipients = new CopyOnWriteArrayList<>();
   private volatile State latest;
+
+  /** Confined to the event loop: the ticks for which the task of an ended leadership has run. */
+  private long ticksStopping;
 
   /**
    * Creates the notifier.
@@ -80,19 +84,44 @@ public final class ListenerNotifier {
     recipients.forEach(Recipient::notifySoon);
   }
 
-  /** Returns the reason why a listener does not know the latest state, or an empty string. */
-  String problem() {
+  /**
+   * Returns the problem of a listener, or an empty string. Called periodically by the event loop.
+   *
+   * @param ticks the number of ticks since the last call
+   * @param limit the number of ticks after which a task must have stopped
+   */
+  String tick(long ticks, long limit) {
+    boolean isStopping = false;
     for (int i = 0; i < recipients.size(); i++) {
       if (recipients.get(i).hasFailed) {
         return "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
             + " listener again until it succeeds";
       }
+      isStopping |= recipients.get(i).isStopping();
     }
-    return "";
+    ticksStopping = isStopping ? ticksStopping + ticks : 0;
+    return ticksStopping < limit
+        ? ""
+        : "a LeaderTask still runs two election timeouts after the end of its leadership, so it may"
+            + " run beside that of the next leader, and cannot start again here. See the stack of"
+            + " thread balsa-leader-task, and let the task return after an interrupt";
+  }
+
+  /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */
+  boolean needsTicks() {
+    for (Recipient recipient : recipients) {
+      if (recipient.hasFailed || recipient.isStopping()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private final class Recipient {
     private final RaftListener listener;
+
+    /** The same listener if it runs a task, otherwise null. */
+    private final TaskListener task;
 
     /** Created in advance, because the first use of a lambda needs memory for a class. */
     private final Runnable reportLoss;
@@ -114,7 +143,12 @@ public final class ListenerNotifier {
 
     Recipient(RaftListener listener) {
       this.listener = listener;
+      task = listener instanceof TaskListener runner ? runner : null;
       reportLoss = () -> listener.leadershipLost(leadershipTerm);
+    }
+
+    boolean isStopping() {
+      return task != null && task.isStopping();
     }
 
     void notifySoon() {

@@ -5,6 +5,7 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
@@ -81,7 +82,7 @@ public final class NodeLoop {
   private final Measurements measurements;
   private final DecisionLogger decisions;
   private final JfrPublisher jfr;
-  public final ListenerNotifier listeners;
+  private final ListenerNotifier listeners;
   private final HealthMonitor health;
   private final GroupRest rest;
 
@@ -228,11 +229,17 @@ public final class NodeLoop {
     }
   }
 
+  /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */
+  public void addListener(RaftListener listener) {
+    listeners.add(listener);
+    mailbox.put(new LoopEvent.Wake());
+  }
+
   /** A node at rest has no ticks, so it would not notice these problems. */
   private void checkAtRest() {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (!listeners.problem().isEmpty()) {
+    } else if (listeners.needsTicks() || !context.callbacks().isIdle()) {
       mailbox.put(new LoopEvent.Wake());
     } else if (!context.link().warning().equals(status.health().warning())) {
       mailbox.wakeReader();
@@ -416,7 +423,7 @@ public final class NodeLoop {
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
     health.tick(
         ticks,
-        callbackProblem.isEmpty() ? listeners.problem() : callbackProblem,
+        callbackProblem.isEmpty() ? listeners.tick(ticks, blockedTicks) : callbackProblem,
         context.applier().state.sessions().problem(),
         requests.cutOffReason(log, now),
         log.snapshotProblem());

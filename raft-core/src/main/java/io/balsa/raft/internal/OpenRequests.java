@@ -96,7 +96,7 @@ final class OpenRequests {
     return true;
   }
 
-  /** Returns the number of requests that have reached their deadline without a result. */
+  /** Returns the number of requests that have reached their deadline, or that of their caller. */
   int expire(long nanoTime) {
     int expired = 0;
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
@@ -104,6 +104,8 @@ final class OpenRequests {
       if (future.isExpired(nanoTime) && (hasFailed || !future.isDone())) {
         expired += future.waitsForState() ? 0 : 1;
         future.timeOut();
+      } else if (future.hasTimedOutEarly() && !future.waitsForState()) {
+        expired++;
       }
     }
     removeIf(future -> future.isDone() || future.isExpired(nanoTime));

@@ -6,6 +6,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.spi.ServiceFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
@@ -14,6 +15,9 @@ import java.util.function.Consumer;
  * wait longer. The request itself may continue, and releases its memory when it ends.
  */
 class RequestFuture<T> extends ServiceFuture<T> {
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> TIMEOUT = TimeoutException.class;
+
   private final long deadline;
   private final boolean mayBeExecuted;
   private volatile boolean waitsForState;
@@ -23,6 +27,9 @@ class RequestFuture<T> extends ServiceFuture<T> {
    * overtake the first one on another thread. Confined to the event loop.
    */
   private boolean hasReason;
+
+  /** Whether the caller has ended this future with {@link #orTimeout}. */
+  private volatile boolean hasTimedOutEarly;
 
   /** Used by {@link OpenRequests}. */
   RequestFuture<?> previous;
@@ -40,6 +47,19 @@ class RequestFuture<T> extends ServiceFuture<T> {
     super(callbacks);
     this.deadline = deadline;
     this.mayBeExecuted = mayBeExecuted;
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    boolean isFirst = super.completeExceptionally(failure);
+    if (isFirst && TIMEOUT.isInstance(failure)) {
+      hasTimedOutEarly = true;
+    }
+    return isFirst;
+  }
+
+  boolean hasTimedOutEarly() {
+    return hasTimedOutEarly;
   }
 
   long deadline() {

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,6 +136,33 @@ class MissingResultsTest {
     }
   }
 
+  @Test
+  void leaderTaskThatIgnoresTheInterruptIsAProblem() {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    LeaderTask task =
+        new LeaderTask(
+            term -> {
+              begun.complete(null);
+              released.join();
+            });
+    leader.addListener(task);
+    runFor(100);
+    begun.join();
+    try {
+      runFor(5000);
+      assertThat(leader.status().health().problem()).isEmpty();
+      leader.transferLeadership(nodes.get((nodes.indexOf(leader) + 1) % 3).status().id().value());
+      runFor(3000);
+      assertThat(leader.status().health().problem()).startsWith("a LeaderTask still runs");
+    } finally {
+      released.complete(null);
+    }
+    Await.until("the task has ended", () -> !task.isStopping());
+    runFor(100);
+    assertThat(leader.status().health().problem()).isEmpty();
+  }
+
   /** The state machine is slow, but not for long enough to count as blocked. */
   private void letReadTimeOut() {
     hangs = name -> name.endsWith("-apply");
@@ -153,6 +182,18 @@ class MissingResultsTest {
 
     runFor(15_000);
     assertThat(leader.status().health().problem()).isEmpty();
+  }
+
+  /** This is what {@link CompletableFuture#orTimeout} does. */
+  @Test
+  void timeoutsOfTheCallerCountToo() {
+    for (int i = 0; i < 7; i++) {
+      hangs = name -> name.endsWith("-apply");
+      leader.read(state -> 1).completeExceptionally(new TimeoutException());
+      runFor(1000);
+      resume();
+    }
+    assertThat(leader.status().health().problem()).contains("keep reaching their timeout");
   }
 
   @Test

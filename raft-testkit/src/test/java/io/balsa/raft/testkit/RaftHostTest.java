@@ -9,6 +9,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StorageException;
@@ -258,6 +259,25 @@ class RaftHostTest {
     }
     Await.until("the group rests", node::isResting);
     assertThat(node.status().ready().ok()).isTrue();
+  }
+
+  @Test
+  void listenerThatBlocksDuringTheRestIsAProblem() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    RaftNode<?> node = hosts.get("h1").group("g0", new Counter()).members(members.get(0)).start();
+    Await.until("the group rests", node::isResting);
+    try {
+      node.addListener(
+          new RaftListener() {
+            @Override
+            public void leadershipGained(long term) {
+              assertThatCode(released::await);
+            }
+          });
+      awaitProblem(node, "a callback blocks");
+    } finally {
+      released.countDown();
+    }
   }
 
   /** The pool for state machines would start another thread only after a delay. */

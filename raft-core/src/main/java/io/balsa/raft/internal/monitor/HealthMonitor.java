@@ -104,8 +104,13 @@ public final class HealthMonitor {
         || !blockedCall.isEmpty()
         || !callbackProblem.isEmpty()
         || !snapshotProblem.isEmpty()
-        || !stall.isEmpty()
-        || progress.isWatching();
+        || !stall.isEmpty();
+  }
+
+  /** The node rests, so it has no requests that could reach their timeout. */
+  public void onRest() {
+    progress.endSeries();
+    timeouts = "";
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */

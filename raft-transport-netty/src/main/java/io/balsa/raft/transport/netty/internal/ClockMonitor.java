@@ -13,11 +13,17 @@ final class ClockMonitor {
   /** So many readings take longer than a step of the coarsest clock, which is 16 ms. */
   private static final int MAX_READINGS = 20_000_000;
 
+  /** A busy thread would lose much time if each check waited for the step of a coarse clock. */
+  private static final int COARSE_REPEATS = 256;
+
   private final LongSupplier nanoTime;
   private long last;
 
-  /** Whether a working clock can return the same value twice. Each check would then wait. */
+  /** Whether the working clock has returned the same value twice. */
   private boolean isCoarse;
+
+  /** The number of consecutive checks without a change of the clock. */
+  private int repeats;
 
   ClockMonitor(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -28,13 +34,15 @@ final class ClockMonitor {
   String check() {
     long before = last;
     last = nanoTime.getAsLong();
-    for (int i = 0; last == before && !isCoarse; i++) {
+    repeats++;
+    for (int i = 0; last == before && (!isCoarse || repeats >= COARSE_REPEATS); i++) {
       if (i == MAX_READINGS) {
         return "the monotonic clock of this machine stands still";
       }
       last = nanoTime.getAsLong();
-      isCoarse = last != before;
+      isCoarse |= last != before;
     }
+    repeats = last == before ? repeats : 0;
     return before - last > MAX_STEP_BACK
         ? "the monotonic clock of this machine went back by " + (before - last) / 1_000_000 + " ms"
         : "";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,14 @@ class TransportThreadTest {
     assertThat(nanos).as("only the first check waits").hasValueLessThan(2000);
     nanos.addAndGet(-Duration.ofMillis(900).toNanos());
     assertThat(monitor.check()).isEmpty();
+  }
+
+  @Test
+  void coarseClockCanStandStillToo() {
+    ClockMonitor monitor = new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000));
+    assertThat(Stream.generate(monitor::check).limit(257))
+        .startsWith("")
+        .endsWith("the monotonic clock of this machine stands still");
   }
 
   @Test
