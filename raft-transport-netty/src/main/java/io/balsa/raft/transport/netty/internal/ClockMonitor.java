@@ -13,20 +13,22 @@ final class ClockMonitor {
   /** So many readings take longer than a step of the coarsest clock, which is 16 ms. */
   private static final int MAX_READINGS = 20_000_000;
 
-  /** A busy thread would lose much time if each check waited for the step of a coarse clock. */
-  private static final int COARSE_REPEATS = 256;
+  /** A coarse clock is tested after this time of day, because each test waits for its step. */
+  private static final long COARSE_MILLIS = 1000;
 
   private final LongSupplier nanoTime;
+  private final LongSupplier millisOfDay;
   private long last;
 
   /** Whether the working clock has returned the same value twice. */
   private boolean isCoarse;
 
-  /** The number of consecutive checks without a change of the clock. */
-  private int repeats;
+  /** The time of day of the latest test. */
+  private long testedAt;
 
-  ClockMonitor(LongSupplier nanoTime) {
+  ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
     this.nanoTime = nanoTime;
+    this.millisOfDay = millisOfDay;
     last = nanoTime.getAsLong();
   }
 
@@ -34,17 +36,26 @@ final class ClockMonitor {
   String check() {
     long before = last;
     last = nanoTime.getAsLong();
-    repeats++;
-    for (int i = 0; last == before && (!isCoarse || repeats >= COARSE_REPEATS); i++) {
-      if (i == MAX_READINGS) {
-        return "the monotonic clock of this machine stands still";
-      }
-      last = nanoTime.getAsLong();
-      isCoarse |= last != before;
+    if (last == before && isTestDue() && !advances()) {
+      return "the monotonic clock of this machine stands still";
     }
-    repeats = last == before ? repeats : 0;
     return before - last > MAX_STEP_BACK
         ? "the monotonic clock of this machine went back by " + (before - last) / 1_000_000 + " ms"
         : "";
+  }
+
+  private boolean isTestDue() {
+    return !isCoarse || Math.abs(millisOfDay.getAsLong() - testedAt) >= COARSE_MILLIS;
+  }
+
+  private boolean advances() {
+    for (int i = 0; i < MAX_READINGS; i++) {
+      if (nanoTime.getAsLong() != last) {
+        isCoarse = true;
+        testedAt = millisOfDay.getAsLong();
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -85,7 +85,7 @@ class TransportThread {
   TransportThread(String name, LongSupplier nanoTime) {
     MetaspaceReserve.take();
     this.nanoTime = nanoTime;
-    this.clock = new ClockMonitor(nanoTime);
+    this.clock = new ClockMonitor(nanoTime, System::currentTimeMillis);
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =

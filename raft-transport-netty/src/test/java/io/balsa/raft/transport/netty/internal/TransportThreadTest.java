@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +42,7 @@ class TransportThreadTest {
 
   @Test
   void coarseClockAndSmallStepBackAreNoFault() {
-    ClockMonitor monitor = new ClockMonitor(() -> nanos.incrementAndGet() / 1000 * 1000);
+    ClockMonitor monitor = new ClockMonitor(() -> nanos.incrementAndGet() / 1000 * 1000, () -> 0);
     for (int i = 0; i < 10; i++) {
       assertThat(monitor.check()).isEmpty();
     }
@@ -54,10 +53,14 @@ class TransportThreadTest {
 
   @Test
   void coarseClockCanStandStillToo() {
-    ClockMonitor monitor = new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000));
-    assertThat(Stream.generate(monitor::check).limit(257))
-        .startsWith("")
-        .endsWith("the monotonic clock of this machine stands still");
+    AtomicLong millis = new AtomicLong();
+    ClockMonitor monitor =
+        new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), millis::get);
+    for (int i = 0; i < 3; i++) {
+      assertThat(monitor.check()).isEmpty();
+    }
+    millis.addAndGet(1000);
+    assertThat(monitor.check()).endsWith("stands still");
   }
 
   @Test
