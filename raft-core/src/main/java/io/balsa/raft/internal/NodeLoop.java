@@ -239,10 +239,9 @@ public final class NodeLoop {
   private void checkAtRest() {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (listeners.needsTicks() || !context.callbacks().isIdle()) {
+    } else if (listeners.needsTicks()
+        || !context.link().warning().equals(status.health().warning())) {
       mailbox.put(new LoopEvent.Wake());
-    } else if (!context.link().warning().equals(status.health().warning())) {
-      mailbox.wakeReader();
     }
   }
 

@@ -40,25 +40,15 @@ class MissingResultsTest {
         public Runner runner(String name, long periodNanos) {
           Runner real = super.runner(name, periodNanos);
           runners.put(name, real);
-          return new Runner() {
+          return new ForwardingRunner(real) {
             @Override
             public void start(Runnable poll) {
-              real.start(
+              super.start(
                   () -> {
                     if (!hangs.test(name)) {
                       poll.run();
                     }
                   });
-            }
-
-            @Override
-            public void wake() {
-              real.wake();
-            }
-
-            @Override
-            public void stop() {
-              real.stop();
             }
           };
         }
