@@ -4,8 +4,8 @@ import io.balsa.raft.NodeStatus;
 import java.util.stream.Collectors;
 
 /**
- * Finds a node that has a leader but no results, whatever the cause is. The other monitors look for
- * known causes. Confined to the event loop; all times are ticks.
+ * Finds a node that has a leader but no results, for any cause. The other monitors look for known
+ * causes. Confined to the event loop; all times are ticks.
  */
 final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
