@@ -224,9 +224,7 @@ public final class NodeLoop {
     if (rest.isResting()) {
       checkAtRest();
     }
-    if (!BackgroundLogger.startWriter()) {
-      context.callbacks().executeFirst(BackgroundLogger::writeWaiting); // may block like a callback
-    }
+    BackgroundLogger.startWriter();
   }
 
   /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */

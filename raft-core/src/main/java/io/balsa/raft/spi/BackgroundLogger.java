@@ -24,7 +24,10 @@ public class BackgroundLogger {
   static final int CAPACITY = 1_000;
   private static final AtomicLong DROPPED = new AtomicLong();
 
-  /** The thread ends when nothing was logged for a second, so that it holds no class loader. */
+  /** The number of callers that retain the thread. */
+  private static int users;
+
+  /** Unless it is retained, the thread ends after an idle second, so it holds no class loader. */
   static final ThreadPoolExecutor WRITER =
       new ThreadPoolExecutor(
           1,
@@ -156,41 +159,34 @@ public class BackgroundLogger {
     }
   }
 
-  /**
-   * Starts the thread that writes the lines, if some wait. A node calls this periodically.
-   *
-   * @return false if no thread can be started; see {@link #writeWaiting}
-   */
-  public static boolean startWriter() {
+  /** Starts the thread that writes the lines, if some wait. A node calls this periodically. */
+  public static void startWriter() {
+    if (!WRITER.getQueue().isEmpty()) {
+      startThread();
+    }
+  }
+
+  private static void startThread() {
     try {
-      if (!WRITER.getQueue().isEmpty()) {
-        WRITER.prestartCoreThread();
-      }
-      return true;
+      WRITER.prestartCoreThread();
     } catch (OutOfMemoryError e) {
-      return false;
-    }
-  }
-
-  /** Writes the waiting lines on the thread of the caller, which may block. */
-  public static void writeWaiting() {
-    for (int left = WRITER.getQueue().size(); left > 0; left--) {
-      Runnable line = WRITER.getQueue().poll();
-      if (line != null) {
-        line.run();
-      }
+      // the lines wait for the next attempt
     }
   }
 
   /**
-   * Keeps the thread that writes the lines for a second, because a later start may fail. A client
-   * calls this periodically, because it has no status that could report a lack of threads.
+   * Starts the thread that writes the lines, and keeps it until {@link #releaseThread}. A later
+   * start may fail, and the lines would then name the cause.
    */
-  public static void keepThread() {
-    if (WRITER.getQueue().isEmpty()) {
-      WRITER.getQueue().offer(() -> {});
-    }
-    startWriter();
+  public static synchronized void retainThread() {
+    users++;
+    WRITER.allowCoreThreadTimeOut(false);
+    startThread();
+  }
+
+  /** Ends the effect of one call of {@link #retainThread}. */
+  public static synchronized void releaseThread() {
+    WRITER.allowCoreThreadTimeOut(--users == 0);
   }
 
   /** Calls only methods that SLF4J 1.7 has, too. */

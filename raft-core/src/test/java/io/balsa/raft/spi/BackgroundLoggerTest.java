@@ -152,28 +152,29 @@ class BackgroundLoggerTest {
 
   /** The lines name the cause of the lack, for example a service with too many threads. */
   @Test
-  void callerWritesTheLinesWhileNoThreadIsFree() {
+  void retainedThreadWritesTheLinesWhileNoOtherIsFree() {
     ThreadPoolExecutor writer = BackgroundLogger.WRITER;
     ThreadFactory threads = writer.getThreadFactory();
-    writer.setKeepAliveTime(1, TimeUnit.MICROSECONDS);
-    while (writer.getPoolSize() > 0) {
-      Thread.yield();
-    }
     BackgroundLogger log = new BackgroundLogger(new Target(() -> {}));
+    BackgroundLogger.retainThread();
+    BackgroundLogger.retainThread();
+    BackgroundLogger.releaseThread();
     try {
+      writer.setKeepAliveTime(1, TimeUnit.MICROSECONDS);
       writer.setThreadFactory(
           task -> {
             throw new OutOfMemoryError("unable to create native thread");
           });
+      assertThat(writer.allowsCoreThreadTimeOut()).isFalse();
       log.warn("no thread is free");
-      assertThat(BackgroundLogger.flush(SECONDS)).isFalse();
-      assertThat(BackgroundLogger.startWriter()).isFalse();
-      BackgroundLogger.writeWaiting();
+      assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
     } finally {
       writer.setThreadFactory(threads);
       writer.setKeepAliveTime(1, TimeUnit.SECONDS);
+      BackgroundLogger.releaseThread();
     }
     assertThat(lines).containsExactly("WARN no thread is free");
+    assertThat(writer.allowsCoreThreadTimeOut()).isTrue();
   }
 
   /** The thread that writes the lines ends when it is idle, here between two calls. */

@@ -57,7 +57,6 @@ final class CallbackThreads implements Executor {
   }
 
   void replaceBlocked() {
-    BackgroundLogger.keepThread();
     long completed = threads.getCompletedTaskCount();
     boolean isBlocked =
         threads.getActiveCount() > 0 && (completed == completedBefore || threads.getPoolSize() > 1);

@@ -140,6 +140,7 @@ class TransportThread {
 
   private void runThread(Runnable eventLoop) {
     try {
+      BackgroundLogger.retainThread();
       eventLoop.run();
     } catch (Throwable e) {
       MetaspaceReserve.releaseAfter(e);
@@ -152,6 +153,7 @@ class TransportThread {
     }
     isOver = true;
     runLastTasks(0);
+    BackgroundLogger.releaseThread();
   }
 
   /** Memory may be exhausted, so any step can fail. The next round repeats it. */

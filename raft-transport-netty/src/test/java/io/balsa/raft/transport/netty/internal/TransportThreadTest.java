@@ -29,6 +29,13 @@ class TransportThreadTest {
     return failure.join();
   }
 
+  /** A thread for the log may not start any more when there is a problem to report. */
+  @Test
+  void keepsAThreadForTheLog() {
+    thread.call(() -> {}, LIMIT);
+    assertThat(Thread.getAllStackTraces().keySet()).anyMatch(t -> t.getName().equals("balsa-log"));
+  }
+
   @Test
   void endsWhenTheClockStandsStill() {
     assertThat(failureAfter(() -> stands = true)).endsWith("stands still");
