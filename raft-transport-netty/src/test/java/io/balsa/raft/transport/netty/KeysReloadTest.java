@@ -94,7 +94,7 @@ class KeysReloadTest {
   void checksConnectionsAgainAfterAnError() throws IOException {
     List<Runnable> checks = new ArrayList<>();
     Security security = Security.tls(keys1.tls(), log.logger());
-    security.start(checks::add, Duration.ofDays(1));
+    security.start(checks::add, periodic -> {});
     keys1.own(old.issue(KeyDirectory.node("n1")));
     security.reload();
     security.reload(); // an error has ended the first check
@@ -157,7 +157,7 @@ class KeysReloadTest {
     assertThat(n1.link.send(n2.id(), TestNode.heartbeat(1))).isTrue();
   }
 
-  /** The check logs an invalid file, and the logger throws an exception at its first line. */
+  /** The check logs an invalid file, and the logger fails, also for the report of its failure. */
   @Test
   void reloadsChangedFilesPeriodicallyAlsoAfterException() throws Exception {
     Path file = keys1.file("own.pem");
@@ -167,7 +167,7 @@ class KeysReloadTest {
         new BackgroundLogger(KeysReloadTest.class) {
           @Override
           public void log(Level level, String text, Object... values) {
-            if (calls.incrementAndGet() == 1) {
+            if (calls.incrementAndGet() <= 2) {
               throw new IllegalStateException("test");
             }
             lines.log(level, text, values);

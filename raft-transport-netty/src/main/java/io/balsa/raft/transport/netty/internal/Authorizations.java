@@ -7,10 +7,13 @@ import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -21,13 +24,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <li>Each decision is valid for {@link #VALIDITY} at most, so a busy client costs one call per
  *       second.
  *   <li>Equal questions share one call. A call that blocks delays only connections with the same
- *       principal. After a time limit, the answer is no, and the next question gets another call.
+ *       principal, because each principal has only a share of the threads. After a time limit, the
+ *       answer is no, and the next question gets another call.
  * </ul>
  */
 final class Authorizations {
   static final Duration VALIDITY = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(2);
   static final int MAX_THREADS = 64;
+  private static final int THREADS_OF_PRINCIPAL = 8;
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
 
   private record Question(Principal principal, Action action, String group) {}
@@ -37,6 +42,7 @@ final class Authorizations {
   private final Duration limit;
   private final BlockingCalls threads;
   private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
+  private final Map<Principal, Calls> calls = new HashMap<>();
   private final AtomicInteger slowCalls = new AtomicInteger();
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
@@ -45,8 +51,13 @@ final class Authorizations {
     this.limit = limit;
     this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
     if (security.isTls()) {
-      reactor.repeat(() -> decisions.values().removeIf(CompletableFuture::isDone), VALIDITY);
+      reactor.repeat(this::removeObsolete, VALIDITY);
     }
+  }
+
+  private void removeObsolete() {
+    decisions.values().removeIf(CompletableFuture::isDone);
+    calls.values().removeIf(Calls::removeCancelled);
   }
 
   /** Starts a thread in advance, because a later start may fail. */
@@ -66,12 +77,14 @@ final class Authorizations {
 
   private CompletableFuture<Boolean> ask(Question q) {
     CompletableFuture<Boolean> decision = new CompletableFuture<>();
-    Future<?> call =
-        threads.submit(
+    FutureTask<Void> call =
+        new FutureTask<>(
             () -> {
               boolean permitted = security.permits(q.principal, q.action, q.group);
               reactor.execute(() -> decision.complete(permitted));
-            });
+            },
+            null);
+    calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
     reactor.schedule(() -> refuse(q, decision, call), limit);
     reactor.schedule(() -> countIfSlow(decision), SLOW);
     return decision;
@@ -104,5 +117,39 @@ final class Authorizations {
 
   void close() {
     threads.shutdownNow();
+  }
+
+  /** The calls for one principal. A client of many groups asks many questions at once. */
+  private final class Calls implements Runnable {
+    private final Queue<FutureTask<Void>> waiting = new ArrayDeque<>();
+    private int running;
+
+    synchronized void add(FutureTask<Void> call) {
+      waiting.add(call);
+      if (running < THREADS_OF_PRINCIPAL) {
+        threads.execute(this);
+        running++;
+      }
+    }
+
+    @Override
+    public void run() {
+      for (Runnable call = next(); call != null; call = next()) {
+        Thread.interrupted(); // the previous call may have been cancelled
+        call.run();
+      }
+    }
+
+    private synchronized Runnable next() {
+      Runnable call = threads.isShutdown() ? null : waiting.poll();
+      running -= call == null ? 1 : 0;
+      return call;
+    }
+
+    /** Returns whether no call is left. */
+    synchronized boolean removeCancelled() {
+      waiting.removeIf(Future::isCancelled);
+      return running == 0;
+    }
   }
 }

@@ -183,7 +183,7 @@ public final class NodeConnection {
       } else if (handshake.isSuccess()) {
         sendHello();
       } else if (handshake.cause() instanceof ClosedChannelException) {
-        disconnect(CLOSED + ". Check that the node uses TLS");
+        disconnect(CLOSED + ". Check that the node uses TLS, and see its log");
       } else {
         fail(handshake.cause());
       }

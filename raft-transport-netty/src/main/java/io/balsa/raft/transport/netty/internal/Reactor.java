@@ -69,7 +69,7 @@ public final class Reactor extends TransportThread {
     this.names = new NameLookup(resolver, "balsa-names-" + name);
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
-    security.start(this::execute, limits.keyCheck());
+    security.start(this::execute, check -> repeat(check, limits.keyCheck()));
   }
 
   /**

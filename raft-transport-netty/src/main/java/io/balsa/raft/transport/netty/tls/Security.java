@@ -8,7 +8,6 @@ import io.balsa.raft.transport.netty.Tls;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executor;
 
@@ -37,9 +36,9 @@ public interface Security {
    * Starts to check the key files for changes.
    *
    * @param loop runs tasks on the thread that owns the channels
-   * @param period the time between two checks
+   * @param periodically repeats a task on that thread, also after an error
    */
-  default void start(Executor loop, Duration period) {}
+  default void start(Executor loop, Executor periodically) {}
 
   /** Adds the TLS handler to a new channel, before all other handlers. */
   void protect(Channel channel, boolean outbound);

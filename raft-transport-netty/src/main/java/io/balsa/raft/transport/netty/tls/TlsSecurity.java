@@ -6,6 +6,7 @@ import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Wire;
+import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -17,9 +18,9 @@ import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -41,18 +42,21 @@ final class TlsSecurity implements Security {
   private final Tls tls;
   private final BackgroundLogger log;
   private final Set<Channel> channels = new LinkedHashSet<>();
-  private final ScheduledThreadPoolExecutor threads;
+  private final BlockingCalls threads;
   private volatile Executor loop;
 
   /** The credentials that all channels were checked with. An error can end a check. */
   private volatile Credentials checked;
+
+  /** The latest check of the key files. Only the loop's thread uses it. */
+  private Future<?> check = CompletableFuture.completedFuture(null);
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
     this.tls = tls;
     this.log = log;
     this.checked = keys.current();
-    this.threads = new ScheduledThreadPoolExecutor(THREADS, DaemonThreads.named("balsa-tls"));
+    this.threads = new BlockingCalls(DaemonThreads.named("balsa-tls"), THREADS);
   }
 
   /** Throws if the own certificate is not a node's. */
@@ -73,15 +77,19 @@ final class TlsSecurity implements Security {
   }
 
   @Override
-  public void start(Executor channelLoop, Duration period) {
+  public void start(Executor channelLoop, Executor periodically) {
     loop = channelLoop;
-    long nanos = period.toNanos();
-    threads.prestartAllCoreThreads(); // a later start may fail
-    threads.scheduleWithFixedDelay(this::reloadSafely, nanos, nanos, TimeUnit.NANOSECONDS);
+    threads.start(); // a later start may fail
+    periodically.execute(this::beginCheck);
   }
 
-  /** An exception would end the periodic task. */
-  private void reloadSafely() {
+  private void beginCheck() {
+    if (check.isDone()) {
+      check = threads.submit(this::reloadOrLog);
+    }
+  }
+
+  private void reloadOrLog() {
     try {
       reload();
     } catch (Throwable e) {

@@ -90,9 +90,7 @@ class AuthorizationsTest {
     reactor.close(Duration.ofSeconds(10));
   }
 
-  /** Otherwise, a node could not connect to its peers after some calls that never return. */
-  @Test
-  void callsThatNeverReturnLeaveThreadsForOthers() throws Exception {
+  private Authorizations blockedExceptForAnn(Duration limit) {
     Security security =
         (Security)
             Proxy.newProxyInstance(
@@ -105,8 +103,32 @@ class AuthorizationsTest {
                   }
                   return true;
                 });
-    Authorizations authorizations =
-        new Authorizations(reactor, security, Duration.ofMillis(50), "balsa-test-authorizer");
+    return new Authorizations(reactor, security, limit, "balsa-test-authorizer");
+  }
+
+  @Test
+  void blockedClientOfManyGroupsDelaysNoOtherClient() throws Exception {
+    Authorizations authorizations = blockedExceptForAnn(Duration.ofHours(1));
+    Principal bob = new Principal.Client("cluster", "bob");
+    List<CompletableFuture<Boolean>> blocked = new ArrayList<>();
+    for (int i = 0; i <= Authorizations.MAX_THREADS; i++) {
+      String group = "group" + i;
+      reactor.execute(
+          () -> blocked.add(authorizations.permits(bob, Authorizer.Action.ADMIN, group)));
+    }
+    assertThat(ask(authorizations, reactor)).isTrue();
+    released.countDown();
+    for (CompletableFuture<Boolean> decision : blocked) {
+      assertThat(decision.get(2, TimeUnit.MINUTES)).isTrue();
+    }
+    authorizations.close();
+    reactor.close(Duration.ofSeconds(10));
+  }
+
+  /** Otherwise, a node could not connect to its peers after some calls that never return. */
+  @Test
+  void callsThatNeverReturnLeaveThreadsForOthers() throws Exception {
+    Authorizations authorizations = blockedExceptForAnn(Duration.ofMillis(50));
     List<CompletableFuture<Boolean>> blocked = new ArrayList<>();
     for (int i = 0; i < Authorizations.MAX_THREADS; i++) {
       blocked.add(ask(authorizations, reactor, "client" + i));
