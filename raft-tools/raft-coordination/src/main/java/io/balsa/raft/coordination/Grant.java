@@ -70,6 +70,10 @@ public final class Grant implements AutoCloseable {
     this.token = token;
   }
 
+  ClusterAccess access() {
+    return session.access();
+  }
+
   String lock() {
     return lock;
   }

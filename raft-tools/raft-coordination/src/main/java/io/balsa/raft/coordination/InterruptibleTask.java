@@ -1,7 +1,15 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.spi.BackgroundLogger;
+import java.time.Duration;
+
 /** Interrupts a task when its grant is lost, but not the work of the thread after the task. */
 final class InterruptibleTask {
+  private static final BackgroundLogger LOG = new BackgroundLogger(InterruptibleTask.class);
+
+  /** The time that a task gets to return after its interrupt. */
+  private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
   private final Grant grant;
   private final Thread thread = Thread.currentThread();
   private boolean isRunning = true;
@@ -32,6 +40,19 @@ final class InterruptibleTask {
     if (isRunning) {
       isInterrupted = true;
       thread.interrupt();
+      grant.access().schedule(STOP_TIME, this::warnIfRunning);
+    }
+  }
+
+  private synchronized void warnIfRunning() {
+    if (isRunning) {
+      LOG.warn(
+          "a task still runs {} s after the loss of {}. It may run beside that of the next holder,"
+              + " and an election lacks this candidate until it returns. See the stack of thread"
+              + " {}, and let the task return after an interrupt",
+          STOP_TIME.toSeconds(),
+          grant,
+          thread.getName());
     }
   }
 

@@ -35,13 +35,24 @@ final class Timers {
   private boolean isLate;
 
   Timers(ThreadFactory threads) {
-    clock = new ScheduledThreadPoolExecutor(1, threads);
+    clock = new ScheduledThreadPoolExecutor(1, task -> threads.newThread(() -> runClock(task)));
     clock.setRemoveOnCancelPolicy(true);
     clock.setKeepAliveTime(1, TimeUnit.SECONDS);
     workers =
         new ThreadPoolExecutor(
             1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     keepThreads();
+  }
+
+  /** A wait needs memory in Java 17, and the pool tries only once to replace its thread. */
+  private void runClock(Runnable worker) {
+    Consumer<ThreadPoolExecutor> replace = ThreadPoolExecutor::prestartCoreThread;
+    CallbackGuard.untilDone(RUN, () -> {}); // loads the class while there is memory for that
+    try {
+      worker.run();
+    } catch (OutOfMemoryError e) {
+      CallbackGuard.untilDone(replace, clock);
+    }
   }
 
   synchronized void addUser(Object user) {

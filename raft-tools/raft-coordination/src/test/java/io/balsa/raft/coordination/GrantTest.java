@@ -1,8 +1,12 @@
 package io.balsa.raft.coordination;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.spi.BackgroundLogger;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +73,28 @@ class GrantTest {
     assertThatThrownBy(() -> ClusterLock.await(request, MINUTE))
         .isInstanceOf(InterruptedException.class);
     assertThat(acquire(bob)).isNotNull();
+  }
+
+  @Test
+  void taskThatIgnoresItsInterruptIsLogged() {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    PrintStream before = System.err;
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      assertThatThrownBy(() -> ann.lock("obeys").run(grant -> cluster.loseSession(ann)))
+          .isInstanceOf(GrantLostException.class);
+      Grant.Task ignores =
+          grant -> {
+            cluster.loseSession(ann);
+            cluster.advance(MINUTE);
+          };
+      assertThatThrownBy(() -> ann.lock("ignores").run(ignores))
+          .isInstanceOf(GrantLostException.class);
+      BackgroundLogger.flush(MINUTE.toMillis());
+    } finally {
+      System.setErr(before);
+    }
+    assertThat(log.toString(UTF_8)).containsOnlyOnce("still runs").contains("ignores with token");
   }
 
   @Test

@@ -1,0 +1,89 @@
+package io.balsa.raft.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+
+/** Another part of a process fills the heap while the timer thread waits. */
+class TimerThreadTest {
+  /** Keeps the heap full. A local variable could be collected early. */
+  private static Object[] ballast;
+
+  @Test
+  void timerThreadIsReplacedWhenMemoryIsFreeAgain() throws Exception {
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx16m",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                TimerThreadTest.class.getName())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      String output = new String(process.getInputStream().readAllBytes());
+      assertThat(process.exitValue()).as(output).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  public static void main(String[] args) throws InterruptedException {
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    Timers timers =
+        new Timers(
+            task -> {
+              Thread thread = new Thread(task);
+              thread.setDaemon(true);
+              threads.add(thread);
+              return thread;
+            });
+    timers.addUser(threads);
+    timers.schedule(Duration.ofHours(1), () -> {});
+    Thread timer = threads.get(0);
+    while (!isWaiting(timer) || LockSupport.getBlocker(timer) == null) {
+      Thread.yield();
+    }
+    timer.interrupt(); // loads the classes for the second call
+    awaitWake(timer);
+    fillHeap();
+    timer.interrupt(); // the next wait needs memory
+    awaitWake(timer);
+    boolean hasFailed = LockSupport.getBlocker(timer) == null; // not in later versions of Java
+    ballast = null;
+    if (hasFailed) {
+      timer.join();
+    }
+    System.exit(threads.stream().filter(Thread::isAlive).count() == 2 ? 0 : 1);
+  }
+
+  private static boolean isWaiting(Thread thread) {
+    return thread.getState() == Thread.State.TIMED_WAITING;
+  }
+
+  private static void awaitWake(Thread thread) {
+    while (thread.isAlive() && (thread.isInterrupted() || !isWaiting(thread))) {
+      Thread.yield();
+    }
+  }
+
+  private static void fillHeap() {
+    for (int size = 1 << 16; size > 0; ) {
+      try {
+        Object[] next = new Object[size];
+        next[0] = ballast;
+        ballast = next;
+      } catch (OutOfMemoryError e) {
+        size /= 2;
+      }
+    }
+  }
+}
