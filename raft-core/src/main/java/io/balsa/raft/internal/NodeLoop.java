@@ -671,9 +671,11 @@ public final class NodeLoop {
     String waitingFor = membership.waitingFor();
     if (!waitingFor.isEmpty()) {
       String own = health.current().problem(); // for example, a new node cannot store a snapshot
+      String next =
+          log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
       return new NodeStatus.Health(
           NodeStatus.State.WAITING,
-          (own.isEmpty() ? "" : own + "; ") + waitingFor + requests.missingConnections());
+          (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

@@ -541,6 +541,7 @@ final class OpenLog extends LogState {
     readiness.tick(raft, applied, now);
     stopAdvisor.tick(raft, replicas.diverged(), now);
     snapshotScheduler.tick();
+    download.tick(now);
     if (!leads()) {
       replicationTimes.clear();
     }

@@ -33,6 +33,9 @@ final class SnapshotDownload {
    */
   private static final long MAX_TIMEOUT = 8;
 
+  /** The time without progress that is a problem, in election timeouts. */
+  private static final long STALL = 10;
+
   private final LogStore log;
   private final NodeContext context;
   private final EventRecorder events;
@@ -57,6 +60,11 @@ final class SnapshotDownload {
   private long retryAt;
 
   private String problem = "";
+
+  /** The latest tick at which a piece was stored, or none was needed. */
+  private long grewAt;
+
+  private String stall = "";
 
   /** The index of the latest snapshot whose download has begun. */
   private long neededIndex;
@@ -87,6 +95,7 @@ final class SnapshotDownload {
       repeatOverdueRequest(now);
       return false;
     }
+    grewAt = current == null ? now : grewAt;
     current = fetch;
     if (!same) {
       begin();
@@ -149,6 +158,7 @@ final class SnapshotDownload {
       if (received > 0) {
         setTimeout(2 * (now - progressedAt)); // since the first request for the piece
       }
+      grewAt = event.offset() > received ? now : grewAt;
       nextOffset = event.offset();
       received = event.offset();
       progressedAt = now;
@@ -225,9 +235,26 @@ final class SnapshotDownload {
     problem = index >= neededIndex ? "" : problem;
   }
 
-  /** Returns the latest failure while this node still needs a snapshot, or an empty string. */
+  /** Looks for a download that does not grow. Called periodically. */
+  void tick(long now) {
+    grewAt = complete ? now : grewAt;
+    String found = current == null || now - grewAt < STALL * minTimeout ? "" : describeStall();
+    if (stall.isEmpty() && !found.isEmpty()) {
+      events.warn(Kind.SNAPSHOT, found);
+    }
+    stall = found;
+  }
+
+  private String describeStall() {
+    return ("the download of a snapshot has not grown for " + STALL + " election timeouts: ")
+        + (isDiskBusy()
+            ? "this node still writes or verifies the file. Check its disk"
+            : "node " + sender + " sends no piece. See its status, and check the network");
+  }
+
+  /** Returns why this node lacks a snapshot that it needs, or an empty string. */
   String problem() {
-    return problem;
+    return stall.isEmpty() ? problem : stall;
   }
 
   /** Returns the progress, or null if there is no download. */

@@ -57,17 +57,24 @@ class MissingResultsTest {
   @BeforeEach
   void start() throws IOException {
     for (String id : List.of("n1", "n2", "n3")) {
-      nodes.add(
-          RaftNode.builder(id, new TestCluster.Counter())
-              .members(MEMBERS)
-              .storage(TestStorage.inMemory())
-              .transport(network.transport())
-              .environment(environment)
-              .start());
+      start(builder(id).members(MEMBERS));
     }
     turns.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
     runFor(5000);
     leader = nodes.stream().filter(n -> n.status().role() == Role.LEADER).findAny().orElseThrow();
+  }
+
+  private RaftNode.Builder<?> builder(String id) throws IOException {
+    return RaftNode.builder(id, new TestCluster.Counter())
+        .storage(TestStorage.inMemory())
+        .transport(network.transport())
+        .environment(environment);
+  }
+
+  private RaftNode<?> start(RaftNode.Builder<?> builder) throws IOException {
+    RaftNode<?> node = builder.start();
+    nodes.add(node);
+    return node;
   }
 
   @AfterEach
@@ -85,6 +92,33 @@ class MissingResultsTest {
   private void runFor(long millis) {
     long end = turns.nanoTime() + Duration.ofMillis(millis).toNanos();
     turns.runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  @Test
+  void newNodeSaysWhyItsSnapshotDoesNotArrive() throws IOException {
+    for (int i = 0; i < 2; i++) { // the second snapshot removes the start of the log
+      leader.propose(TestCluster.bytes(1));
+      runFor(500);
+      nodes.forEach(RaftNode::snapshot);
+      runFor(500);
+    }
+    hangs = name -> name.endsWith("n4-snapshot");
+    RaftNode<?> fresh = start(builder("n4").joinExistingCluster("memory:4"));
+    leader.changeConfiguration(c -> c.withLearner("n4=memory:4"));
+    runFor(8000);
+    assertThat(fresh.status().health().problem()).startsWith("waiting for the data of leader");
+    runFor(5000);
+    assertThat(fresh.status().health().problem()).contains("has not grown", "Check its disk");
+    assertThat(fresh.events()).filteredOn(e -> e.text().contains("has not grown")).hasSize(1);
+
+    hangs = name -> name.endsWith("-read");
+    runners.values().forEach(Runner::wake);
+    runFor(1000);
+    assertThat(fresh.status().health().problem()).contains("has not grown", "sends no piece");
+
+    resume();
+    turns.runUntil(() -> fresh.status().ready().ok());
+    assertThat(fresh.status().health().problem()).isEmpty();
   }
 
   @Test
