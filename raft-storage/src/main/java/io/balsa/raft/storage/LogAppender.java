@@ -149,10 +149,15 @@ final class LogAppender implements Closeable {
     return end / SegmentPreallocator.CHUNK <= syncs;
   }
 
-  /** Writes the waiting records. */
+  /**
+   * Writes the waiting records. A write that enters a page fills it with zeros. Otherwise, the
+   * operating system would first read the page of a reused file, unless it is still in the cache.
+   */
   void write() throws IOException {
-    ByteBuffer waiting = records.take();
-    FileIo.write(channel, waiting, end - waiting.remaining());
+    long start = end - records.size();
+    long lastPage = (end - 1) / RecordBuffer.PAGE * RecordBuffer.PAGE;
+    long padded = start > lastPage ? end : Math.min(size, lastPage + RecordBuffer.PAGE);
+    FileIo.write(channel, records.take((int) (padded - end)), start);
   }
 
   private void mark(int type, long offset) {

@@ -12,8 +12,13 @@ final class RecordBuffer {
   /** A larger buffer is not kept. */
   static final int KEPT = 4 << 20;
 
+  /** The size of a page of the file cache, and of a block of the file system. */
+  static final int PAGE = 4 << 10;
+
+  private static final byte[] ZEROS = new byte[PAGE];
+
   private final CRC32C crc = new CRC32C();
-  private ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 10);
+  private ByteBuffer buffer = ByteBuffer.allocateDirect(2 * PAGE);
 
   /** The size of the records in the buffer. */
   private int size;
@@ -42,7 +47,7 @@ final class RecordBuffer {
 
   /** Returns the place for the data of the next record. The next call invalidates it. */
   ByteBuffer allocate(int length) {
-    int needed = size + WalFormat.recordSize(length);
+    int needed = size + WalFormat.recordSize(length) + PAGE; // for the padding
     if (needed > buffer.capacity() || size == 0 && buffer.capacity() > KEPT) {
       int capacity = Math.max(needed, Math.min(2 * buffer.capacity(), KEPT));
       buffer = ByteBuffer.allocateDirect(capacity).put(buffer.clear().limit(size));
@@ -73,7 +78,12 @@ final class RecordBuffer {
 
   /** Returns the encoded records, and begins again. The next record invalidates the result. */
   ByteBuffer take() {
-    buffer.clear().limit(size);
+    return take(0);
+  }
+
+  /** Like {@link #take()}, with up to a page of zeros behind the records. */
+  ByteBuffer take(int padding) {
+    buffer.clear().limit(size + padding).put(size, ZEROS, 0, padding);
     size = 0;
     return buffer;
   }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,33 @@ class StorageWorkTest {
       assertThat(syncs(() -> SimulatedLog.publish(log, 5))).isEqualTo(2);
       assertThat(syncs(() -> log.discard(5))).isZero();
     }
+  }
+
+  /** The operating system reads a page from the disk before it changes only a part of it. */
+  @Test
+  void firstWriteToAPageFillsIt() throws IOException {
+    int page = RecordBuffer.PAGE;
+    List<Operation> writes = new ArrayList<>();
+    try (FileStorage storage = FileStorage.open(directory)) {
+      Environment environment = TestStorage.quiet(Environment.system(), 100 * page);
+      LogStore log = storage.open("group", SimulatedLog.NODE, environment);
+      log.saveHardState(new HardState(1, null));
+      disk.intercept(writes::add);
+      for (int index = 1; index < 200; index += 5) {
+        SimulatedLog.append(log, index, index + 4);
+      }
+      disk.heal();
+      assertThat(log.read(1, 200, Long.MAX_VALUE)).isEqualTo(SimulatedLog.entries(1, 200));
+    }
+    writes.removeIf(operation -> operation.kind() != Operation.Kind.WRITE);
+    long filled = page;
+    for (Operation write : writes) {
+      long end = write.offset() + write.length();
+      assertThat(end <= filled || end == filled + page).as("%s", write).isTrue();
+      filled = Math.max(filled, end);
+    }
+    assertThat(filled).isGreaterThan(4L * page);
+    assertThat(writes).filteredOn(write -> write.length() < page / 4).hasSizeGreaterThan(30);
   }
 
   @Test
