@@ -27,6 +27,9 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 public final class HostEnvironment implements Environment, AutoCloseable {
+  /** The log of a group between two snapshots. So 64 busy groups need the space of one node. */
+  private static final long SNAPSHOT_BYTES = 4 << 20;
+
   private final Environment machine;
   private final long tickNanos;
   private final LongConsumer onTick;
@@ -178,7 +181,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
         all.batchBytes(),
         all.messagesInFlight(),
         all.commandBytes(),
-        share(all.snapshotBytes(), 16 << 20),
+        Math.min(all.snapshotBytes(), SNAPSHOT_BYTES),
         share(all.syncBytes(), 1 << 19), // many groups share a sync
         all.segmentBytes());
   }
