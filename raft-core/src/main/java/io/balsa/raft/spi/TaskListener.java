@@ -2,14 +2,14 @@ package io.balsa.raft.spi;
 
 import io.balsa.raft.RaftListener;
 
-/** A listener that runs a task during the leadership. The node reports a task that does not end. */
+/** A listener with a task for a leadership or lock. The node reports a task that does not end. */
 public interface TaskListener extends RaftListener {
 
   /**
-   * Returns whether the task of an ended leadership is still running. Thread-safe, and does not
-   * block, because the event loop calls it.
+   * Returns whether the task of an ended leadership or lock is still running. Thread-safe, and does
+   * not block, because the event loop calls it.
    *
-   * @return true from the loss of the leadership until the end of its task
+   * @return true after the loss, until the end of the task
    */
   boolean isStopping();
 }

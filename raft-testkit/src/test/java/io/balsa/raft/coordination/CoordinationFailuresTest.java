@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +108,24 @@ class CoordinationFailuresTest {
     CoordinationState state = states.get(node);
     processes.add(new Coordination(new NodeAccess(nodes.get(node), any -> state), sessionTimeout));
     return processes.get(processes.size() - 1);
+  }
+
+  @Test
+  void taskThatIgnoresTheLossOfItsLockIsAProblemOfItsNode() {
+    RaftNode<?> node = nodes.get(one);
+    Grant.Task ignores =
+        grant -> {
+          grant.limit(Duration.ofMillis(1));
+          while (!node.status().health().problem().startsWith("a task still runs")) {
+            Thread.interrupted();
+            LockSupport.parkNanos(10_000_000);
+          }
+        };
+    assertThatThrownBy(() -> process(one, LONG).lock("a").run(ignores))
+        .isInstanceOf(GrantLostException.class);
+    while (!node.status().health().problem().isEmpty()) {
+      Thread.yield();
+    }
   }
 
   private void isolate(int node) {

@@ -15,17 +15,18 @@ final class SimulatedAccess implements ClusterAccess {
 
   private static final Duration SHORTEST_SESSION = Duration.ofSeconds(1);
 
+  private final RaftNode<?> node;
   private final NodeAccess access;
   private final Queue<Runnable> delayed = new ArrayDeque<>();
 
   SimulatedAccess(RaftNode<CoordinationState> node) {
+    this.node = node;
     access = new NodeAccess(node, CoordinationState.class::cast);
   }
 
   /** Uses the locks and maps of the cluster. */
   Coordination open() {
-    Duration session =
-        access.node().status().electionTimeout().multipliedBy(ELECTION_TIMEOUTS_PER_SESSION);
+    Duration session = node.status().electionTimeout().multipliedBy(ELECTION_TIMEOUTS_PER_SESSION);
     return new Coordination(
         this, session.compareTo(SHORTEST_SESSION) > 0 ? session : SHORTEST_SESSION);
   }

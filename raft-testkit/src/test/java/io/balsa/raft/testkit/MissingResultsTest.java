@@ -178,7 +178,7 @@ class MissingResultsTest {
       assertThat(leader.status().health().problem()).isEmpty();
       leader.transferLeadership(nodes.get((nodes.indexOf(leader) + 1) % 3).status().id().value());
       runFor(3000);
-      assertThat(leader.status().health().problem()).startsWith("a LeaderTask still runs");
+      assertThat(leader.status().health().problem()).startsWith("a task still runs");
     } finally {
       released.complete(null);
     }

@@ -27,6 +27,9 @@ interface ClusterAccess {
     return true;
   }
 
+  /** Reports a task that has not returned after the loss of its lock, or its end. */
+  default void setLate(Object task, boolean isLate) {}
+
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
     return System.nanoTime();

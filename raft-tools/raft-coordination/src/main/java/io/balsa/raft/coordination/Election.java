@@ -30,8 +30,8 @@ public final class Election {
    * process is elected, the task runs on a separate thread.
    *
    * <ul>
-   *   <li>If the process loses the election, the thread is interrupted. A warning is logged if the
-   *       task still runs 5 seconds later.
+   *   <li>If the process loses the election, the thread is interrupted. If the task still runs 5
+   *       seconds later, a warning is logged, and the status of the local node names the problem.
    *   <li>If the task returns or throws an exception, another candidate is elected. The exception
    *       is logged.
    *   <li>1 second after the end of the task, this process is a candidate again.

@@ -40,11 +40,11 @@ final class InterruptibleTask {
     if (isRunning) {
       isInterrupted = true;
       thread.interrupt();
-      grant.access().schedule(STOP_TIME, this::warnIfRunning);
+      grant.access().schedule(STOP_TIME, this::reportIfRunning);
     }
   }
 
-  private synchronized void warnIfRunning() {
+  private synchronized void reportIfRunning() {
     if (isRunning) {
       LOG.warn(
           "a task still runs {} s after the loss of {}. It may run beside that of the next holder,"
@@ -53,6 +53,7 @@ final class InterruptibleTask {
           STOP_TIME.toSeconds(),
           grant,
           thread.getName());
+      grant.access().setLate(this, true);
     }
   }
 
@@ -61,6 +62,7 @@ final class InterruptibleTask {
     isRunning = false;
     if (isInterrupted) {
       Thread.interrupted();
+      grant.access().setLate(this, false);
     }
     return isInterrupted;
   }

@@ -3,19 +3,29 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
+import io.balsa.raft.spi.TaskListener;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Uses a node of this process.
- *
- * @param state returns the state of the node for its state machine
- */
-record NodeAccess(RaftNode<?> node, Function<Object, CoordinationState> state)
-    implements ClusterAccess {
+/** Uses a node of this process. */
+final class NodeAccess implements ClusterAccess, TaskListener {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+
+  private final RaftNode<?> node;
+  private final Function<Object, CoordinationState> state;
+  private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isListening = new AtomicBoolean();
+
+  /** Creates the access. {@code state} returns the state of the node for its state machine. */
+  NodeAccess(RaftNode<?> node, Function<Object, CoordinationState> state) {
+    this.node = node;
+    this.state = state;
+  }
 
   @Override
   public CompletableFuture<Session> openSession(Duration timeout) {
@@ -35,6 +45,21 @@ record NodeAccess(RaftNode<?> node, Function<Object, CoordinationState> state)
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
     return node.withTimeout(LONGEST_WAIT).readWhen(topic, state.andThen(query::execute));
+  }
+
+  /** Listens only from the first late task on, because a node never removes a listener. */
+  @Override
+  public void setLate(Object task, boolean isLate) {
+    if (!isLate) {
+      lateTasks.remove(task);
+    } else if (lateTasks.add(task) && !isListening.getAndSet(true)) {
+      node.addListener(this);
+    }
+  }
+
+  @Override
+  public boolean isStopping() {
+    return !lateTasks.isEmpty();
   }
 
   /** Without a leader, the state does not change. A closed node refuses all queries. */

@@ -43,6 +43,7 @@ final class Authorizations {
   private final BlockingCalls threads;
   private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
+  private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final AtomicInteger slowCalls = new AtomicInteger();
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
@@ -100,7 +101,7 @@ final class Authorizations {
   private void refuse(Question q, CompletableFuture<Boolean> decision, Future<?> call) {
     if (decision.complete(false)) {
       call.cancel(true); // the thread is needed for other questions
-      LOG.error(
+      log.warn(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
           limit.toMillis(),
           q.action,
