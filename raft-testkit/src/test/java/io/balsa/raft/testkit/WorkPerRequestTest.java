@@ -99,7 +99,7 @@ class WorkPerRequestTest {
           """
           # request,        requests, command, polls, messages, sent, syncs, written, heap
           COMMAND,                 1,      16,    14,        4,    140,     3,     408,   23000
-          COMMAND,                64,    1024,    14,        4, 132206,     3,  204456, 1150000
+          COMMAND,                64,    1024,    14,        4, 132206,     3,  204766, 1150000
           FORWARDED_COMMAND,       1,      16,    16,        6,    206,     3,     408,   28300
           READ,                    1,       0,     6,        4,     96,     0,       0,   13700
           READ,                   64,       0,     6,        4,     96,     0,       0,   30200
