@@ -25,7 +25,7 @@ public class BackgroundLogger {
   private static final AtomicLong DROPPED = new AtomicLong();
 
   /** The number of callers that retain the thread. */
-  private static int users;
+  private static volatile int users;
 
   /** Unless it is retained, the thread ends after an idle second, so it holds no class loader. */
   static final ThreadPoolExecutor WRITER =
@@ -159,16 +159,15 @@ public class BackgroundLogger {
     }
   }
 
-  /** Starts the thread that writes the lines, if some wait. A node calls this periodically. */
+  /**
+   * Starts the thread that writes the lines, if it is needed. Nodes and clients call this
+   * periodically, because a lack of memory can end the thread.
+   */
   public static void startWriter() {
-    if (!WRITER.getQueue().isEmpty()) {
-      startThread();
-    }
-  }
-
-  private static void startThread() {
     try {
-      WRITER.prestartCoreThread();
+      if (users > 0 || !WRITER.getQueue().isEmpty()) {
+        WRITER.prestartCoreThread();
+      }
     } catch (OutOfMemoryError e) {
       // the lines wait for the next attempt
     }
@@ -181,7 +180,7 @@ public class BackgroundLogger {
   public static synchronized void retainThread() {
     users++;
     WRITER.allowCoreThreadTimeOut(false);
-    startThread();
+    startWriter();
   }
 
   /** Ends the effect of one call of {@link #retainThread}. */

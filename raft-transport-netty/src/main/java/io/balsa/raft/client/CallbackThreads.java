@@ -57,6 +57,7 @@ final class CallbackThreads implements Executor {
   }
 
   void replaceBlocked() {
+    BackgroundLogger.startWriter();
     long completed = threads.getCompletedTaskCount();
     boolean isBlocked =
         threads.getActiveCount() > 0 && (completed == completedBefore || threads.getPoolSize() > 1);
