@@ -48,6 +48,9 @@ final class SegmentCleaner {
   /** The number of segments after the latest removal. */
   private long kept;
 
+  /** Whether the log has changed since the latest plan, which looks at each group. */
+  private boolean hasChanged = true;
+
   SegmentCleaner(SharedLog log, GroupLogs groups, LogAppender appender) {
     this.log = log;
     this.groups = groups;
@@ -66,8 +69,14 @@ final class SegmentCleaner {
     }
   }
 
+  /** A record was written, or entries were discarded. Called under the lock of the log. */
+  void onChange() {
+    hasChanged = true;
+  }
+
   private void plan() {
-    last = due();
+    last = hasChanged ? due() : 0;
+    hasChanged = false;
     begin = appender.segment();
   }
 
@@ -75,6 +84,7 @@ final class SegmentCleaner {
     appender.removeUpTo(last);
     filled = Math.max(appender.segment() - begin, (last + 2 - appender.oldest()) / 2);
     last = 0;
+    hasChanged = true;
     kept = appender.segments();
   }
 

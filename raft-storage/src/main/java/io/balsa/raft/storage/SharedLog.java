@@ -246,7 +246,10 @@ final class SharedLog implements Closeable {
     write(
         "remove entries of the log",
         () -> GroupLogValidator.checkCovered(group, index, snapshot),
-        () -> group.discard(index));
+        () -> {
+          group.discard(index);
+          cleaner.onChange();
+        });
     background.wake();
   }
 
@@ -399,6 +402,7 @@ final class SharedLog implements Closeable {
   private void put(GroupRecord record) throws IOException {
     groups.accept(appender.append(record), record);
     hasUnlisted = true;
+    cleaner.onChange();
     if (appender.segment() > listedIn) {
       putList(groups.firstSegment()); // its removal may be in progress
     }
