@@ -151,7 +151,7 @@ public final class ClusterLock {
    */
   public void run(Grant.Task task) throws Exception {
     try (Grant grant = acquire()) {
-      new InterruptibleTask(grant).run(task);
+      new TaskInterrupter(grant).run(task);
     }
   }
 
@@ -172,7 +172,7 @@ public final class ClusterLock {
       if (grant == null) {
         return false;
       }
-      new InterruptibleTask(grant).run(task);
+      new TaskInterrupter(grant).run(task);
       return true;
     }
   }

@@ -3,6 +3,7 @@ package io.balsa.raft.spring;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
+import io.balsa.raft.coordination.TaskInterrupter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -1,6 +1,7 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Grant;
+import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;

@@ -3,9 +3,16 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 
-/** Interrupts a task when its grant is lost, but not the work of the thread after the task. */
-final class InterruptibleTask {
-  private static final BackgroundLogger LOG = new BackgroundLogger(InterruptibleTask.class);
+/**
+ * Interrupts a task when its grant is lost, but not the work of the thread after the task. For
+ * frameworks that start and end a task in separate calls; otherwise, use {@link ClusterLock#run}.
+ * Thread-safe, and never blocks.
+ *
+ * <p>If the task still runs 5 seconds after the loss, a warning is logged, and the status of the
+ * local node names the problem.
+ */
+public final class TaskInterrupter {
+  private static final BackgroundLogger LOG = new BackgroundLogger(TaskInterrupter.class);
 
   /** The time that a task gets to return after its interrupt. */
   private static final Duration STOP_TIME = Duration.ofSeconds(5);
@@ -15,12 +22,18 @@ final class InterruptibleTask {
   private boolean isRunning = true;
   private boolean isInterrupted;
 
-  InterruptibleTask(Grant grant) {
+  /**
+   * Begins a task on the current thread. Interrupts the thread at once if the grant is lost
+   * already.
+   *
+   * @param grant the grant that the task needs
+   */
+  public TaskInterrupter(Grant grant) {
     this.grant = grant;
+    grant.onLost(this::interrupt);
   }
 
   void run(Grant.Task task) throws Exception {
-    grant.onLost(this::interrupt);
     try {
       task.run(grant);
     } catch (Exception | Error e) {
@@ -57,11 +70,17 @@ final class InterruptibleTask {
     }
   }
 
-  /** Returns whether the task was interrupted, and clears the interrupt. */
-  private synchronized boolean end() {
+  /**
+   * Ends the task. On the thread of the task, also clears the interrupt that the loss has caused.
+   *
+   * @return whether the task was interrupted
+   */
+  public synchronized boolean end() {
     isRunning = false;
     if (isInterrupted) {
-      Thread.interrupted();
+      if (Thread.currentThread() == thread) {
+        Thread.interrupted();
+      }
       grant.access().setLate(this, false);
     }
     return isInterrupted;
