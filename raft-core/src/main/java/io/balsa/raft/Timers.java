@@ -4,8 +4,13 @@ import java.time.Instant;
 
 /**
  * Schedules commands for a later log time. The timers are part of the replicated state and of
- * snapshots, so each timer fires once, at the same index on all nodes. Restarts and changes of the
- * leader do not affect the timers.
+ * snapshots, so each timer fires once, at the same index on all nodes. The timers survive restarts
+ * and changes of the leader.
+ *
+ * <p>A new leader continues from the log time of the last entry, so a change of the leader delays
+ * the timers of an idle group. A leader that is closed, or is asked to transfer its leadership,
+ * loses less than a second. Otherwise, the delay is at most a quarter of the remaining time or 10
+ * seconds, whichever is more, and never above 10 minutes.
  *
  * <p>Timers fire in the order of their times, soon after the log time has reached them. When a
  * timer fires, the node passes the command of the timer to {@link StateMachine#apply}, and ignores

@@ -103,12 +103,9 @@ final class GroupRest {
    * transfer its leadership.
    */
   private long nanosToWork(OpenLog log) {
-    long due = context.applier().state.nextTimer();
-    long millis = due == TimerQueue.NEVER ? Long.MAX_VALUE : due - log.logTime();
+    long millis = context.applier().state.nextTimer() - log.logTime();
     long ticks = Math.min(log.raft.ticksToTransfer(), LONGEST_NANOS / tickNanos);
-    return Math.min(
-        Duration.ofMillis(Math.min(millis, LONGEST_NANOS / 1_000_000)).toNanos(),
-        ticks * tickNanos);
+    return Math.min(Duration.ofMillis(millis).toNanos(), ticks * tickNanos);
   }
 
   private Set<NodeId> unreachable() {

@@ -404,7 +404,8 @@ public final class NodeLoop {
     if (now >= options.electionTicks()) { // before, the process still loads classes
       measurements.resumed(passed);
     }
-    clock.pass(ticks * settings.tickNanos());
+    // Otherwise, many short pauses would slow the log time down.
+    clock.pass(Math.max(ticks, Math.min(behind, options.electionTicks())) * settings.tickNanos());
     check(nanoTime, ticks, callbackProblem);
     requests.retry(log);
     rest.tick(log, now); // after everything that can append entries, and before the next heartbeat

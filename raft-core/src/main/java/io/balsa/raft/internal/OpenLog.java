@@ -299,6 +299,9 @@ final class OpenLog extends LogState {
     } else if (request.operation() instanceof Operation.SetVersion operation) {
       replicas.setVersion(this, operation, request.completion());
     } else {
+      if (request.operation() instanceof Operation.TransferLeadership) {
+        replicas.beforeTransfer(this);
+      }
       undecided.execute(request);
     }
   }
@@ -306,7 +309,9 @@ final class OpenLog extends LogState {
   @Override
   void transferLeadership(long now) {
     if (leads()) {
-      execute(new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));
+      // Without another entry, because this node cannot wait until a follower has it.
+      undecided.execute(
+          new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));
       perform(now);
     }
   }

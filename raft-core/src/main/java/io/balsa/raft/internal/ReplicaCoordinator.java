@@ -43,6 +43,9 @@ final class ReplicaCoordinator {
   /** The number of periods after which a checkpoint without a majority is skipped. */
   private static final int MAX_PERIODS = 10;
 
+  /** The log time without an entry that a transfer of the leadership may lose. */
+  private static final long IDLE_MILLIS = 1000;
+
   private final NodeContext context;
   private final EventRecorder events;
   private final ReplicatedStateMachine state;
@@ -102,6 +105,13 @@ final class ReplicaCoordinator {
         && log.raft.term() == term
         && hasApplied()
         && state.nextTimer() <= log.logTime()) {
+      append(log, EntryType.TIMER, NOTHING, Completion.NONE);
+    }
+  }
+
+  /** Stores the log time of an idle leader, so that a transfer does not delay the timers. */
+  void beforeTransfer(OpenLog log) {
+    if (log.leads() && log.logTime() - state.logTime() >= IDLE_MILLIS) {
       append(log, EntryType.TIMER, NOTHING, Completion.NONE);
     }
   }

@@ -39,6 +39,12 @@ final class ReplicatedStateMachine {
   private static final int VERSION_BYTES = Integer.BYTES + 1;
   private static final int CHECKPOINT_BYTES = 2 * Long.BYTES;
 
+  /** A timer entry follows after this part of the time until the next timer, within the limits. */
+  private static final int STEPS = 4;
+
+  private static final long MIN_STEP_MILLIS = 10_000;
+  private static final long MAX_STEP_MILLIS = 600_000;
+
   private final StateMachine machine;
   private final SessionTable.Commands commands = this::execute;
   private final long maxResultBytes;
@@ -187,10 +193,16 @@ final class ReplicatedStateMachine {
     }
   }
 
-  /** Returns the log time at which a timer entry is due, in milliseconds; thread-safe. */
+  /**
+   * Returns the log time at which a timer entry is due, in milliseconds; thread-safe. An idle
+   * leader also writes such entries earlier, because the next leader continues from the last one.
+   */
   long nextTimer() {
     long expiry = sessions.nextExpiry();
-    return Math.min(timers.nextDue(), expiry == TimerQueue.NEVER ? expiry : expiry + 1);
+    long due = timers.nextDue();
+    long time = logTime;
+    long step = Math.max(MIN_STEP_MILLIS, Math.min((due - time) / STEPS, MAX_STEP_MILLIS));
+    return Math.min(Math.min(due, time + step), expiry == TimerQueue.NEVER ? expiry : expiry + 1);
   }
 
   private CommandContext context(long index, long session) {

@@ -25,7 +25,10 @@ public enum EntryType {
   VERSION,
   /** The end of a range of commands whose results the replicas compare. */
   CHECKPOINT,
-  /** Ends expired sessions, and fires the timers of the state machine that are due. */
+  /**
+   * Stores the log time, ends expired sessions, and fires the timers of the state machine that are
+   * due.
+   */
   TIMER;
 
   private static final EntryType[] BY_CODE = values();

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>It does not compare clocks of different machines, and does not use the time of day.
- *   <li>Log time stops while there is no leader or the leader is paused, because clients cannot
- *       send keep-alives then.
+ *   <li>Log time stops while there is no leader, because clients cannot send keep-alives then. For
+ *       the same reason, a pause of the leader counts as one election timeout at most.
  *   <li>A new leader may still have to apply its log. The clock never falls behind the applied
  *       entries.
  * </ul>
