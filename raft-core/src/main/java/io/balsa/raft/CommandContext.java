@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param time the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
  *     runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
  *     while there is no leader, so it is not the time of day. Use the log time for durations, for
- *     example the expiry of a lock. The resolution of the log time is 1/25 of an election timeout.
+ *     example the expiry of a lock. The resolution of the log time is a millisecond.
  * @param session the id of the session in which the command was proposed, 0 without a session
  * @param version the active version of the state machine
  * @param timers schedules commands for a later log time

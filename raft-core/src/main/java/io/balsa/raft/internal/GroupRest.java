@@ -149,6 +149,7 @@ final class GroupRest {
   /** Queries can wait for a change of the state during the rest, until their deadlines. */
   private void begin(long nanos) {
     health.onRest();
+    clock.setResting(true);
     resting = true;
     restsSince = context.settings().environment().nanoTime();
     long longest = context.disk().problem().isEmpty() ? LONGEST_NANOS : LONGEST_WITH_PROBLEM;
@@ -169,7 +170,7 @@ final class GroupRest {
     resting = false;
     quietIndex = 0; // the group rests again after another quiet time
     long nanos = Math.max(0, context.settings().environment().nanoTime() - restsSince);
-    clock.pass(nanos);
+    clock.setResting(false);
     log.step(new Event.Rested(nanos / tickNanos));
     tellOthers(log, new Packet.Rest(false));
     return true;

@@ -102,7 +102,10 @@ public final class ListenerNotifier {
     ticksStopping = isStopping ? ticksStopping + ticks : 0;
     return ticksStopping < limit
         ? ""
-        : "a task still runs two election timeouts after the end of its leadership or lock, so it may run beside the next one, and cannot start again here. See the stack of the thread that the log names; a LeaderTask has thread balsa-leader-task. Let the task return after an interrupt";
+        : "a task still runs two election timeouts after the end of its leadership or lock, so it"
+            + " may run beside the next one, and cannot start again here. See the stack of the thread"
+            + " that the log names; a LeaderTask has thread balsa-leader-task. Let the task return"
+            + " after an interrupt";
   }
 
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */

@@ -136,7 +136,11 @@ public final class NodeLoop {
     options = isInHost ? settings.raftOptions().inHost() : settings.raftOptions();
     environment = settings.environment();
     electionTimeouts = new SplittableRandom(environment.random().nextLong())::nextInt;
-    clock = new LogClock(context.applier().state::logTime);
+    clock =
+        new LogClock(
+            context.applier().state::logTime,
+            environment::nanoTime,
+            settings.electionTimeout().toNanos());
     stalenessTracker = new StalenessTracker(environment);
     reads = new ReadDispatcher(context.applier(), stalenessTracker);
     replicas = new ReplicaCoordinator(context);
@@ -404,8 +408,7 @@ public final class NodeLoop {
     if (now >= options.electionTicks()) { // before, the process still loads classes
       measurements.resumed(passed);
     }
-    // Otherwise, many short pauses would slow the log time down.
-    clock.pass(Math.max(ticks, Math.min(behind, options.electionTicks())) * settings.tickNanos());
+    clock.tick();
     check(nanoTime, ticks, callbackProblem);
     requests.retry(log);
     rest.tick(log, now); // after everything that can append entries, and before the next heartbeat

@@ -132,7 +132,12 @@ class OpenLogTest {
             null);
     reads = new ReadDispatcher(applier, stalenessTracker);
     return new OpenLog(
-        raft, store, context, reads, new ReplicaCoordinator(context), new LogClock(() -> 0));
+        raft,
+        store,
+        context,
+        reads,
+        new ReplicaCoordinator(context),
+        new LogClock(() -> 0, () -> 0, 0));
   }
 
   private static RecoveredLog restored() {

@@ -127,6 +127,19 @@ class LogTimeTest {
     assertThat(secondsUntilTimerWith(pause)).isBetween(TIMER_SECONDS - 1, TIMER_SECONDS + 2);
   }
 
+  /** Otherwise, a session would expire earlier after a keep-alive than its client assumes. */
+  @Test
+  void commandAfterAPauseHasTheTimeAfterThePause() {
+    turns.pause(Duration.ofMillis(900));
+    long sentAt = turns.nanoTime();
+    await(leader().propose(NOTHING));
+    Instant first = logTime;
+    runFor(200);
+    await(leader().propose(NOTHING));
+    assertThat(Duration.between(first, logTime))
+        .isLessThanOrEqualTo(Duration.ofNanos(turns.nanoTime() - sentAt));
+  }
+
   /** A state machine on disk has no timers, and compares its deadlines with the log time. */
   @Test
   void leaderWithoutTimersStoresTheTimeRarely() {

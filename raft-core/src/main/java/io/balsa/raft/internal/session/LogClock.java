@@ -5,18 +5,24 @@ import java.util.function.LongSupplier;
 
 /**
  * The clock that a leader writes into entries. The clock continues from the log time of the last
- * applied entry, at the speed of the leader's ticks.
+ * applied entry, at the speed of the leader's monotonic clock.
  *
  * <ul>
  *   <li>It does not compare clocks of different machines, and does not use the time of day.
  *   <li>Log time stops while there is no leader, because clients cannot send keep-alives then. For
  *       the same reason, a pause of the leader counts as one election timeout at most.
+ *   <li>Between two entries, no more log time passes than real time. Otherwise, a session could
+ *       expire before its client expects it.
  *   <li>A new leader may still have to apply its log. The clock never falls behind the applied
  *       entries.
  * </ul>
  */
 public final class LogClock {
   private final LongSupplier logTime;
+  private final LongSupplier nanoTime;
+  private final long maxPauseNanos;
+  private boolean isResting;
+  private long readAt;
   private long term;
   private long base;
   private long passedNanos;
@@ -25,18 +31,33 @@ public final class LogClock {
    * Creates the clock.
    *
    * @param logTime the time of the last applied entry, in milliseconds
+   * @param nanoTime the monotonic clock
+   * @param maxPauseNanos the longest time between two ticks that counts
    */
-  public LogClock(LongSupplier logTime) {
+  public LogClock(LongSupplier logTime, LongSupplier nanoTime, long maxPauseNanos) {
     this.logTime = logTime;
+    this.nanoTime = nanoTime;
+    this.maxPauseNanos = maxPauseNanos;
+    readAt = nanoTime.getAsLong();
   }
 
-  /** Advances the clock by some ticks. */
-  public void pass(long nanos) {
-    passedNanos += nanos;
+  /** Advances the clock. Called periodically, except during a rest. */
+  public void tick() {
+    long now = nanoTime.getAsLong();
+    long passed = Math.max(0, now - readAt); // a faulty clock can go back
+    passedNanos += isResting ? passed : Math.min(passed, maxPauseNanos);
+    readAt = now;
+  }
+
+  /** Begins or ends a rest of the group, which is no pause. */
+  public void setResting(boolean resting) {
+    tick();
+    isResting = resting;
   }
 
   /** Returns the log time for the leader of a term, in milliseconds. */
   public long now(long leaderTerm) {
+    tick();
     long applied = logTime.getAsLong();
     if (leaderTerm != term || applied > current()) {
       term = leaderTerm;

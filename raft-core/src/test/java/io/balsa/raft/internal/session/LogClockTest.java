@@ -7,10 +7,11 @@ import org.junit.jupiter.api.Test;
 
 class LogClockTest {
   private long applied = 5_000;
-  private final LogClock clock = new LogClock(() -> applied);
+  private long nanos;
+  private final LogClock clock = new LogClock(() -> applied, () -> nanos, 1_000_000_000);
 
   private void pass(long millis) {
-    clock.pass(TimeUnit.MILLISECONDS.toNanos(millis));
+    nanos += TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
   @Test
@@ -23,6 +24,21 @@ class LogClockTest {
     pass(700);
     assertThat(clock.now(2)).isEqualTo(6_000);
     assertThat(clock.now(3)).isEqualTo(5_300);
+  }
+
+  @Test
+  void countsARestButNeitherALongPauseNorAStepBack() {
+    assertThat(clock.now(2)).isEqualTo(5_000);
+    pass(60_000);
+    clock.setResting(true);
+    assertThat(clock.now(2)).isEqualTo(6_000);
+    pass(60_000);
+    clock.setResting(false);
+    assertThat(clock.now(2)).isEqualTo(66_000);
+    pass(-500);
+    assertThat(clock.now(2)).isEqualTo(66_000);
+    pass(60_000);
+    assertThat(clock.now(2)).isEqualTo(67_000);
   }
 
   /** The log of a restarted cluster may cover hours. */
