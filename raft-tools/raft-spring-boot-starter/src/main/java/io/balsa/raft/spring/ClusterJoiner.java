@@ -7,7 +7,9 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +30,10 @@ final class ClusterJoiner {
   private final Member self;
   private final List<Member> others;
   private final @Nullable Tls tls;
+
+  /** The members for which an error of this process is logged already. */
+  private final Set<Member> failed = new HashSet<>();
+
   private final Thread thread = new Thread(this::run, "balsa-join");
 
   /** Starts to observe a node. */
@@ -69,7 +75,12 @@ final class ClusterJoiner {
     } catch (InterruptedException e) {
       throw e;
     } catch (Throwable e) { // for example, there is no thread for the connection
-      LOG.debug("{}: cannot join the cluster through {} yet", self.id(), other, e);
+      String text = "{}: cannot join the cluster through {}; trying again: {}";
+      if (e instanceof Error && failed.add(other)) {
+        LOG.warn(text, self.id(), other, e.toString());
+      } else { // the other node may not have started yet
+        LOG.debug(text, self.id(), other, e.toString());
+      }
     }
   }
 
