@@ -13,7 +13,8 @@ import io.balsa.raft.model.NodeId;
  *   <li>The leader commits its whole log first. Otherwise, it would lose the results of the last
  *       commands with its leadership.
  *   <li>Then the leader sends TimeoutNow, and repeats it with each heartbeat in case it is lost.
- *   <li>After an election timeout the transfer fails and the leader continues.
+ *   <li>Each of these two steps has an election timeout. Afterwards, the transfer fails and the
+ *       leader continues.
  *   <li>Every request gets exactly one result.
  * </ul>
  */
@@ -114,6 +115,7 @@ final class LeadershipTransfer {
     long last = raft.log.lastIndex();
     if (raft.log.commitIndex() == last && leader.matchOf(target) == last) {
       timeoutNowSent = true;
+      since = leader.now(); // the election needs a sync of its own
       leader.endLease(); // the message may cause an election however late it arrives
       raft.output.send(target, new Message.TimeoutNow(term));
     }

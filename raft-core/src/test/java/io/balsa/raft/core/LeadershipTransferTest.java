@@ -49,6 +49,23 @@ class LeadershipTransferTest {
     assertThat(cluster.refused()).isEmpty();
   }
 
+  /** On slow disks, both the last entry and the vote of the target take most of a timeout. */
+  @Test
+  void targetGetsAnotherTimeoutAfterItHasCaughtUp() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    cluster.propose("n1", "a");
+    long id = cluster.transfer("n1", "n3");
+    cluster.tick("n1", ET / 2);
+    for (int i = 0; cluster.drop(p -> p.message() instanceof Message.TimeoutNow).isEmpty(); i++) {
+      assertThat(i).as("waves of messages").isLessThan(10);
+      cluster.deliver();
+    }
+    cluster.partition("n3").rounds(ET - 1);
+    assertThat(cluster.refused()).isEmpty();
+    cluster.rounds(1);
+    assertRefused(cluster, id, "n3");
+  }
+
   /** Otherwise, the leader could not respond to the commands that it had accepted. */
   @Test
   void leaderCommitsItsLogFirst() {
