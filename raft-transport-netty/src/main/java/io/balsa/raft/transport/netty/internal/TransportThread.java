@@ -224,12 +224,12 @@ class TransportThread {
     }
   }
 
-  /** Returns that connections have failed lately for a lack of memory, or an empty string. */
+  /** Returns a recent lack of memory or a slow clock, or an empty string. */
   final String warning() {
     return lacksMemory()
         ? "connections fail, because the process has no memory left. See the OutOfMemoryError in"
             + " the log, and check -Xmx and -XX:MaxDirectMemorySize"
-        : "";
+        : clock.warning();
   }
 
   private boolean lacksMemory() {

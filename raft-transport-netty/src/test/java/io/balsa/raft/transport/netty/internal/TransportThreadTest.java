@@ -3,6 +3,8 @@ package io.balsa.raft.transport.netty.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -68,6 +70,21 @@ class TransportThreadTest {
     }
     millis.addAndGet(1000);
     assertThat(monitor.check()).endsWith("stands still");
+  }
+
+  @Test
+  void slowClockIsAWarningButAStepOfTheTimeOfDayIsNot() {
+    AtomicLong millis = new AtomicLong();
+    ClockMonitor monitor = new ClockMonitor(nanos::get, millis::get);
+    List<Boolean> warnings = new ArrayList<>();
+    for (long passed : new long[] {1000, 3_600_000, 1000, -9000, 2100, 2100, 2100, 2100, 1900}) {
+      nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+      millis.addAndGet(passed);
+      assertThat(monitor.check()).isEmpty();
+      warnings.add(!monitor.warning().isEmpty());
+    }
+    assertThat(warnings)
+        .containsExactly(false, false, false, false, false, false, true, true, false);
   }
 
   @Test
