@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -52,7 +53,11 @@ final class SharedLog implements Closeable {
 
   static final int MIN_RUNS = 512;
 
+  /** The duration of a step of {@link #idle} that is a problem. */
+  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   private final DataDirectory directory;
+  private final Environment environment;
   private final Owner owner;
   private final GroupLogs groups = new GroupLogs();
 
@@ -78,12 +83,18 @@ final class SharedLog implements Closeable {
   /** The calls of {@link #idle} since the latest check of the file. */
   private int roundsUnchecked;
 
+  /** Whether {@link #idle} is running, and the start of its present step. */
+  private volatile boolean isWorking;
+
+  private volatile long stepAt;
+
   private volatile Throwable failure;
   private volatile boolean closed;
 
   private SharedLog(DataDirectory directory, Owner owner, Environment environment) {
     this.directory = directory;
     this.owner = owner;
+    this.environment = environment;
     Path wal = directory.wal();
     background = environment.runner("balsa-" + owner.node() + "-storage", IDLE_NANOS);
     disk = new DiskSpace(wal, environment.limits().segmentBytes());
@@ -463,6 +474,8 @@ final class SharedLog implements Closeable {
    */
   void idle() {
     boolean isPreparing = true;
+    stepAt = environment.nanoTime();
+    isWorking = true;
     try {
       if (isUsable()) {
         listIfDue();
@@ -472,16 +485,23 @@ final class SharedLog implements Closeable {
         exclusively("write to the log", appender::markIfIdle);
         cleaner.run();
         isPreparing = preallocator.fill();
+        stepAt = environment.nanoTime();
       }
     } catch (IOException e) {
       if (!closed) {
         LOG.error("{}: could not write to the log", directory.path(), e);
       }
+    } finally {
+      isWorking = false;
     }
   }
 
-  /** Returns a warning if the disk cannot store the next segment. */
+  /** Returns a warning if old segments stay, or if the disk cannot store the next one. */
   String warning() {
+    if (isWorking && environment.nanoTime() - stepAt > STALL_NANOS) {
+      return "the removal or preparation of a log file has not ended for 15 s, so the log grows."
+          + " Check the disk";
+    }
     return disk.warning(preallocator.hasNext());
   }
 

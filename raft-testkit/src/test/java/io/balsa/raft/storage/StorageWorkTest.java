@@ -12,17 +12,20 @@ import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.LogStore;
+import io.balsa.raft.testkit.ForwardingEnvironment;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +96,37 @@ class StorageWorkTest {
     }
     assertThat(filled).isGreaterThan(4L * page);
     assertThat(writes).filteredOn(write -> write.length() < page / 4).hasSizeGreaterThan(30);
+  }
+
+  @Test
+  void hangingPreparationOfAFileIsAWarning() throws IOException {
+    AtomicLong nanos = new AtomicLong();
+    Environment clock =
+        new ForwardingEnvironment(Environment.system()) {
+          @Override
+          public long nanoTime() {
+            return nanos.get();
+          }
+        };
+    List<String> warnings = new ArrayList<>();
+    try (FileStorage storage = FileStorage.open(directory)) {
+      Environment environment = TestStorage.quiet(clock, SimulatedLog.SEGMENT_BYTES);
+      LogStore log = storage.open("group", SimulatedLog.NODE, environment);
+      log.saveHardState(new HardState(1, null));
+      SimulatedLog.append(log, 1, 12);
+      disk.intercept(
+          operation -> {
+            if (operation.kind() == Operation.Kind.FORCE) {
+              nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+              warnings.add(log.warning());
+            }
+          });
+      TestStorage.idle(log);
+      disk.heal();
+      nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+      assertThat(log.warning()).isEmpty();
+    }
+    assertThat(warnings).singleElement().asString().contains("has not ended");
   }
 
   @Test
