@@ -381,8 +381,8 @@ public final class NodeLoop {
 
   /**
    * After a pause of the process or the machine, the missed ticks are limited to a heartbeat
-   * interval. They are enough to end old leases and promises. A clock that went back counts as a
-   * pause, too.
+   * interval. They are enough to end old leases and promises. A clock that went far back counts as
+   * a pause, too.
    */
   private void tick() {
     long nanoTime = environment.nanoTime();
@@ -394,7 +394,7 @@ public final class NodeLoop {
     }
     long passed = nanoTime - lastTickAt;
     long behind = passed / settings.tickNanos();
-    if (Math.abs(behind) < ticksAtOnce) {
+    if (Math.abs(behind) < ticksAtOnce || LogClock.isJitter(passed)) {
       return;
     }
     lastTickAt += behind * settings.tickNanos();

@@ -140,6 +140,27 @@ class LogTimeTest {
         .isLessThanOrEqualTo(Duration.ofNanos(turns.nanoTime() - sentAt));
   }
 
+  /** The clocks of two processors differ. Otherwise, locks and promises would end too early. */
+  @Test
+  void clockThatJumpsBackAndForthCountsNoTimeTwice() {
+    RaftNode<?> leader = leader();
+    await(leader.propose(NOTHING));
+    Instant first = logTime;
+    String id = leader.status().id().value();
+    IDS.stream().filter(other -> !other.equals(id)).forEach(other -> network.cut(id, other));
+    for (int i = 0; i < 20; i++) {
+      turns.pause(Duration.ofMillis(-100));
+      runFor(10);
+      turns.pause(Duration.ofMillis(100));
+      runFor(10);
+    }
+    assertThat(leader.status().role()).as("no election timeout has passed").isEqualTo(Role.LEADER);
+    network.heal();
+    runFor(200);
+    await(leader.propose(NOTHING));
+    assertThat(Duration.between(first, logTime)).isLessThan(Duration.ofSeconds(1));
+  }
+
   /** A state machine on disk has no timers, and compares its deadlines with the log time. */
   @Test
   void leaderWithoutTimersStoresTheTimeRarely() {

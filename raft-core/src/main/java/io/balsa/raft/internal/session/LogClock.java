@@ -41,9 +41,20 @@ public final class LogClock {
     readAt = nanoTime.getAsLong();
   }
 
+  /**
+   * Returns whether the monotonic clock has made a small step back, as between two processors with
+   * different clocks. The caller must wait, because it would otherwise count the same time twice.
+   */
+  public static boolean isJitter(long passedNanos) {
+    return passedNanos < 0 && passedNanos >= -TimeUnit.SECONDS.toNanos(1);
+  }
+
   /** Advances the clock. Called periodically, except during a rest. */
   public void tick() {
     long now = nanoTime.getAsLong();
+    if (isJitter(now - readAt)) {
+      return;
+    }
     long passed = Math.max(0, now - readAt); // a faulty clock can go back
     passedNanos += isResting ? passed : Math.min(passed, maxPauseNanos);
     readAt = now;

@@ -35,7 +35,7 @@ class LogClockTest {
     pass(60_000);
     clock.setResting(false);
     assertThat(clock.now(2)).isEqualTo(66_000);
-    pass(-500);
+    pass(-5000);
     assertThat(clock.now(2)).isEqualTo(66_000);
     pass(60_000);
     assertThat(clock.now(2)).isEqualTo(67_000);
