@@ -157,6 +157,7 @@ class LongLivesTest {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       cluster.leader();
       cluster.add("n3", 1);
+      awaitValue(cluster, "n3", 1); // a follower has the result before it applies the entry
       snapshot(cluster.node("n3"));
       cluster.stop("n3");
       RaftNode<?> broken = cluster.start("n3", new Stubborn());
