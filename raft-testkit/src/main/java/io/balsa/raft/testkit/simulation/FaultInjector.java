@@ -193,12 +193,20 @@ final class FaultInjector<M extends StateMachine> {
       case SLOW_CPU -> process.slowUntil(until(5 * RunParameters.SECOND));
       case STOPPED_TIMERS -> process.stopTimersUntil(until(5 * RunParameters.SECOND));
       case CLOCK_JUMP -> process.clock().jump(random.nextLong(10 * RunParameters.SECOND));
+      case CLOCK_JITTER -> jitter(process.clock());
       case STALLED_DISK -> stallDisk(process);
       case USER_CODE_THROWS -> process.host().throwAt(randomCallback());
       case STATE_MACHINE_BLOCKS -> process.blockStateMachineUntil(until(8 * RunParameters.SECOND));
       default -> throw new AssertionError(fault);
     }
     return true;
+  }
+
+  /** Each step back extends the leases, so it must fit into their margin. */
+  private void jitter(SimulatedClock clock) {
+    long lag = cluster.parameters().electionTimeout().toNanos() / 10;
+    long period = random.nextLong(RunParameters.MILLI / 10, lag);
+    clock.jitter(lag, period, until(20 * RunParameters.SECOND));
   }
 
   /** Stalls the disk. In a third of the cases the host loses power meanwhile. */

@@ -1,10 +1,13 @@
 package io.balsa.raft.testkit.simulation;
 
-/** The monotonic clock of one node. It may drift and jump forward. */
+/** The monotonic clock of one node. It may drift, jump forward, and jitter. */
 final class SimulatedClock {
   private final Timeline timeline;
   private final double rate;
   private long jumped;
+  private long lag;
+  private long jitterPeriod;
+  private long jittersUntil;
 
   SimulatedClock(Timeline timeline, double rate, long start) {
     this.timeline = timeline;
@@ -13,11 +16,29 @@ final class SimulatedClock {
   }
 
   long nanoTime() {
+    boolean lags = timeline.now() < jittersUntil && timeline.now() / jitterPeriod % 2 == 0;
+    return exactNanos() - (lags ? lag : 0);
+  }
+
+  /** Returns the time without jitter. */
+  long exactNanos() {
     return jumped + (long) (timeline.now() * rate);
   }
 
   void jump(long nanos) {
     jumped += nanos;
+  }
+
+  /** Lets the clock lag in each second period, like a thread that changes between processors. */
+  void jitter(long lagNanos, long period, long until) {
+    lag = lagNanos;
+    jitterPeriod = period;
+    jittersUntil = until;
+  }
+
+  /** Returns the largest error of a reading so far. */
+  long largestLag() {
+    return lag;
   }
 
   /** Returns the virtual time that passes while this clock counts so many nanoseconds. */

@@ -44,6 +44,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final List<SimulatedHost<M>> hosts = new ArrayList<>();
   private int startedProcesses;
   private final Invariants invariants;
+  private final LogTimeCheck logTime = new LogTimeCheck();
   private final Administrator<M> administrator;
   private final Set<NodeId> nodesWithLog = new TreeSet<>();
   private final Set<Long> gainedTerms = new HashSet<>();
@@ -202,6 +203,7 @@ final class SimulatedCluster<M extends StateMachine> {
       host(observation.node()).proof().observe(observation);
       try {
         invariants.observe(observation);
+        logTime.observe(observation);
       } catch (RuntimeException | Error e) {
         fail(e);
       }
@@ -219,6 +221,9 @@ final class SimulatedCluster<M extends StateMachine> {
       counts.decided(decision);
       if (decision instanceof Decision.RoleChanged r && r.to() == Role.LEADER) {
         faultTimeline.leads(id, view.term());
+      }
+      if (decision instanceof Decision.Appended a && view.role() == Role.LEADER) {
+        logTime.onAppended(a.first(), process.clock());
       }
       if (decision instanceof Decision.Persisted p && p.index() > 1) {
         nodesWithLog.add(id);

@@ -220,7 +220,8 @@ final class StaleReaders<M extends StateMachine> {
     }
     Map.Entry<Long, Long> missing = firstApplied.higherEntry(read.index());
     if (read.age() != null && missing != null) {
-      long age = process.clock().toTime(read.age().toNanos()) + ROUNDING;
+      SimulatedClock clock = process.clock();
+      long age = clock.toTime(read.age().toNanos() + clock.largestLag()) + ROUNDING;
       if (missing.getValue() < queriedAt - age) {
         fail(
             process,
