@@ -92,8 +92,9 @@ final class ClusterBootstrap {
       return "this node has no log yet, and waits for the log of the cluster from "
           + existing.iterator().next()
           + ". In a new cluster, that takes a moment. In an old cluster, the other members add this"
-          + " node again while a majority of them runs. To start a new cluster without the old data,"
-          + " delete the data of all members";
+          + " node again while a majority of them runs; a node that was never a member needs"
+          + " `balsa members add`. To start a new cluster without the old data, delete the data of all"
+          + " members";
     }
     List<NodeId> missing = new ArrayList<>();
     members.members().forEach(m -> missing.add(m.id()));

@@ -182,7 +182,14 @@ public final class NodeLoop {
     if (thrown != null) {
       return failedStatus(thrown);
     }
+    if (rest.isResting() && hasNewWarning()) {
+      mailbox.put(new LoopEvent.Wake()); // a slow clock also delays the periodic check
+    }
     return isSilent() ? statusWith(SILENT) : status;
+  }
+
+  private boolean hasNewWarning() {
+    return !context.link().warning().equals(status.health().warning());
   }
 
   private NodeStatus failedStatus(Throwable thrown) {
@@ -241,8 +248,7 @@ public final class NodeLoop {
   private void checkAtRest() {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (listeners.needsTicks()
-        || !context.link().warning().equals(status.health().warning())) {
+    } else if (listeners.needsTicks() || hasNewWarning()) {
       mailbox.put(new LoopEvent.Wake());
     }
   }

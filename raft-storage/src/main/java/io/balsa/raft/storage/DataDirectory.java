@@ -64,6 +64,7 @@ final class DataDirectory {
 
   /** Creates the directory if it does not exist, and excludes other processes. */
   DirectoryLock lock() throws StorageException {
+    LOG.info("{}: opening the data directory", path); // the last line if the disk hangs
     try {
       FileIo.createDirectories(path);
       return DirectoryLock.acquire(path);

@@ -13,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PlayedNetwork implements Transport, Transport.Link {
   private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
+  volatile String warning = "";
+
   /** Returns the receiver of a group, to which the test passes packets and requests. */
   Receiver receiver(String group) {
     return receivers.get(group);
@@ -34,6 +36,11 @@ final class PlayedNetwork implements Transport, Transport.Link {
   @Override
   public boolean send(NodeId to, Packet packet) {
     return true;
+  }
+
+  @Override
+  public String warning() {
+    return warning;
   }
 
   @Override

@@ -194,6 +194,16 @@ class RestingGroupTest {
     assertThat(node.status().health().problem()).contains("LeaderTask does not run");
   }
 
+  /** For example, the transport warns that the clock hardly advances. */
+  @Test
+  void showsANewWarningAlthoughNoTimePasses() {
+    turns.runUntil(node::isResting);
+    network.warning = "the clock is slow";
+    long before = turns.nanoTime();
+    turns.runUntil(() -> node.status().health().warning().equals(network.warning));
+    assertThat(turns.nanoTime()).isEqualTo(before);
+  }
+
   /** For example, a faulty machine sets its monotonic clock back. */
   @ParameterizedTest
   @ValueSource(ints = {1, 40})

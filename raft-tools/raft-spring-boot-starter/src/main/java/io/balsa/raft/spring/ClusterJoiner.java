@@ -50,10 +50,14 @@ final class ClusterJoiner {
     try {
       while (!node.ready().isDone()) {
         TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
-        for (Member other : others) {
-          if (isWaiting()) {
-            join(other);
+        try {
+          for (Member other : others) {
+            if (isWaiting()) {
+              join(other);
+            }
           }
+        } catch (OutOfMemoryError e) {
+          // there was no memory even for the warning; the next round tries again
         }
       }
     } catch (InterruptedException e) {
