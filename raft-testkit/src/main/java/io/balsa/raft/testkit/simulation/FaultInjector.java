@@ -193,7 +193,7 @@ final class FaultInjector<M extends StateMachine> {
       case SLOW_CPU -> process.slowUntil(until(5 * RunParameters.SECOND));
       case STOPPED_TIMERS -> process.stopTimersUntil(until(5 * RunParameters.SECOND));
       case CLOCK_JUMP -> process.clock().jump(random.nextLong(10 * RunParameters.SECOND));
-      case CLOCK_JITTER -> jitter(process.clock());
+      case CLOCK_JITTER -> jitterAllClocks();
       case STALLED_DISK -> stallDisk(process);
       case USER_CODE_THROWS -> process.host().throwAt(randomCallback());
       case STATE_MACHINE_BLOCKS -> process.blockStateMachineUntil(until(8 * RunParameters.SECOND));
@@ -202,11 +202,16 @@ final class FaultInjector<M extends StateMachine> {
     return true;
   }
 
-  /** Each step back extends the leases, so it must fit into their margin. */
-  private void jitter(SimulatedClock clock) {
+  /** All machines have the same defect. A step back extends a lease, and must fit its margin. */
+  private void jitterAllClocks() {
     long lag = cluster.parameters().electionTimeout().toNanos() / 10;
     long period = random.nextLong(RunParameters.MILLI / 10, lag);
-    clock.jitter(lag, period, until(20 * RunParameters.SECOND));
+    long until = until(20 * RunParameters.SECOND);
+    for (SimulatedHost<M> host : cluster.hosts()) {
+      if (host.isUp()) {
+        host.process().clock().jitter(lag, period, until);
+      }
+    }
   }
 
   /** Stalls the disk. In a third of the cases the host loses power meanwhile. */

@@ -18,12 +18,20 @@ final class LogTimeCheck implements Invariant {
   /** The clock of a leader at an append, and the largest error of its readings so far. */
   private record Reading(long nanos, long error) {}
 
-  private record Stamp(Entry entry, Reading reading) {}
+  private record Stamp(Entry entry, Reading reading) {
+    /** Returns by how many nanoseconds the log time is ahead of the clock. */
+    long lead() {
+      return entry.time() * RunParameters.MILLI - reading.nanos;
+    }
+  }
 
   /** The appends whose entries were not written yet. */
   private final Map<LogPosition, Reading> appends = new HashMap<>();
 
-  private final NavigableMap<Long, Stamp> latestOfTerms = new TreeMap<>();
+  private final NavigableMap<Long, Long> latestTimeOfTerms = new TreeMap<>();
+
+  /** The entry of each term with the smallest lead. So small errors add up. */
+  private final Map<Long, Stamp> references = new HashMap<>();
 
   /** Notes that a leader has appended entries. */
   void onAppended(LogPosition first, SimulatedClock clock) {
@@ -43,27 +51,26 @@ final class LogTimeCheck implements Invariant {
   }
 
   private void check(Stamp next) {
-    Stamp before = latestOfTerms.put(next.entry.term(), next);
-    if (before == null || mayJump(before.entry)) {
-      return;
-    }
-    long logMillis = next.entry.time() - before.entry.time();
-    long nanos = next.reading.nanos - before.reading.nanos;
-    if ((logMillis - 1) * RunParameters.MILLI > nanos + next.reading.error) {
+    long term = next.entry.term();
+    latestTimeOfTerms.put(term, next.entry.time());
+    Stamp before = references.get(term);
+    if (before == null || next.lead() < before.lead() || mayJump(before.entry)) {
+      references.put(term, next);
+    } else if (next.lead() - before.lead() > RunParameters.MILLI + next.reading.error) {
       throw new Violated(
           "Log Time",
           "%d ms of log time pass between the entries %s and %s, but only %d ms for their leader"
               .formatted(
-                  logMillis,
+                  next.entry.time() - before.entry.time(),
                   before.entry.position(),
                   next.entry.position(),
-                  nanos / RunParameters.MILLI));
+                  (next.reading.nanos - before.reading.nanos) / RunParameters.MILLI));
     }
   }
 
   /** The clock of a new leader jumps when the leader applies the entries of earlier terms. */
   private boolean mayJump(Entry entry) {
-    return latestOfTerms.headMap(entry.term()).values().stream()
-        .anyMatch(earlier -> earlier.entry.time() > entry.time());
+    return latestTimeOfTerms.headMap(entry.term()).values().stream()
+        .anyMatch(earlier -> earlier > entry.time());
   }
 }
