@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * </ul>
  */
 final class PooledRunner implements Runner {
-  private enum State {
+  enum State {
     IDLE,
     DUE,
     RUNNING,
@@ -24,9 +24,9 @@ final class PooledRunner implements Runner {
     ENDED
   }
 
+  final AtomicReference<State> state = new AtomicReference<>(State.DUE);
   private final RunnerPool pool;
   private final long periodNanos;
-  private final AtomicReference<State> state = new AtomicReference<>(State.DUE);
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private Runnable poll;
   private volatile Thread thread;
@@ -64,7 +64,7 @@ final class PooledRunner implements Runner {
     if (periodNanos > 0) {
       pool.periodic.add(this);
     }
-    pool.execute(this);
+    pool.execute(this, State.DUE);
   }
 
   /** Polls if the pause has ended, or the clock has gone back. */
@@ -78,11 +78,11 @@ final class PooledRunner implements Runner {
   @Override
   public void wake() {
     for (State now = state.get(); now == State.IDLE || now == State.RUNNING; now = state.get()) {
-      if (now == State.IDLE && state.compareAndSet(now, State.DUE)) {
-        pool.execute(this);
-      } else if (now == State.RUNNING) {
-        state.compareAndSet(now, State.RUNNING_AND_DUE);
+      if (now == State.IDLE) {
+        pool.execute(this, now);
+        return; // or another thread has changed the state, and a poll follows, too
       }
+      state.compareAndSet(now, State.RUNNING_AND_DUE);
     }
   }
 
@@ -131,8 +131,7 @@ final class PooledRunner implements Runner {
       state.set(State.ENDED);
       ended.complete(null);
     } else if (!state.compareAndSet(State.RUNNING, State.IDLE)) {
-      state.set(State.DUE);
-      pool.execute(this); // behind the others, for fairness
+      pool.execute(this, State.RUNNING_AND_DUE); // behind the others, for fairness
     }
   }
 

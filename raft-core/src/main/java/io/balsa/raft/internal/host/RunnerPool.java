@@ -113,8 +113,9 @@ final class RunnerPool {
     next = List.of(pools);
   }
 
-  void execute(PooledRunner runner) {
-    due.add(runner);
+  /** Lets a thread poll a runner, if the runner has the expected state. */
+  void execute(PooledRunner runner, PooledRunner.State expected) {
+    due.add(runner, expected);
     if (feeder == null || feeder != Thread.currentThread()) {
       wakeThread();
     }

@@ -10,7 +10,14 @@ final class RunnerQueue {
   private volatile PooledRunner first;
   private PooledRunner last;
 
-  synchronized void add(PooledRunner runner) {
+  /**
+   * Makes a runner due and adds it, if it has the expected state. No call follows the change of the
+   * state, because a stack overflow in a thread of the service would then lose the runner.
+   */
+  synchronized void add(PooledRunner runner, PooledRunner.State expected) {
+    if (!runner.state.compareAndSet(expected, PooledRunner.State.DUE)) {
+      return;
+    }
     if (first == null) {
       first = runner;
     } else {

@@ -58,8 +58,9 @@ final class CommandQueue {
     if (isSending || inFlight >= LIMIT || waiting.isEmpty()) {
       return null;
     }
+    Runnable next = waiting.remove(); // first, because the call can overflow the stack
     isSending = true;
     inFlight++;
-    return waiting.remove();
+    return next;
   }
 }

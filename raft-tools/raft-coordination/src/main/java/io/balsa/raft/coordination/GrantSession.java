@@ -127,7 +127,8 @@ final class GrantSession {
               result.completeExceptionally(error);
             });
     Runnable send = () -> send(command, result, guard);
-    commands.add(() -> guard.run(send));
+    Runnable guarded = () -> guard.run(send);
+    guard.run(() -> commands.add(guarded)); // an error can lose the command of any caller
     return result;
   }
 

@@ -39,6 +39,26 @@ class CommandQueueTest {
     assertThat(sent).containsExactly(1);
   }
 
+  /** A recursion of the service can release a lock in a finally block, at each depth. */
+  @Test
+  void sendsFurtherCommandsAfterAStackOverflow() {
+    Runnable nothing = () -> {};
+    for (int i = 0; i < 3; i++) {
+      addAtEndOfStack(nothing);
+    }
+    IntStream.range(0, MANY).forEach(i -> queue.completed());
+    queue.add(() -> sent.add(1));
+    assertThat(sent).containsExactly(1);
+  }
+
+  private void addAtEndOfStack(Runnable command) {
+    try {
+      addAtEndOfStack(command);
+    } catch (StackOverflowError e) {
+      queue.add(command);
+    }
+  }
+
   /** After the end of a session, all commands fail at once. */
   @Test
   void commandsThatCompleteAtOnceNeedNoStack() {
