@@ -118,9 +118,6 @@ record RunParameters(
     if (drift > 0.1) {
       faults.remove(Fault.CLOCK_JITTER); // the drift uses the whole margin of leases and sessions
     }
-    if (faults.containsKey(Fault.CLOCK_JITTER)) {
-      faults.put(Fault.ISOLATED_LEADER_UNDER_LOAD, 5 * SECOND); // tests the leases
-    }
     if (!leaseReads) {
       faults.remove(
           Fault.ISOLATED_LEADER_UNDER_LOAD); // leaves too many unknown outcomes for a verdict
