@@ -17,12 +17,14 @@ import org.slf4j.helpers.MessageFormatter;
  * on a full disk or a slow network.
  *
  * <p>The calling thread formats each message, and one daemon thread for the whole process writes
- * all messages. If 1,000 lines are waiting to be written, the logger drops further lines. The next
- * written line reports the number of dropped lines.
+ * all messages. If 1,000 lines are waiting to be written, the logger drops further lines. A later
+ * line reports the number of dropped lines.
  */
 public class BackgroundLogger {
   static final int CAPACITY = 1_000;
   private static final AtomicLong DROPPED = new AtomicLong();
+  private static final Runnable REPORT_DROPPED =
+      new BackgroundLogger(BackgroundLogger.class)::reportDropped;
 
   /** The number of callers that retain the thread. */
   private static volatile int users;
@@ -152,7 +154,7 @@ public class BackgroundLogger {
         FormattingTuple line = MessageFormatter.arrayFormat(text, values);
         Runnable task = () -> write(level, line.getMessage(), line.getThrowable());
         DROPPED.addAndGet(WRITER.getQueue().offer(task) ? 0 : 1);
-        startWriter();
+        startThread();
       }
     } catch (Throwable e) { // for example, there is no memory for the line
       DROPPED.incrementAndGet();
@@ -160,10 +162,17 @@ public class BackgroundLogger {
   }
 
   /**
-   * Starts the thread that writes the lines, if it is needed. Nodes and clients call this
-   * periodically, because a lack of memory can end the thread.
+   * Starts the thread that writes the lines, if it is needed, and reports dropped lines. Nodes and
+   * clients call this periodically, because a lack of memory can end the thread.
    */
   public static void startWriter() {
+    if (DROPPED.get() > 0 && WRITER.getQueue().isEmpty()) {
+      WRITER.getQueue().offer(REPORT_DROPPED); // a quiet node may not write another line
+    }
+    startThread();
+  }
+
+  private static void startThread() {
     try {
       if (users > 0 || !WRITER.getQueue().isEmpty()) {
         WRITER.prestartCoreThread();
@@ -180,7 +189,7 @@ public class BackgroundLogger {
   public static synchronized void retainThread() {
     users++;
     WRITER.allowCoreThreadTimeOut(false);
-    startWriter();
+    startThread();
   }
 
   /** Ends the effect of one call of {@link #retainThread}. */
@@ -199,11 +208,8 @@ public class BackgroundLogger {
   }
 
   private void write(Level level, String text, Throwable cause) {
-    long dropped = DROPPED.getAndSet(0);
+    reportDropped();
     try {
-      if (dropped > 0) {
-        target.warn("{} log lines were lost: the logging backend failed or blocked", dropped);
-      }
       switch (level) {
         case ERROR -> target.error(text, cause);
         case WARN -> target.warn(text, cause);
@@ -211,7 +217,20 @@ public class BackgroundLogger {
         default -> target.debug(text, cause);
       }
     } catch (Throwable e) {
-      DROPPED.addAndGet(dropped + 1); // the next line that can be written tells it
+      DROPPED.incrementAndGet();
+    }
+  }
+
+  private void reportDropped() {
+    long dropped = DROPPED.getAndSet(0);
+    try {
+      if (dropped > 0) {
+        target.warn(
+            "{} log lines were lost: memory was exhausted, or the logging backend failed or blocked",
+            dropped);
+      }
+    } catch (Throwable e) {
+      DROPPED.addAndGet(dropped); // the next attempt tells it
     }
   }
 }

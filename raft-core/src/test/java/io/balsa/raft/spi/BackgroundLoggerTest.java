@@ -133,6 +133,21 @@ class BackgroundLoggerTest {
   }
 
   @Test
+  void reportsALostLineWithoutAnotherLine() {
+    Runnable fail =
+        () -> {
+          throw new OutOfMemoryError("on purpose");
+        };
+    new BackgroundLogger(new Target(fail)).error("lost");
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    BackgroundLogger.startWriter();
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    new BackgroundLogger(new Target(() -> {})).info("later");
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    assertThat(lines).as("the report came before").containsExactly("INFO later");
+  }
+
+  @Test
   void survivesLoggerThatThrows() {
     boolean[] fails = {true};
     BackgroundLogger log =
