@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node never runs the task twice at the same time. If the task ignores the interrupt, the
  *       next run starts when the task has ended. After two election timeouts, the status and the
  *       log of the node name this problem.
- *   <li>A task that returns or throws an exception starts again only when the node becomes the
- *       leader again.
+ *   <li>A task that returns starts again when the node becomes the leader again.
+ *   <li>A task that throws an exception or error starts again after a pause, during which the
+ *       status of the node names this problem. The pause grows from 1 to 30 seconds within a term.
  *   <li>Two nodes can run the task at the same time, because an old leader may notice late that it
  *       was replaced. Use the term as a fencing token, as {@link RaftListener#leadershipGained}
  *       describes.
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderTask implements TaskListener {
   private static final BackgroundLogger LOG = new BackgroundLogger(LeaderTask.class);
+  private static final long LONGEST_PAUSE_MILLIS = 30_000;
+
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> INTERRUPT = InterruptedException.class;
 
   /** The task that the leader runs. */
   @FunctionalInterface
@@ -49,12 +54,9 @@ public final class LeaderTask implements TaskListener {
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
           1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LeaderTask::newThread);
-  private @Nullable Future<?> run;
-
-  /** The term of the leadership, and that of the running task; 0 for none. */
-  private volatile long leadingTerm;
-
-  private volatile long runningTerm;
+  private @Nullable Run latest;
+  private @Nullable Future<?> future;
+  private volatile @Nullable Run running;
 
   /**
    * Creates a listener that runs the task. Register the listener with one node only.
@@ -72,36 +74,64 @@ public final class LeaderTask implements TaskListener {
 
   @Override
   public void leadershipGained(long term) {
-    leadingTerm = term;
-    run = thread.submit(() -> run(term));
+    latest = new Run(term);
+    future = thread.submit(latest);
   }
 
   @Override
   public void leadershipLost(long term) {
-    leadingTerm = 0;
-    run.cancel(true);
+    latest.isLost = true;
+    future.cancel(true);
   }
 
   @Override
   public boolean isStopping() {
-    long running = runningTerm;
-    return running != 0 && running != leadingTerm;
+    Run run = running;
+    return run != null && run.isLost;
   }
 
-  private void run(long term) {
-    runningTerm = term;
-    try {
-      task.run(term);
-    } catch (InterruptedException e) {
-      LOG.debug("the leader task of term {} was interrupted", term);
-    } catch (Throwable e) {
-      LOG.error(
-          "the leader task of term {} threw an exception; the task starts again when this node"
-              + " becomes the leader again",
-          term,
-          e);
-    } finally {
-      runningTerm = 0;
+  @Override
+  public boolean hasFailed() {
+    Run run = running;
+    return run != null && run.isPausing;
+  }
+
+  /** Runs the task for one leadership, until the task returns. */
+  private final class Run implements Runnable {
+    private final long term;
+    private final String failure;
+    private volatile boolean isLost;
+    private volatile boolean isPausing;
+
+    Run(long term) {
+      this.term = term;
+      failure = "the leader task of term " + term + " failed; it starts again if this node leads";
+    }
+
+    @Override
+    public void run() {
+      running = this;
+      long pause = 0;
+      while (!isLost && !attempt(pause)) {
+        pause = Math.min(2 * pause + 1000, LONGEST_PAUSE_MILLIS);
+      }
+      running = null;
+    }
+
+    /** Returns whether the task has returned. Needs no memory. */
+    private boolean attempt(long pauseMillis) {
+      try {
+        Thread.sleep(pauseMillis);
+        isPausing = false;
+        task.run(term);
+        return true;
+      } catch (Throwable e) {
+        isPausing = !isLost;
+        if (!isLost || !INTERRUPT.isInstance(e)) {
+          LOG.error(failure, e);
+        }
+        return false;
+      }
     }
   }
 }

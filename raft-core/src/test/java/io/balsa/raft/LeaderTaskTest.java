@@ -6,6 +6,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LeaderTaskTest {
@@ -62,16 +63,38 @@ class LeaderTaskTest {
 
   @Test
   void startsAgainAfterException() throws Exception {
+    AtomicInteger runs = new AtomicInteger();
     LeaderTask listener =
         new LeaderTask(
             term -> {
               events.add("begin " + term);
-              throw new IllegalStateException("a task of the user");
+              if (runs.incrementAndGet() == 1) {
+                throw new OutOfMemoryError("on purpose");
+              }
             });
     listener.leadershipGained(1);
     assertThat(next()).isEqualTo("begin 1");
-    listener.leadershipLost(1);
-    listener.leadershipGained(2);
-    assertThat(next()).isEqualTo("begin 2");
+    assertThat(next()).isEqualTo("begin 1");
+    assertThat(listener.hasFailed()).isFalse();
+  }
+
+  /** After a pause of the process, a node can lead the same term again. */
+  @Test
+  void exceptionAfterTheLossStartsNoRun() throws Exception {
+    LeaderTask listener =
+        new LeaderTask(
+            term -> {
+              events.add("begin " + term);
+              try {
+                new CountDownLatch(1).await();
+              } catch (InterruptedException e) {
+                throw new IllegalStateException("hides the interrupt", e);
+              }
+            });
+    for (int term : new int[] {1, 1, 2}) {
+      listener.leadershipGained(term);
+      assertThat(next()).isEqualTo("begin " + term);
+      listener.leadershipLost(term);
+    }
   }
 }

@@ -97,6 +97,9 @@ public final class ListenerNotifier {
         return "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
             + " listener again until it succeeds";
       }
+      if (recipients.get(i).taskHasFailed()) {
+        return "a LeaderTask threw an exception, and starts again after a pause; see the log";
+      }
       isStopping |= recipients.get(i).isStopping();
     }
     ticksStopping = isStopping ? ticksStopping + ticks : 0;
@@ -111,7 +114,7 @@ public final class ListenerNotifier {
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */
   boolean needsTicks() {
     for (Recipient recipient : recipients) {
-      if (recipient.hasFailed || recipient.isStopping()) {
+      if (recipient.hasFailed || recipient.taskHasFailed() || recipient.isStopping()) {
         return true;
       }
     }
@@ -150,6 +153,10 @@ public final class ListenerNotifier {
 
     boolean isStopping() {
       return task != null && task.isStopping();
+    }
+
+    boolean taskHasFailed() {
+      return task != null && task.hasFailed();
     }
 
     void notifySoon() {

@@ -120,6 +120,7 @@ public final class NodeLoop {
   private volatile LogStore openStore;
   private volatile NodeStatus status;
   private volatile long publishedAt;
+  private volatile boolean isSilenceLogged;
 
   /**
    * Creates the event loop for an open log.
@@ -226,7 +227,8 @@ public final class NodeLoop {
    * callbacks.
    */
   public void checkListeners() {
-    if (isSilent() || error != null) {
+    boolean isSilent = isSilent();
+    if (isSilent || error != null) {
       listeners.update(0, status());
       context.sessions().endUnconfirmed();
       mailbox.wakeReader(); // a node at rest has no ticks
@@ -236,6 +238,10 @@ public final class NodeLoop {
       checkAtRest();
     }
     BackgroundLogger.startWriter();
+    if (isSilent && !isSilenceLogged) {
+      events.warn(Kind.NODE, SILENT.problem());
+    }
+    isSilenceLogged = isSilent;
   }
 
   /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */
@@ -685,7 +691,8 @@ public final class NodeLoop {
           log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
       return new NodeStatus.Health(
           NodeStatus.State.WAITING,
-          (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections());
+          (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections(),
+          context.link().warning());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

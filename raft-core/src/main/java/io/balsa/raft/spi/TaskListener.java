@@ -2,7 +2,10 @@ package io.balsa.raft.spi;
 
 import io.balsa.raft.RaftListener;
 
-/** A listener with a task for a leadership or lock. The node reports a task that does not end. */
+/**
+ * A listener with a task for a leadership or lock. The node reports a task that fails or does not
+ * end.
+ */
 public interface TaskListener extends RaftListener {
 
   /**
@@ -12,4 +15,14 @@ public interface TaskListener extends RaftListener {
    * @return true after the loss, until the end of the task
    */
   boolean isStopping();
+
+  /**
+   * Returns whether the task should run, but waits after an exception. Thread-safe, and does not
+   * block.
+   *
+   * @return true until the next start of the task; always false by default
+   */
+  default boolean hasFailed() {
+    return false;
+  }
 }

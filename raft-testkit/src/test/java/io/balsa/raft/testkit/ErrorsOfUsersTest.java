@@ -368,6 +368,9 @@ class ErrorsOfUsersTest {
     hold(held, breaking, all);
     assertThat(calls.poll(2, TimeUnit.MINUTES)).isEqualTo(gained.replace("gained", "lost"));
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
+    Await.until(
+        "the log names the silence",
+        () -> node.events().stream().anyMatch(e -> e.text().contains("does not run")));
     goOn(held, breaking, all);
     assertThat(calls.poll(2, TimeUnit.MINUTES)).isEqualTo(gained);
   }

@@ -15,6 +15,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.TaskListener;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,6 +194,38 @@ class RestingGroupTest {
         });
     runFor(3);
     assertThat(node.status().health().problem()).contains("LeaderTask does not run");
+  }
+
+  @Test
+  void namesATaskThatHasFailed() {
+    turns.runUntil(node::isResting);
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    node.addListener(
+        new TaskListener() {
+          @Override
+          public boolean isStopping() {
+            return false;
+          }
+
+          @Override
+          public boolean hasFailed() {
+            return hasFailed.get();
+          }
+        });
+    runFor(20);
+    hasFailed.set(true);
+    runFor(3);
+    assertThat(node.status().health().problem()).contains("LeaderTask threw an exception");
+  }
+
+  /** For example, the node has no file descriptor for the connection of the leader. */
+  @Test
+  void waitingNodeShowsTheWarningOfTheTransport() throws IOException {
+    RaftNode<Alarm> waiting = host.group("new", new Alarm()).members("h1=h1:1", "h2=h2:1").start();
+    network.warning = "cannot accept connections";
+    runFor(1);
+    assertThat(waiting.status().health().state()).isEqualTo(NodeStatus.State.WAITING);
+    assertThat(waiting.status().health().warning()).isEqualTo(network.warning);
   }
 
   /** For example, the transport warns that the clock hardly advances. */

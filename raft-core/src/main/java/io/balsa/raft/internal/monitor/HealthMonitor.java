@@ -158,7 +158,7 @@ public final class HealthMonitor {
       return suspension;
     }
     if (!blockedCall.isEmpty()) {
-      return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall);
+      return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall, link.warning());
     }
     if (!stall.isEmpty()) {
       String own = disk.problem();

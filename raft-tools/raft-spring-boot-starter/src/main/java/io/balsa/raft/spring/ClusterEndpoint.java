@@ -41,6 +41,7 @@ class ClusterEndpoint {
       long term,
       NodeStatus.State health,
       String problem,
+      String warning,
       Check ready,
       Check safeToStop,
       List<Entry> members,
@@ -62,6 +63,7 @@ class ClusterEndpoint {
         status.term(),
         status.health().state(),
         status.health().problem(),
+        status.health().warning(),
         status.ready(),
         status.safeToStop(),
         members.members().stream()
