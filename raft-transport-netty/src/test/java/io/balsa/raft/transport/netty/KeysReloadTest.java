@@ -51,6 +51,20 @@ class KeysReloadTest {
     n2.awaitRouteTo(n1.id());
   }
 
+  @Test
+  void exceptionOfTheAuthorizerIsAWarning() throws IOException {
+    Authorizer broken =
+        (principal, action, group) -> {
+          throw new IllegalStateException("on purpose");
+        };
+    Security security = Security.tls(keys1.settings().authorizer(broken).build(), log.logger());
+    assertThat(security.warning()).isEmpty();
+    assertThat(security.permits(security.principal(n2.id()), Authorizer.Action.ADMIN, "g"))
+        .isFalse();
+    assertThat(security.warning()).startsWith("the Authorizer threw an exception");
+    security.close();
+  }
+
   /** The steps in the manual: trust both, replace the certificates, trust only the new one. */
   @Test
   void replacesAuthorityWithoutLosingConnections() throws IOException {

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Finds a monotonic clock that stands still or has gone back. Then no timer of Netty would fire, so
- * no timeout, lease or lock would end. A clock that only runs too slowly is a warning, because the
+ * no timeout, lease or lock would end. A clock with only a wrong speed is a warning, because the
  * time of day may be wrong instead. Not thread-safe, except for {@link #warning}.
  */
 final class ClockMonitor {
@@ -19,12 +19,12 @@ final class ClockMonitor {
   /** A coarse clock is tested after this time of day, because each test waits for its step. */
   private static final long COARSE_MILLIS = 1000;
 
-  /** The number of slow periods in a row for a warning. A suspended machine has only one. */
-  private static final int SLOW_PERIODS = 3;
+  /** The number of wrong periods in a row for a warning. A suspended machine has only one. */
+  private static final int WRONG_PERIODS = 3;
 
-  private static final String SLOW =
-      "the monotonic clock of this machine runs at less than half the speed of the time of day, so"
-          + " timeouts and elections are late, and leases and locks are not safe. Check the clocks";
+  private static final String WRONG_SPEED =
+      "the speeds of the monotonic clock and the time of day differ by more than 20 %, so timeouts"
+          + " may be wrong, and leases and locks not safe. Check the clocks of this machine";
 
   private final LongSupplier nanoTime;
   private final LongSupplier millisOfDay;
@@ -40,7 +40,7 @@ final class ClockMonitor {
   private long periodMillis;
 
   private long periodNanos;
-  private volatile int slowPeriods;
+  private volatile int wrongPeriods;
 
   ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
     this.nanoTime = nanoTime;
@@ -65,20 +65,21 @@ final class ClockMonitor {
 
   private void compareSpeeds() {
     long millis = millisOfDay.getAsLong() - periodMillis;
-    if (Math.abs(millis) >= 1000) {
-      boolean isSlow = 2 * ((last - periodNanos) / 1_000_000) < millis;
-      slowPeriods = isSlow ? slowPeriods + 1 : 0;
+    long monotonicMillis = (last - periodNanos) / 1_000_000;
+    if (Math.abs(millis) >= 1000 || monotonicMillis >= 1000) {
+      boolean isWrong = Math.abs(monotonicMillis - millis) > millis / 5;
+      wrongPeriods = isWrong ? wrongPeriods + 1 : 0;
       periodMillis += millis;
       periodNanos = last;
-      if (slowPeriods == SLOW_PERIODS) {
-        LOG.warn(SLOW);
+      if (wrongPeriods == WRONG_PERIODS) {
+        LOG.warn(WRONG_SPEED);
       }
     }
   }
 
-  /** Returns that the clock is too slow, or an empty string. */
+  /** Returns that the clock is too slow or too fast, or an empty string. */
   String warning() {
-    return slowPeriods >= SLOW_PERIODS ? SLOW : "";
+    return wrongPeriods >= WRONG_PERIODS ? WRONG_SPEED : "";
   }
 
   private boolean isTestDue() {

@@ -224,7 +224,7 @@ class TransportThread {
     }
   }
 
-  /** Returns a recent lack of memory or a slow clock, or an empty string. */
+  /** Returns a recent lack of memory or a wrong clock, or an empty string. */
   final String warning() {
     return lacksMemory()
         ? "connections fail, because the process has no memory left. See the OutOfMemoryError in"

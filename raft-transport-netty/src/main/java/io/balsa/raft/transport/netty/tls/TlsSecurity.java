@@ -38,6 +38,12 @@ final class TlsSecurity implements Security {
   private static final int THREADS = 2;
   private static final Duration CLOSE_NOTIFY_TIMEOUT = Duration.ofSeconds(1);
 
+  /** The time after which a check of the key files hangs, and for which an exception is shown. */
+  private static final long PROBLEM_NANOS = Duration.ofSeconds(15).toNanos();
+
+  private static final String HANGING_CHECK =
+      "a read of the key files has not ended for 15 s, so new keys are not loaded. Check their disk";
+
   private final ReloadingCredentials keys;
   private final Tls tls;
   private final BackgroundLogger log;
@@ -50,6 +56,10 @@ final class TlsSecurity implements Security {
 
   /** The latest check of the key files. Only the loop's thread uses it. */
   private Future<?> check = CompletableFuture.completedFuture(null);
+
+  private long checkBeganAt;
+  private volatile boolean checkHangs;
+  private volatile long authorizerFailedAt = System.nanoTime() - PROBLEM_NANOS;
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
@@ -85,7 +95,12 @@ final class TlsSecurity implements Security {
 
   private void beginCheck() {
     if (check.isDone()) {
+      checkHangs = false;
+      checkBeganAt = System.nanoTime();
       check = threads.submit(this::reloadOrLog);
+    } else if (!checkHangs && System.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
+      checkHangs = true;
+      log.warn(HANGING_CHECK);
     }
   }
 
@@ -146,6 +161,7 @@ final class TlsSecurity implements Security {
     try {
       return tls.authorizer().permits(principal, action, group);
     } catch (Throwable e) { // Kotlin and Scala code can throw checked exceptions
+      authorizerFailedAt = System.nanoTime();
       log.error(
           "the Authorizer threw an exception, so the action {} of {} was refused",
           action,
@@ -172,7 +188,10 @@ final class TlsSecurity implements Security {
 
   @Override
   public String warning() {
-    return keys.warning();
+    if (Math.abs(System.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
+      return "the Authorizer threw an exception, so this node refuses some clients or peers";
+    }
+    return checkHangs ? HANGING_CHECK : keys.warning();
   }
 
   @Override

@@ -73,11 +73,11 @@ class TransportThreadTest {
   }
 
   @Test
-  void slowClockIsAWarningButAStepOfTheTimeOfDayIsNot() {
+  void wrongSpeedIsAWarningButAStepOfTheTimeOfDayIsNot() {
     AtomicLong millis = new AtomicLong();
     ClockMonitor monitor = new ClockMonitor(nanos::get, millis::get);
     List<Boolean> warnings = new ArrayList<>();
-    for (long passed : new long[] {1000, 3_600_000, 1000, -9000, 2100, 2100, 2100, 2100, 1900}) {
+    for (long passed : new long[] {1000, 3_600_000, -9000, 850, 1300, 800, 0, 1300, 1200}) {
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
       millis.addAndGet(passed);
       assertThat(monitor.check()).isEmpty();
