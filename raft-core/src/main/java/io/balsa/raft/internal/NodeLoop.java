@@ -436,7 +436,8 @@ public final class NodeLoop {
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
     health.tick(
         ticks,
-        callbackProblem.isEmpty() ? listeners.tick(ticks, blockedTicks) : callbackProblem,
+        callbackProblem,
+        listeners.tick(ticks, blockedTicks),
         context.applier().state.sessions().problem(),
         requests.cutOffReason(log, now),
         log.snapshotProblem());

@@ -37,7 +37,7 @@ class HealthMonitorTest {
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
       nanos += 100_000_000;
-      monitor.tick(1, "", "", "", "");
+      monitor.tick(1, "", "", "", "", "");
     }
     return monitor.current();
   }
@@ -92,17 +92,17 @@ class HealthMonitorTest {
 
   /** These problems do not prevent the node from working. */
   @Test
-  void namesOneProblemOfWorkingNode() {
-    monitor.tick(1, "", "too many sessions", "", "");
+  void namesAllProblemsOfWorkingNode() {
+    monitor.tick(1, "", "", "too many sessions", "", "");
     assertThat(monitor.current().problem()).isEqualTo("too many sessions");
     disk.beginWrite();
     for (int i = 0; i < 100; i++) {
-      monitor.tick(1, "", "too many sessions", "", "");
+      monitor.tick(1, "", "", "too many sessions", "", "");
     }
     assertThat(monitor.current().problem()).startsWith("the disk is slow");
-    monitor.tick(1, "a callback blocks thread callbacks-1", "too many sessions", "", "");
-    assertThat(monitor.current().problem()).contains("callbacks-1");
-    monitor.tick(1, "a callback blocks thread callbacks-2", "too many sessions", "", "");
+    monitor.tick(1, "a callback blocks thread callbacks-1", "", "too many sessions", "", "");
+    assertThat(monitor.current().problem()).contains("callbacks-1", "disk is slow", "sessions");
+    monitor.tick(1, "a callback blocks thread callbacks-2", "", "too many sessions", "", "");
     assertThat(events.latest().toString()).containsOnlyOnce("blocks thread callbacks-");
     warning = "a certificate expires";
     assertThat(monitor.current().warning()).isEqualTo(warning);

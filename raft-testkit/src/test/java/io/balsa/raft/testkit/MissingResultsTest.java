@@ -187,6 +187,28 @@ class MissingResultsTest {
     assertThat(leader.status().health().problem()).isEmpty();
   }
 
+  /** Each query ends in time, but the commands wait behind all of them. */
+  @Test
+  void stateThatLagsBehindManyQueriesIsAProblem() {
+    List<String> problems = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      leader.read(
+          state -> {
+            hangs = name -> name.endsWith("-apply"); // this thread is busy
+            leader.propose(TestCluster.bytes(1));
+            runFor(1000);
+            return problems.add(leader.status().health().problem());
+          });
+    }
+    turns.runUntil(() -> problems.size() == 8);
+    assertThat(problems.get(4)).isEmpty();
+    assertThat(problems.get(7)).contains("has lagged");
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("has lagged")).hasSize(1);
+    resume();
+    runFor(1000);
+    assertThat(leader.status().health().problem()).isEmpty();
+  }
+
   /** The state machine is slow, but not for long enough to count as blocked. */
   private void letReadTimeOut() {
     hangs = name -> name.endsWith("-apply");

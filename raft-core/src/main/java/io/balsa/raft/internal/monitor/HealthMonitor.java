@@ -34,12 +34,16 @@ public final class HealthMonitor {
   /** The reason why callbacks wait, or an empty string. */
   private String callbackProblem = "";
 
+  /** The reason why the task of a listener does not run or end, or an empty string. */
+  private String listenerProblem = "";
+
   /** The reason why this node cannot take or download a snapshot, or an empty string. */
   private String snapshotProblem = "";
 
   /** The problems of {@link #progress} at the latest tick. */
   private String stall = "";
 
+  private String lag = "";
   private String timeouts = "";
 
   /**
@@ -68,14 +72,21 @@ public final class HealthMonitor {
    *
    * @param ticks the number of ticks since the last call
    * @param callbacks the reason why callbacks wait, or an empty string
+   * @param listeners the problem of a listener, or an empty string
    * @param sessions the problem of the sessions, or an empty string
    * @param connection the reason why this node does not reach the leader, or an empty string
    * @param snapshots the problem of the snapshots, which is logged already, or an empty string
    */
   public void tick(
-      long ticks, String callbacks, String sessions, String connection, String snapshots) {
+      long ticks,
+      String callbacks,
+      String listeners,
+      String sessions,
+      String connection,
+      String snapshots) {
     userCode.tick(ticks);
     callbackProblem = logBegin(Kind.STATE_MACHINE, callbackProblem, callbacks);
+    listenerProblem = logBegin(Kind.STATE_MACHINE, listenerProblem, listeners);
     checkStateMachine();
     sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
     connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
@@ -87,6 +98,7 @@ public final class HealthMonitor {
   public void checkProgress(long ticks, NodeStatus status, boolean hasTimeouts) {
     progress.tick(ticks, status, hasTimeouts);
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
+    lag = logBegin(Kind.NO_RESULT, lag, progress.lag());
     timeouts = logBegin(Kind.NO_RESULT, timeouts, progress.timeouts());
   }
 
@@ -103,6 +115,8 @@ public final class HealthMonitor {
     return userCode.isBusy()
         || !blockedCall.isEmpty()
         || !callbackProblem.isEmpty()
+        || !listenerProblem.isEmpty()
+        || !lag.isEmpty()
         || !snapshotProblem.isEmpty()
         || !stall.isEmpty();
   }
@@ -152,7 +166,7 @@ public final class HealthMonitor {
     return suspension != null && suspension.state() == NodeStatus.State.DIVERGED;
   }
 
-  /** Returns the worst problem. A slow disk, for example, is a problem of a node that is OK. */
+  /** Returns the worst state. A slow disk, for example, is a problem of a node that is OK. */
   public NodeStatus.Health current() {
     if (suspension != null) {
       return suspension;
@@ -161,15 +175,17 @@ public final class HealthMonitor {
       return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall, link.warning());
     }
     if (!stall.isEmpty()) {
-      String own = disk.problem();
       return new NodeStatus.Health(
-          NodeStatus.State.BLOCKED, own.isEmpty() ? stall : own + "; " + stall, link.warning());
+          NodeStatus.State.BLOCKED, both(disk.problem(), stall), link.warning());
     }
-    String problem = callbackProblem.isEmpty() ? disk.problem() : callbackProblem;
-    problem = problem.isEmpty() ? snapshotProblem : problem;
-    problem = problem.isEmpty() ? connectionProblem : problem;
-    problem = problem.isEmpty() ? sessionProblem : problem;
-    problem = problem.isEmpty() ? timeouts : problem;
+    String problem = both(both(callbackProblem, listenerProblem), disk.problem());
+    problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
+    problem = both(problem, lag);
+    problem = problem.isEmpty() ? timeouts : problem; // otherwise, they have a known cause
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
+  }
+
+  private static String both(String first, String second) {
+    return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
   }
 }

@@ -11,12 +11,17 @@ final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
   private static final int STALL = 3;
 
-  /** The duration of a series of timeouts that is a problem, in election timeouts. */
+  /** The duration of a lag or of a series of timeouts that is a problem, in election timeouts. */
   private static final int SERIES = 5;
 
   private static final String TIMEOUTS =
       "requests of this node keep reaching their timeout, although it has a leader. Check whether"
           + " commands or queries take too long, or are too many, and see the status of the leader";
+
+  private static final String BEHIND =
+      "the state of this node has lagged for five election timeouts, so its requests wait. Unless"
+          + " the node is catching up after a start, check whether commands or queries take too"
+          + " long, and the speed of its disk and network";
 
   private final long electionTicks;
 
@@ -26,6 +31,7 @@ final class ProgressMonitor {
   private long committed;
   private long ticksStalled;
   private String stall = "";
+  private long ticksBehind;
 
   /** The time since the first and the latest timeout of the present series. */
   private long sinceFirst;
@@ -45,6 +51,13 @@ final class ProgressMonitor {
     ticksStalled = waits ? ticksStalled + (status.leader() == null ? 0 : ticks) : 0;
     boolean isStalled = status.leader() != null && ticksStalled >= STALL * electionTicks;
     stall = isStalled ? describeStall(status) : "";
+
+    boolean isBehind =
+        status.leader() != null
+            && status.health().state() == NodeStatus.State.OK
+            && status.snapshotDownload() == null // it has a check of its own
+            && status.lag().compareTo(status.electionTimeout()) >= 0;
+    ticksBehind = isBehind ? ticksBehind + ticks : 0;
 
     sinceFirst = isWatching() ? sinceFirst + ticks : 0;
     sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
@@ -68,6 +81,11 @@ final class ProgressMonitor {
   /** Returns why no command is executed, or an empty string. */
   String stall() {
     return stall;
+  }
+
+  /** Returns that the state machine does not keep up with the log, or an empty string. */
+  String lag() {
+    return ticksBehind >= SERIES * electionTicks ? BEHIND : "";
   }
 
   /** Returns that requests keep failing, or an empty string. */
