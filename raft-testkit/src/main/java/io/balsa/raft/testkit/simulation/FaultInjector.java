@@ -193,7 +193,9 @@ final class FaultInjector<M extends StateMachine> {
       case SLOW_CPU -> process.slowUntil(until(5 * RunParameters.SECOND));
       case STOPPED_TIMERS -> process.stopTimersUntil(until(5 * RunParameters.SECOND));
       case CLOCK_JUMP -> process.clock().jump(random.nextLong(10 * RunParameters.SECOND));
-      case CLOCK_JITTER -> jitterAllClocks();
+      case CLOCK_JITTER -> {
+        return jitterAllClocks();
+      }
       case STALLED_DISK -> stallDisk(process);
       case USER_CODE_THROWS -> process.host().throwAt(randomCallback());
       case STATE_MACHINE_BLOCKS -> process.blockStateMachineUntil(until(8 * RunParameters.SECOND));
@@ -203,7 +205,10 @@ final class FaultInjector<M extends StateMachine> {
   }
 
   /** All machines have the same defect. A step back extends a lease, and must fit its margin. */
-  private void jitterAllClocks() {
+  private boolean jitterAllClocks() {
+    if (cluster.parameters().clockDrift() > 0.1) {
+      return false; // the drift uses the whole margin
+    }
     long lag = cluster.parameters().electionTimeout().toNanos() / 10;
     long period = random.nextLong(RunParameters.MILLI / 10, lag);
     long until = until(20 * RunParameters.SECOND);
@@ -212,6 +217,7 @@ final class FaultInjector<M extends StateMachine> {
         host.process().clock().jitter(lag, period, until);
       }
     }
+    return true;
   }
 
   /** Stalls the disk. In a third of the cases the host loses power meanwhile. */

@@ -64,7 +64,6 @@ record RunParameters(
     int nodes = pick(random, 1, 2, 3, 3, 3, 3, 4, 5, 5, 6, 7);
     boolean reliableNetwork = random.nextInt(3) == 0;
     boolean leaseReads = random.nextBoolean();
-    double drift = leaseReads ? pick(random, 0, 0.2, 0.2) : pick(random, 0, 0, 0.01, 0.2);
     return new RunParameters(
         nodes,
         Duration.ofMillis(pick(random, 300, 1000, 1000, 3000)),
@@ -81,10 +80,12 @@ record RunParameters(
         random.nextBoolean(),
         pick(random, 50, 500, 5000, 20_000) * MICRO,
         pick(random, 0, 0, 0.001, 0.02),
-        drift,
+        leaseReads
+            ? pick(random, 0, 0.2, 0.2)
+            : pick(random, 0, 0, 0.01, 0.2), // leases need a bounded drift
         leaseReads,
         pick(random, 0, 0, 1, 3),
-        faults(random, leaseReads, drift));
+        faults(random, leaseReads));
   }
 
   private static Limits limits(SplittableRandom random) {
@@ -103,8 +104,7 @@ record RunParameters(
   static final Set<Fault> CORRUPTION =
       EnumSet.of(Fault.BIT_ROT, Fault.MISDIRECTED_WRITE, Fault.TRUNCATED_FILE);
 
-  private static Map<Fault, Long> faults(
-      SplittableRandom random, boolean leaseReads, double drift) {
+  private static Map<Fault, Long> faults(SplittableRandom random, boolean leaseReads) {
     Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     int rarity = pick(random, 3, 6, 12, 12); // with all faults at once there is no leader
     for (Fault fault : Fault.values()) {
@@ -114,9 +114,6 @@ record RunParameters(
     }
     if (random.nextInt(3) == 0) {
       faults.put(Fault.FOLLOWER_NEEDS_SNAPSHOT, 10 * SECOND); // otherwise few nodes need a snapshot
-    }
-    if (drift > 0.1) {
-      faults.remove(Fault.CLOCK_JITTER); // the drift uses the whole margin of leases and sessions
     }
     if (!leaseReads) {
       faults.remove(
