@@ -98,7 +98,7 @@ public final class HealthMonitor {
   public void checkProgress(long ticks, NodeStatus status, boolean hasTimeouts) {
     progress.tick(ticks, status, hasTimeouts);
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
-    lag = logBegin(Kind.NO_RESULT, lag, progress.lag());
+    lag = logBegin(Kind.STATE_MACHINE, lag, progress.lag());
     timeouts = logBegin(Kind.NO_RESULT, timeouts, progress.timeouts());
   }
 
