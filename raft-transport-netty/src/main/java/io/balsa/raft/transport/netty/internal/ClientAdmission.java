@@ -9,6 +9,7 @@ import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -25,11 +26,15 @@ import java.util.concurrent.CompletableFuture;
 final class ClientAdmission {
   static final int MAX_CLIENTS = 1024;
   static final int MAX_ADMINS = 64;
+  private static final long WARNING_NANOS = Duration.ofSeconds(15).toNanos();
 
   private final Reactor reactor;
   private final ClientMemoryBudget memory;
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
+
+  private volatile long refusedAt;
+  private volatile boolean hasRefused;
 
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
@@ -64,12 +69,21 @@ final class ClientAdmission {
     Shares places = hello.role() == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
+      refusedAt = System.nanoTime();
+      hasRefused = true;
       return Decision.refuse(Refusal.FULL, full + ": close unused ones");
     }
     channel.closeFuture().addListener(closed -> places.release(client, 1));
     return new Decision(
         Welcome.accepted(hello.commonVersion(), link.identity()),
         new ClientConnection(channel, link, principal, client, reactor, memory));
+  }
+
+  /** Returns a recent refusal for lack of places, or an empty string. Thread-safe. */
+  String warning() {
+    return hasRefused && System.nanoTime() - refusedAt < WARNING_NANOS
+        ? "this node refuses clients that have too many connections; the log names them"
+        : "";
   }
 
   /** Returns the authenticated identity of a client, or its address without the port. */

@@ -198,7 +198,8 @@ public final class GroupLink implements Transport.Link {
     String failure = groups.acceptFailure;
     failure = failure.isEmpty() ? reactor.warning() : failure;
     failure = failure.isEmpty() ? reactor.authorizations().warning() : failure;
-    return failure.isEmpty() ? reactor.security().warning() : failure;
+    failure = failure.isEmpty() ? reactor.security().warning() : failure;
+    return failure.isEmpty() ? groups.clients.warning() : failure;
   }
 
   @Override

@@ -42,7 +42,7 @@ public final class GroupRegistry {
 
   private final Reactor reactor;
   private final RateLimitedLog rateLimitedLog;
-  private final ClientAdmission clients;
+  final ClientAdmission clients;
 
   /**
    * Creates a registry without groups.

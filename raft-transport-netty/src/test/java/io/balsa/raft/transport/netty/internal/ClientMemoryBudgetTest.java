@@ -157,7 +157,9 @@ class ClientMemoryBudgetTest {
       for (int i = 0; i < ClientAdmission.MAX_CLIENTS / 2; i++) {
         assertThat(connect(node, Hello.CLIENT, open)).isEqualTo(Refusal.NONE);
       }
+      assertThat(node.link.warning()).isEmpty();
       assertThat(connect(node, Hello.CLIENT, open)).isEqualTo(Refusal.FULL);
+      assertThat(node.link.warning()).contains("too many connections");
       assertThat(connect(node, Hello.ADMIN, open)).isEqualTo(Refusal.NONE);
       open.remove(0).close();
       while (connect(node, Hello.CLIENT, open) == Refusal.FULL) {
