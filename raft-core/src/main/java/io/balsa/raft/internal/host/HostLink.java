@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The connections of a host to the other hosts, which all its groups share.
@@ -211,14 +213,28 @@ public final class HostLink implements Transport.Receiver {
         isNew = true;
       }
     }
-    boolean isOld =
-        hosts.size() > group.peers().size()
-            && hosts
-                .keySet()
-                .removeIf(host -> groups.values().stream().noneMatch(g -> g.has(host)));
-    if (isNew || isOld) {
+    boolean isOld = hosts.keySet().removeIf(host -> members(host).findAny().isEmpty());
+    if (restoreAddresses() || isNew || isOld) {
       link.setPeers(List.copyOf(hosts.values()));
     }
+  }
+
+  /** Replaces each address that no group has any more, for example a mistaken one. */
+  private boolean restoreAddresses() {
+    boolean isChanged = false;
+    for (Map.Entry<NodeId, Member> host : hosts.entrySet()) {
+      String address = host.getValue().address();
+      if (members(host.getKey()).noneMatch(member -> member.address().equals(address))) {
+        Optional<Member> other = members(host.getKey()).findFirst();
+        other.ifPresent(member -> host.setValue(member.withIncarnation(null)));
+        isChanged |= other.isPresent();
+      }
+    }
+    return isChanged;
+  }
+
+  private Stream<Member> members(NodeId host) {
+    return groups.values().stream().map(group -> group.peer(host)).filter(Objects::nonNull);
   }
 
   /** Returns whether a host has sent a heartbeat lately. Called under the lock. */
@@ -230,6 +246,9 @@ public final class HostLink implements Transport.Receiver {
   void onClosed(SharedLink group) {
     groups.remove(group.group(), group);
     changed.remove(group);
+    if (restoreAddresses()) {
+      link.setPeers(List.copyOf(hosts.values()));
+    }
   }
 
   /** Opens the channels between a node of this host and a node of another host. */

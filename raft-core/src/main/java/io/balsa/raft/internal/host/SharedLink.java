@@ -67,8 +67,13 @@ final class SharedLink implements Transport.Link {
     return receiver;
   }
 
-  boolean has(NodeId peer) {
+  private boolean has(NodeId peer) {
     return peers.containsKey(peer);
+  }
+
+  /** Returns the member on another host, or null. */
+  Member peer(NodeId id) {
+    return peers.get(id);
   }
 
   Collection<Member> peers() {

@@ -32,6 +32,7 @@ class SharedLinkTest {
   private final Node a = new Node("a", 1);
   private final Node b = new Node("b", 2);
   private long now;
+  private Collection<Member> latestPeers;
 
   /** Whether b misses the next packet that says that a accepts b. */
   private boolean losesAcceptance;
@@ -130,7 +131,9 @@ class SharedLinkTest {
     public void introduce(Identity identity, boolean hasLog) {}
 
     @Override
-    public void setPeers(Collection<Member> peers) {}
+    public void setPeers(Collection<Member> peers) {
+      latestPeers = peers;
+    }
 
     @Override
     public void close() {}
@@ -303,5 +306,16 @@ class SharedLinkTest {
     now += SharedLink.MEMORY.toNanos();
     link.setPeers(List.of());
     assertThat(link.remotes).isEmpty();
+  }
+
+  @Test
+  void forgetsAnAddressThatNoGroupHasAnyMore() throws IOException {
+    Transport.Link mistaken = a.join("mistaken", new UUID(2, 2));
+    for (Runnable end : List.<Runnable>of(() -> mistaken.setPeers(List.of()), mistaken::close)) {
+      mistaken.setPeers(List.of(new Member(b.id, "b:9", null)));
+      assertThat(latestPeers).extracting(Member::address).containsExactly("b:9");
+      end.run();
+      assertThat(latestPeers).extracting(Member::address).containsExactly("b:1");
+    }
   }
 }
