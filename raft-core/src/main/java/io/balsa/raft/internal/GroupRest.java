@@ -25,7 +25,7 @@ import java.util.Set;
  *   <li>Each event wakes a node, except late responses to the last heartbeats. A node that wakes
  *       also wakes the others, because the leader may fail before its next heartbeat.
  *   <li>Votes follow the same rules as ever. If a message is lost, a follower asks for a pre-vote,
- *       which wakes the group.
+ *       which wakes the group. A learner without a leader asks the group to wake.
  * </ul>
  */
 final class GroupRest {
@@ -47,6 +47,7 @@ final class GroupRest {
 
   private long quietIndex;
   private long quietSince;
+  private long wakeOthersAt;
 
   private volatile boolean resting;
   private long restsSince;
@@ -71,11 +72,22 @@ final class GroupRest {
     return restNanos - (context.settings().environment().nanoTime() - restsSince);
   }
 
-  /** Lets the group rest if this node leads it. Called periodically, before the ticks of a poll. */
+  /** Lets the group rest or wakes it. Called periodically, before the ticks of a poll. */
   void tick(LogState log, long now) {
-    if (!context.link().reportsSilence() || !(log instanceof OpenLog open) || !open.leads()) {
+    if (!context.link().reportsSilence() || !(log instanceof OpenLog open)) {
       return;
     }
+    if (open.leads()) {
+      restIfQuiet(open, now);
+    } else if (open.leader() == null && now >= wakeOthersAt) {
+      wakeOthersAt = now + electionTicks;
+      if (!open.configuration().isVoter(context.settings().id())) {
+        tellOthers(open, new Packet.Rest(false));
+      }
+    }
+  }
+
+  private void restIfQuiet(OpenLog open, long now) {
     long last = open.raft.lastIndex();
     if (last != quietIndex
         || !isQuiet(open)

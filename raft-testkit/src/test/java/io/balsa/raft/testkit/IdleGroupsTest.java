@@ -3,6 +3,7 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -70,7 +71,7 @@ class IdleGroupsTest {
     hosts.values().forEach(RaftHost::close);
   }
 
-  private void start(String id) throws IOException {
+  private RaftHost startHost(String id) throws IOException {
     RaftHost host =
         RaftHost.builder(id)
             .storage(TestStorage.openHost(disks.get(id).root().resolve("data"), 1 << 20))
@@ -78,6 +79,11 @@ class IdleGroupsTest {
             .environment(turns)
             .start();
     hosts.put(id, host);
+    return host;
+  }
+
+  private void start(String id) throws IOException {
+    RaftHost host = startHost(id);
     for (int i = 0; i < GROUPS; i++) {
       host.group("g" + i, new Counter()).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
     }
@@ -165,6 +171,41 @@ class IdleGroupsTest {
     disks.get("h1").limitSpace(Long.MAX_VALUE);
     runFor(65);
     assertThat(node("h1", "g0").status().health().problem()).isEmpty();
+  }
+
+  private RaftNode<?> addLearner() throws IOException {
+    disks.put("h4", new SimulatedDisk(new SplittableRandom(4)));
+    RaftNode<?> learner =
+        startHost("h4").group("g0", new Counter()).joinExistingCluster("h4:1").start();
+    node("h1", "g0").changeConfiguration(c -> c.withLearner("h4=h4:1"));
+    turns.runUntil(() -> learner.status().ready().ok() && allRest());
+    return learner;
+  }
+
+  /** A voter wakes its group by a pre-vote. */
+  @Test
+  void learnerFindsTheLeaderAfterItsDiskHasRecovered() throws IOException {
+    RaftNode<?> learner = addLearner();
+    RaftNode<?> other = hosts.get("h4").group("own", new Counter()).members("h4=h4:1").start();
+    runFor(10);
+    disks.get("h4").setReadOnly(true);
+    other.propose(TestCluster.bytes(1));
+    runFor(10);
+    assertThat(learner.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
+    disks.get("h4").setReadOnly(false);
+    runFor(5);
+    assertThat(learner.status().ready().ok()).isTrue();
+  }
+
+  @Test
+  void learnerNamesTheMissingLeader() throws IOException {
+    RaftNode<?> learner = addLearner();
+    IDS.forEach(id -> hosts.remove(id).close());
+    runFor(4);
+    assertThat(learner.status().health().problem()).isEmpty();
+    runFor(30);
+    assertThat(learner.status().health().problem()).contains("has known no leader", "removed");
+    assertThat(learner.events()).filteredOn(e -> e.text().contains("has known no")).hasSize(1);
   }
 
   /** The leaders learn of the failure after their groups have woken, and before a heartbeat. */

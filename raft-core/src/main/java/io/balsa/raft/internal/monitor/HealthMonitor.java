@@ -98,7 +98,8 @@ public final class HealthMonitor {
   public void checkProgress(long ticks, NodeStatus status, boolean hasTimeouts) {
     progress.tick(ticks, status, hasTimeouts);
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
-    lag = logBegin(Kind.STATE_MACHINE, lag, progress.lag());
+    Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
+    lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
     timeouts = logBegin(Kind.NO_RESULT, timeouts, progress.timeouts());
   }
 

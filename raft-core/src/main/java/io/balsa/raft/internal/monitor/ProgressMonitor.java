@@ -4,8 +4,8 @@ import io.balsa.raft.NodeStatus;
 import java.util.stream.Collectors;
 
 /**
- * Finds a node that has a leader but no results, for any cause. The other monitors look for known
- * causes. Confined to the event loop; all times are ticks.
+ * Finds a node without results, for any cause. The other monitors look for known causes. Confined
+ * to the event loop; all times are ticks.
  */
 final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
@@ -23,6 +23,10 @@ final class ProgressMonitor {
           + " the node is catching up after a start, check whether commands or queries take too"
           + " long, and the speed of its disk and network";
 
+  private static final String NO_LEADER =
+      "this node has known no leader for five election timeouts. Check that a majority of the voters"
+          + " runs and reaches this node, and that this node was not removed from the cluster";
+
   private final long electionTicks;
 
   /** The time without a timeout that ends a series. A caller may send one request at a time. */
@@ -32,6 +36,7 @@ final class ProgressMonitor {
   private long ticksStalled;
   private String stall = "";
   private long ticksBehind;
+  private boolean hasLeader;
 
   /** The time since the first and the latest timeout of the present series. */
   private long sinceFirst;
@@ -53,11 +58,11 @@ final class ProgressMonitor {
     stall = isStalled ? describeStall(status) : "";
 
     boolean isBehind =
-        status.leader() != null
-            && status.health().state() == NodeStatus.State.OK
+        status.health().state() == NodeStatus.State.OK
             && status.snapshotDownload() == null // it has a check of its own
             && status.lag().compareTo(status.electionTimeout()) >= 0;
-    ticksBehind = isBehind ? ticksBehind + ticks : 0;
+    ticksBehind = isBehind && hasLeader == (status.leader() != null) ? ticksBehind + ticks : 0;
+    hasLeader = status.leader() != null;
 
     sinceFirst = isWatching() ? sinceFirst + ticks : 0;
     sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
@@ -83,9 +88,9 @@ final class ProgressMonitor {
     return stall;
   }
 
-  /** Returns that the state machine does not keep up with the log, or an empty string. */
+  /** Returns that the state does not keep up with the cluster, or an empty string. */
   String lag() {
-    return ticksBehind >= SERIES * electionTicks ? BEHIND : "";
+    return ticksBehind < SERIES * electionTicks ? "" : hasLeader ? BEHIND : NO_LEADER;
   }
 
   /** Returns that requests keep failing, or an empty string. */
