@@ -119,11 +119,12 @@ class CutOffFollowerTest {
     environment.runUntil(() -> environment.nanoTime() - removedAt > TimeUnit.SECONDS.toNanos(15));
     network.heal();
     RaftNode<?> removed = nodes.get(follower);
-    environment.runUntil(() -> !removed.status().health().problem().isEmpty());
+    assertThat(removed.status().health().problem()).contains("has known no leader");
+    environment.runUntil(() -> removed.status().health().problem().contains("other nodes do"));
     String problem = removed.status().health().problem();
     assertThat(problem).contains("Check whether this node was removed");
     long toldAt = environment.nanoTime();
     environment.runUntil(() -> environment.nanoTime() - toldAt > TimeUnit.SECONDS.toNanos(15));
-    assertThat(removed.events()).as("once").filteredOn(NodeEvent::isProblem).hasSize(1);
+    assertThat(removed.events()).as("each once").filteredOn(NodeEvent::isProblem).hasSize(2);
   }
 }
