@@ -134,7 +134,7 @@ final class CallbackExecutor implements Executor {
     add(urgent, task);
   }
 
-  private boolean hasTasks() {
+  boolean hasTasks() {
     return !urgent.isEmpty() || !tasks.isEmpty();
   }
 

@@ -183,8 +183,8 @@ public final class NodeLoop {
     if (thrown != null) {
       return failedStatus(thrown);
     }
-    if (rest.isResting() && hasNewWarning()) {
-      mailbox.put(new LoopEvent.Wake()); // a slow clock also delays the periodic check
+    if (status.health().state() == NodeStatus.State.OK && hasNewWarning()) {
+      mailbox.put(new LoopEvent.Wake()); // a slow clock also delays the ticks
     }
     return isSilent() ? statusWith(SILENT) : status;
   }
@@ -236,6 +236,8 @@ public final class NodeLoop {
     listeners.repeat();
     if (rest.isResting()) {
       checkAtRest();
+    } else if (!context.callbacks().hasTasks()) {
+      mailbox.wakeReader(); // with a faulty clock, the transport would not wake and check it
     }
     BackgroundLogger.startWriter();
     if (isSilent && !isSilenceLogged) {

@@ -122,6 +122,24 @@ class MissingResultsTest {
   }
 
   @Test
+  void downloadDoesNotHideALag() {
+    RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
+    String id = follower.status().id().value();
+    nodes.stream().map(n -> n.status().id().value()).forEach(other -> network.cut(id, other));
+    for (int i = 0; i < 2; i++) {
+      leader.propose(TestCluster.bytes(1));
+      runFor(15_000);
+      leader.snapshot();
+      runFor(500);
+    }
+    hangs = name -> name.endsWith(id + "-snapshot");
+    network.heal();
+    runFor(8000);
+    assertThat(follower.status().snapshotDownload()).isNotNull();
+    assertThat(follower.status().health().problem()).contains("has lagged");
+  }
+
+  @Test
   void allNodesAreBlockedWhileTheDisksOfTheFollowersHang() {
     String own = leader.status().id().value();
     hangs = name -> name.endsWith("-log") && !name.contains(own);

@@ -41,6 +41,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final long checkNanos;
   private final LogLimiter logLimiter;
   private volatile long checkedAt;
+  private volatile long wokenInSecond;
 
   /**
    * Starts the threads.
@@ -112,6 +113,11 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   private void checkIfDue() {
+    long second = machine.timeOfDay().getEpochSecond();
+    if (second != wokenInSecond) {
+      wokenInSecond = second;
+      loops.wakeThread(); // with a faulty monotonic clock, it would not wake and check that clock
+    }
     long now = machine.nanoTime();
     if (Math.abs(now - checkedAt) >= checkNanos) {
       checkedAt = now;

@@ -22,8 +22,8 @@ import java.util.function.IntFunction;
  *       queue until the queue is empty.
  *   <li>The only thread of a pool wakes the threads of other pools at the end of its round, so that
  *       they find much work at once. If it blocks, they find the work at their next tick.
- *   <li>While runners wait and all threads are blocked, the number of threads doubles with each
- *       tick, up to a limit. The additional threads end some time after the blocking has ended.
+ *   <li>While all threads are blocked, the number of threads doubles with each tick, up to a limit.
+ *       The additional threads end some time after the blocking has ended.
  * </ul>
  */
 final class RunnerPool {
@@ -121,7 +121,7 @@ final class RunnerPool {
     }
   }
 
-  private void wakeThread() {
+  void wakeThread() {
     Worker free = idle.pollFirst();
     if (free != null) {
       free.runner.wake();
@@ -142,7 +142,7 @@ final class RunnerPool {
     tickedAt = now;
     periodic.forEach(runner -> runner.tick(now));
     long polls = polls();
-    boolean areBlocked = !due.isEmpty() && idle.isEmpty() && polls == pollsAtLastTick;
+    boolean areBlocked = idle.isEmpty() && polls == pollsAtLastTick;
     ticksBlocked = areBlocked ? ticksBlocked + 1 : 0;
     lacksThreads &= areBlocked;
     if (ticksBlocked >= BLOCKED_TICKS) {

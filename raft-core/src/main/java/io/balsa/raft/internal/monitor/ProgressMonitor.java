@@ -19,9 +19,9 @@ final class ProgressMonitor {
           + " commands or queries take too long, or are too many, and see the status of the leader";
 
   private static final String BEHIND =
-      "the state of this node has lagged for five election timeouts, so its requests wait. Unless"
-          + " the node is catching up after a start, check whether commands or queries take too"
-          + " long, and the speed of its disk and network";
+      "the state of this node has lagged for five election timeouts, so its requests wait. If"
+          + " the node does not catch up, check whether commands or queries take too long, and the"
+          + " speed of its disk and network";
 
   private static final String NO_LEADER =
       "this node has known no leader for five election timeouts. Check that a majority of the voters"
@@ -59,7 +59,6 @@ final class ProgressMonitor {
 
     boolean isBehind =
         status.health().state() == NodeStatus.State.OK
-            && status.snapshotDownload() == null // it has a check of its own
             && status.lag().compareTo(status.electionTimeout()) >= 0;
     ticksBehind = isBehind && hasLeader == (status.leader() != null) ? ticksBehind + ticks : 0;
     hasLeader = status.leader() != null;

@@ -236,6 +236,21 @@ class RunnerPoolTest {
     assertThat(wakes).isEqualTo(1);
   }
 
+  /** The threads also look after the resting groups. */
+  @Test
+  void replacesBlockedThreadAlthoughNoRunnerWaits() {
+    RunnerPool pair = new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> {});
+    pair.start(1);
+    new PooledRunner(pair, 0)
+        .start(
+            () -> {
+              pair.tick(0);
+              pair.tick(0);
+            });
+    polls.get(0).run();
+    assertThat(polls).hasSize(2);
+  }
+
   /** The other groups need the next thread, and the host its ticks. */
   @Test
   void triesAgainAfterALackOfThreads() {
