@@ -141,6 +141,7 @@ public final class NodeLoop {
         new LogClock(
             context.applier().state::logTime,
             environment::nanoTime,
+            () -> environment.timeOfDay().toEpochMilli(),
             settings.electionTimeout().toNanos());
     stalenessTracker = new StalenessTracker(environment);
     reads = new ReadDispatcher(context.applier(), stalenessTracker);

@@ -137,7 +137,7 @@ class OpenLogTest {
         context,
         reads,
         new ReplicaCoordinator(context),
-        new LogClock(() -> 0, () -> 0, 0));
+        new LogClock(() -> 0, () -> 0, () -> 0, 0));
   }
 
   private static RecoveredLog restored() {

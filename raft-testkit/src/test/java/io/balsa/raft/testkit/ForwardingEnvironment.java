@@ -5,6 +5,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
@@ -40,6 +41,11 @@ public class ForwardingEnvironment implements Environment {
   @Override
   public Runner runner(String name, long periodNanos) {
     return real.runner(name, periodNanos);
+  }
+
+  @Override
+  public Instant timeOfDay() {
+    return real.timeOfDay();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -105,6 +106,11 @@ final class TurnEnvironment implements Environment {
       periodic.add(runner);
     }
     return runner;
+  }
+
+  @Override
+  public Instant timeOfDay() {
+    return Instant.EPOCH.plusNanos(now);
   }
 
   @Override

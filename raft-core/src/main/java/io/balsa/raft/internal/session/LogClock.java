@@ -8,7 +8,8 @@ import java.util.function.LongSupplier;
  * applied entry, at the speed of the leader's monotonic clock.
  *
  * <ul>
- *   <li>It does not compare clocks of different machines, and does not use the time of day.
+ *   <li>It does not compare clocks of different machines. The time of day only confirms a pause,
+ *       because a faulty monotonic clock can jump forward.
  *   <li>Log time stops while there is no leader, because clients cannot send keep-alives then. For
  *       the same reason, a pause of the leader counts as one election timeout at most.
  *   <li>Between two entries, no more log time passes than real time. Otherwise, a session could
@@ -20,9 +21,11 @@ import java.util.function.LongSupplier;
 public final class LogClock {
   private final LongSupplier logTime;
   private final LongSupplier nanoTime;
+  private final LongSupplier millisOfDay;
   private final long maxPauseNanos;
   private boolean isResting;
   private long readAt;
+  private long readAtOfDay;
   private long term;
   private long base;
   private long passedNanos;
@@ -32,13 +35,18 @@ public final class LogClock {
    *
    * @param logTime the time of the last applied entry, in milliseconds
    * @param nanoTime the monotonic clock
-   * @param maxPauseNanos the longest time between two ticks that counts
+   * @param millisOfDay the time of day; it may be wrong
+   * @param maxPauseNanos the longest time between two ticks that counts. A tenth of it counts even
+   *     if the time of day stands still
    */
-  public LogClock(LongSupplier logTime, LongSupplier nanoTime, long maxPauseNanos) {
+  public LogClock(
+      LongSupplier logTime, LongSupplier nanoTime, LongSupplier millisOfDay, long maxPauseNanos) {
     this.logTime = logTime;
     this.nanoTime = nanoTime;
     this.maxPauseNanos = maxPauseNanos;
+    this.millisOfDay = millisOfDay;
     readAt = nanoTime.getAsLong();
+    readAtOfDay = millisOfDay.getAsLong();
   }
 
   /**
@@ -56,8 +64,12 @@ public final class LogClock {
       return;
     }
     long passed = Math.max(0, now - readAt); // a faulty clock can go back
-    passedNanos += isResting ? passed : Math.min(passed, maxPauseNanos);
+    long ofDay = millisOfDay.getAsLong();
+    long confirmed =
+        Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay), maxPauseNanos / 10);
+    passedNanos += isResting ? passed : Math.min(passed, Math.min(confirmed, maxPauseNanos));
     readAt = now;
+    readAtOfDay = ofDay;
   }
 
   /** Begins or ends a rest of the group, which is no pause. */

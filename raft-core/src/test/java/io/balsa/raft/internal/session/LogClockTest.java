@@ -8,10 +8,23 @@ import org.junit.jupiter.api.Test;
 class LogClockTest {
   private long applied = 5_000;
   private long nanos;
-  private final LogClock clock = new LogClock(() -> applied, () -> nanos, 1_000_000_000);
+  private long millisOfDay;
+  private final LogClock clock =
+      new LogClock(() -> applied, () -> nanos, () -> millisOfDay, 1_000_000_000);
 
   private void pass(long millis) {
     nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    millisOfDay += millis;
+  }
+
+  /** Otherwise, sessions would expire before their clients expect it. */
+  @Test
+  void jumpOfTheMonotonicClockIsNoPause() {
+    assertThat(clock.now(2)).isEqualTo(5_000);
+    nanos += TimeUnit.SECONDS.toNanos(5);
+    assertThat(clock.now(2)).isEqualTo(5_100);
+    millisOfDay += 60_000;
+    assertThat(clock.now(2)).isEqualTo(5_100);
   }
 
   @Test
