@@ -74,6 +74,9 @@ public final class LeaderTask implements TaskListener {
 
   @Override
   public void leadershipGained(long term) {
+    if (latest != null) {
+      latest.isLost = true; // it may still wait, if there was no thread for it
+    }
     latest = new Run(term);
     future = thread.submit(latest);
   }

@@ -116,6 +116,9 @@ final class ForwardedRequests {
           && of.request instanceof Proposal proposal) {
         retryable.add(proposal);
       } else {
+        if (outcome.failure() == Failure.BUSY && of.request instanceof Proposal) {
+          measurements.refusedByLeader();
+        }
         of.request.failed(outcome.exception(of.leader));
       }
     }

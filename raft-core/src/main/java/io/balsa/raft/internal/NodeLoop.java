@@ -184,14 +184,15 @@ public final class NodeLoop {
     if (thrown != null) {
       return failedStatus(thrown);
     }
-    if (status.health().state() == NodeStatus.State.OK && hasNewWarning()) {
-      mailbox.put(new LoopEvent.Wake()); // a slow clock also delays the ticks
+    if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
+      mailbox.put(new LoopEvent.Wake()); // the periodic check needs a clock and a free thread
     }
     return isSilent() ? statusWith(SILENT) : status;
   }
 
-  private boolean hasNewWarning() {
-    return !context.link().warning().equals(status.health().warning());
+  private boolean hasMissedProblem() {
+    return rest.isResting() && listeners.needsTicks()
+        || !context.link().warning().equals(status.health().warning());
   }
 
   private NodeStatus failedStatus(Throwable thrown) {
@@ -257,7 +258,7 @@ public final class NodeLoop {
   private void checkAtRest() {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (listeners.needsTicks() || hasNewWarning()) {
+    } else if (hasMissedProblem()) {
       mailbox.put(new LoopEvent.Wake());
     }
   }
@@ -453,7 +454,7 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
-    health.checkProgress(ticks, status, timedOut > 0);
+    health.checkProgress(ticks, status, measurements.hasNewRefusals() || timedOut > 0);
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;

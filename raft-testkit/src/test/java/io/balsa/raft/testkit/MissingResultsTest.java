@@ -8,6 +8,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
@@ -36,6 +37,21 @@ class MissingResultsTest {
 
   private final Environment environment =
       new ForwardingEnvironment(turns) {
+        @Override
+        public Limits limits() {
+          Limits l = super.limits();
+          return new Limits(
+              1 << 14,
+              l.cacheBytes(),
+              l.applyBytes(),
+              l.batchBytes(),
+              l.messagesInFlight(),
+              l.commandBytes(),
+              l.snapshotBytes(),
+              l.syncBytes(),
+              l.segmentBytes());
+        }
+
         @Override
         public Runner runner(String name, long periodNanos) {
           Runner real = super.runner(name, periodNanos);
@@ -258,6 +274,24 @@ class MissingResultsTest {
       resume();
     }
     assertThat(leader.status().health().problem()).contains("keep reaching their timeout");
+  }
+
+  @Test
+  void refusalsBecauseOfOverloadCountToo() {
+    RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
+    for (int i = 0; i < 15; i++) {
+      hangs = name -> name.endsWith("-log");
+      CompletableFuture<byte[]> own;
+      do {
+        own = leader.propose(TestCluster.bytes(1));
+      } while (!own.isDone());
+      CompletableFuture<byte[]> forwarded = follower.propose(TestCluster.bytes(1));
+      runFor(400);
+      assertThat(forwarded).isCompletedExceptionally();
+      resume();
+    }
+    assertThat(leader.status().health().problem()).contains("because of overload");
+    assertThat(follower.status().health().problem()).contains("because of overload");
   }
 
   @Test

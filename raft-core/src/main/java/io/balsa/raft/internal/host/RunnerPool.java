@@ -81,7 +81,7 @@ final class RunnerPool {
    * @param environment waits for polls
    * @param threads creates the thread with a number, from 1 on
    * @param maxThreads the largest number of threads
-   * @param clock runs at the beginning of each poll of a thread
+   * @param clock runs before each round of a thread, and within long rounds of several threads
    */
   RunnerPool(Environment environment, IntFunction<Runner> threads, int maxThreads, Runnable clock) {
     this.environment = environment;
@@ -208,6 +208,9 @@ final class RunnerPool {
     volatile long polls;
     volatile boolean isSurplus;
 
+    /** The tick at which this thread has last run the clock within a round. */
+    private long clockedAt;
+
     /** The runners whose polls end with this round. */
     private PooledRunner unfinished;
 
@@ -253,6 +256,10 @@ final class RunnerPool {
           unfinished = polled;
         }
         polls = polls + 1;
+        if (maxThreads > 1 && clockedAt != tickedAt) { // a round of slow polls can take minutes
+          clockedAt = tickedAt;
+          clock.run();
+        }
         polled = i < MAX_POLLS ? due.poll() : null;
       }
     }

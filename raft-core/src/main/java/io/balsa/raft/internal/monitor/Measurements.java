@@ -53,6 +53,9 @@ public final class Measurements {
   private final long pauseNanos;
   private final AtomicLong nextReportAt;
 
+  /** Confined to the event loop. */
+  private long knownRefusals;
+
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
 
@@ -111,6 +114,18 @@ public final class Measurements {
 
   public void foundNoLeader(int requests) {
     requestsWithoutLeader.getAndAdd(requests);
+  }
+
+  /** The leader has refused a command of this node because of overload. */
+  public void refusedByLeader() {
+    knownRefusals = -1;
+  }
+
+  /** Returns whether a request was refused because of overload since the previous call. */
+  public boolean hasNewRefusals() {
+    long before = knownRefusals;
+    knownRefusals = refusals.getAsLong();
+    return knownRefusals != before;
   }
 
   public void storageFailed() {

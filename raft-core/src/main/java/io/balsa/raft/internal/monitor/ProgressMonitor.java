@@ -15,8 +15,7 @@ final class ProgressMonitor {
   private static final int SERIES = 5;
 
   private static final String TIMEOUTS =
-      "requests of this node keep reaching their timeout, although it has a leader. Check whether"
-          + " commands or queries take too long, or are too many, and see the status of the leader";
+      "requests of this node keep reaching their timeout or being refused because of overload. Check whether commands or queries take too long, or are too many, and see the status of the leader";
 
   private static final String BEHIND =
       "the state of this node has lagged for five election timeouts, so its requests wait. If"
@@ -49,6 +48,7 @@ final class ProgressMonitor {
     sinceLatest = gapTicks;
   }
 
+  /** A refusal because of overload counts as a timeout. */
   void tick(long ticks, NodeStatus status, boolean hasTimeouts) {
     boolean waits =
         status.leaderCommitIndex() == committed && status.lastIndex() > status.leaderCommitIndex();

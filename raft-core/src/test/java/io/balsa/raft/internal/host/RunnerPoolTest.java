@@ -251,6 +251,18 @@ class RunnerPoolTest {
     assertThat(polls).hasSize(2);
   }
 
+  @Test
+  void runsTheClockWithinALongRound() {
+    List<String> calls = new ArrayList<>();
+    RunnerPool pair =
+        new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> calls.add("clock"));
+    pair.start(1);
+    new PooledRunner(pair, 0).start(() -> pair.tick(1));
+    new PooledRunner(pair, 0).start(() -> calls.add("poll"));
+    polls.get(0).run();
+    assertThat(calls).containsExactly("clock", "clock", "poll");
+  }
+
   /** The other groups need the next thread, and the host its ticks. */
   @Test
   void triesAgainAfterALackOfThreads() {
