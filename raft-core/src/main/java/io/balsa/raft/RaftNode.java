@@ -112,7 +112,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /**
    * Proposes a command. You can propose on every node, because a follower forwards the command to
    * the leader. A command above 4 MiB, or above 1/64 of the heap, is proposed as by {@link
-   * #proposeOnce}.
+   * #proposeOnce}. In a {@link RaftHost}, this applies above half of the group's memory for
+   * requests.
    *
    * @param command 0 to {@link #maxCommandBytes()} bytes; copied
    * @return the response of the state machine, once the command is durable on a majority and
@@ -131,7 +132,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the command is too large
    */
   public CompletableFuture<byte[]> propose(byte[] command) {
-    if (command.length > runtime.limits.commandBytes()) {
+    if (command.length
+        > Math.min(runtime.limits.commandBytes(), runtime.limits.proposedBytes() / 2)) {
       return proposeOnce(command);
     }
     long deadline = deadline();
