@@ -106,6 +106,7 @@ class AllCommandsTest {
     assertThat(balsa("can-stop", "n1", "--wait=200")).startsWith("yes");
     assertThat(balsa("members")).containsPattern("n3 +voter +0 +n3" + DOMAIN);
 
+    balsa("leader transfer", "n2"); // otherwise, a change could move the leader during the next one
     assertThat(balsa("members add", n4, "--learner")).containsPattern("n4 +learner");
     assertThat(balsa("members remove", "n4")).doesNotContain("n4");
     assertThat(balsa("members replace", "n3", n4)).containsPattern("n4 +voter").doesNotContain(n3);
