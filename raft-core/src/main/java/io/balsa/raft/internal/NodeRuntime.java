@@ -104,7 +104,8 @@ public final class NodeRuntime {
         new EventRecorder(settings.node(), environment::timeOfDay, environment::permitsLogLine);
     budget = new ByteBudget(limits.proposedBytes());
     measurements =
-        new Measurements(events, settings.electionTimeout(), environment::nanoTime, this::refusals);
+        new Measurements(
+            events, settings.electionTimeout(), environment::nanoTime, budget::refusals);
     Duration tick = Duration.ofNanos(settings.tickNanos());
     loopRunner = settings.transport().runner(environment, settings.threadName("loop"), tick);
     writerRunner = environment.runner(settings.threadName("log"), 0);
@@ -182,10 +183,6 @@ public final class NodeRuntime {
     loop = new NodeLoop(context, mailbox, store);
     clientRequestHandler = newClientRequestHandler();
     start(reader);
-  }
-
-  private long refusals() {
-    return budget.refusals() + applier.waitingQueries.refusals();
   }
 
   private ClientRequestHandler newClientRequestHandler() {

@@ -21,7 +21,6 @@ final class WaitingQueries {
 
   private final Map<String, List<ReadRequest.When<?>>> byTopic = new LinkedHashMap<>();
   private int size;
-  private long refusals;
   private RaftException closed;
 
   /** Adds a query, or fails it if the node is closed or has too many. */
@@ -34,17 +33,12 @@ final class WaitingQueries {
         byTopic.computeIfAbsent(query.topic, topic -> new ArrayList<>(1)).add(query);
         return;
       }
-      refusals += closed == null ? 1 : 0;
     }
     query.failed(
         refusal != null
             ? refusal
             : NotExecutedException.overload(
                 "this node already has " + MAX + " waiting queries, which is the limit"));
-  }
-
-  synchronized long refusals() {
-    return refusals;
   }
 
   /** Removes and returns the queries that wait for a topic. */

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,18 +201,6 @@ class RestingGroupTest {
     CompletableFuture<byte[]> result = node.propose(new byte[node.maxCommandBytes()]);
     turns.runUntil(result::isDone);
     assertThat(result).isCompleted();
-  }
-
-  @Test
-  void restHidesNoSeriesOfTimeouts() {
-    for (int i = 0; i < 3; i++) {
-      node.read(state -> 1).completeExceptionally(new TimeoutException());
-      runFor(5);
-    }
-    assertThat(node.status().health().problem()).contains("keep reaching their timeout");
-    runFor(15);
-    assertThat(node.isResting()).isTrue();
-    assertThat(node.status().health().problem()).isEmpty();
   }
 
   @Test

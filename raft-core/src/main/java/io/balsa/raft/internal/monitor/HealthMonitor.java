@@ -118,9 +118,14 @@ public final class HealthMonitor {
         || !callbackProblem.isEmpty()
         || !listenerProblem.isEmpty()
         || !lag.isEmpty()
-        || progress.isWatching()
         || !snapshotProblem.isEmpty()
         || !stall.isEmpty();
+  }
+
+  /** The node rests, so it has no requests that could reach their timeout. */
+  public void onRest() {
+    progress.endSeries();
+    timeouts = "";
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */

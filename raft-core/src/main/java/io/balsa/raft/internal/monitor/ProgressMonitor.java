@@ -66,7 +66,7 @@ final class ProgressMonitor {
     sinceFirst = isWatching() ? sinceFirst + ticks : 0;
     sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
     if (status.leader() == null || status.health().state() != NodeStatus.State.OK) {
-      sinceLatest = gapTicks; // the status has a better explanation
+      endSeries(); // the status has a better explanation
     }
   }
 
@@ -97,8 +97,13 @@ final class ProgressMonitor {
     return isWatching() && sinceFirst - sinceLatest >= SERIES * electionTicks ? TIMEOUTS : "";
   }
 
+  /** Forgets the timeouts so far. */
+  void endSeries() {
+    sinceLatest = gapTicks;
+  }
+
   /** Returns whether a series of timeouts has begun, and not ended. */
-  boolean isWatching() {
+  private boolean isWatching() {
     return sinceLatest < gapTicks;
   }
 }
