@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
  * applied entry, at the speed of the leader's monotonic clock.
  *
  * <ul>
- *   <li>It does not compare clocks of different machines. The time of day only confirms a pause,
- *       because a faulty monotonic clock can jump forward.
+ *   <li>It does not compare clocks of different machines. The time of day only confirms a pause or
+ *       rest, because a faulty monotonic clock can jump forward.
  *   <li>Log time stops while there is no leader, because clients cannot send keep-alives then. For
  *       the same reason, a pause of the leader counts as one election timeout at most.
  *   <li>Between two entries, no more log time passes than real time. Otherwise, a session could
@@ -67,7 +67,7 @@ public final class LogClock {
     long ofDay = millisOfDay.getAsLong();
     long confirmed =
         Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay), maxPauseNanos / 10);
-    passedNanos += isResting ? passed : Math.min(passed, Math.min(confirmed, maxPauseNanos));
+    passedNanos += Math.min(passed, isResting ? confirmed : Math.min(confirmed, maxPauseNanos));
     readAt = now;
     readAtOfDay = ofDay;
   }

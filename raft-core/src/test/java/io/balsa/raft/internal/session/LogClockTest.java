@@ -19,12 +19,18 @@ class LogClockTest {
 
   /** Otherwise, sessions would expire before their clients expect it. */
   @Test
-  void jumpOfTheMonotonicClockIsNoPause() {
+  void jumpOfTheMonotonicClockIsNoPauseAndNoRest() {
     assertThat(clock.now(2)).isEqualTo(5_000);
     nanos += TimeUnit.SECONDS.toNanos(5);
     assertThat(clock.now(2)).isEqualTo(5_100);
     millisOfDay += 60_000;
     assertThat(clock.now(2)).isEqualTo(5_100);
+
+    clock.setResting(true);
+    pass(2000);
+    nanos += TimeUnit.SECONDS.toNanos(60);
+    clock.setResting(false);
+    assertThat(clock.now(2)).isEqualTo(7_100);
   }
 
   @Test
