@@ -48,10 +48,10 @@ public interface StateMachine {
   default void sessionsEnded(CommandContext context, List<Long> sessions) {}
 
   /**
-   * Reports that no more commands are available at the moment. A state machine that keeps its state
-   * in a database can commit one transaction here for all commands since the last call. The
-   * replicated state must not depend on these calls, because each node calls this method at
-   * different indexes.
+   * Reports that no more commands are available at the moment, or that a snapshot follows. A state
+   * machine that keeps its state in a database can commit one transaction here for all commands
+   * since the last call. The replicated state must not depend on these calls, because each node
+   * calls this method at different indexes.
    *
    * @param lastIndex the index of the last call of {@link #apply} or {@link #sessionsEnded}
    * @throws RuntimeException stops this node, as in {@link #apply}

@@ -236,6 +236,7 @@ final class Applier {
   }
 
   private void captureFor(LogStore log, boolean withImage) {
+    endBatch(); // a state machine may hold an open transaction
     if (isSuspended()) { // the event loop continues, so the requests for a snapshot need a result
       loop.put(new LoopEvent.SnapshotFailed(log, failure));
     }

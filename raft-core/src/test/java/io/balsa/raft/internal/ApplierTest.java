@@ -40,6 +40,8 @@ class ApplierTest {
   private static final class Numbers implements StateMachine {
     private List<Long> numbers = new ArrayList<>();
     private Runnable meanwhile = () -> {};
+    private long committed;
+    private long committedAtSnapshot;
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
@@ -50,7 +52,13 @@ class ApplierTest {
     }
 
     @Override
+    public void batchApplied(long lastIndex) {
+      committed = lastIndex;
+    }
+
+    @Override
     public SnapshotWriter snapshot() {
+      committedAtSnapshot = committed;
       List<Long> copy = List.copyOf(numbers);
       return out -> {
         for (long number : copy) {
@@ -149,6 +157,17 @@ class ApplierTest {
       numbers.add(index);
     }
     return numbers;
+  }
+
+  /** Otherwise, a copy of a database would lack the commands of the open transaction. */
+  @Test
+  void endsTheBatchBeforeASnapshot() {
+    apply(1, 3);
+    applier.capture(log, true);
+    apply(4, 5);
+    applier.poll();
+    assertThat(numbers.committedAtSnapshot).isEqualTo(3);
+    assertThat(numbers.committed).isEqualTo(5);
   }
 
   @Test
