@@ -22,6 +22,8 @@ public final class Readiness {
       new NodeStatus.Check(false, "the node knows no leader");
   private static final NodeStatus.Check NEW_LEADER =
       new NodeStatus.Check(false, "the node does not know the commit index of the cluster yet");
+  private static final NodeStatus.Check CAUGHT_UP =
+      new NodeStatus.Check(false, "the node was behind, and waits for the latest commit index");
 
   private long index;
 
@@ -82,6 +84,9 @@ public final class Readiness {
   private static NodeStatus.Check behind(Raft raft, long applied) {
     long notReceived = raft.announcedCommitIndex() - raft.commitIndex();
     long notExecuted = raft.commitIndex() - applied;
+    if (notReceived == 0 && notExecuted == 0) {
+      return CAUGHT_UP;
+    }
     return new NodeStatus.Check(
         false,
         notExecuted > notReceived

@@ -104,6 +104,9 @@ public final class NodeConnection {
       return;
     }
     InetAddress chosen = found[reactor.random().nextInt(found.length)];
+    setTimeout(
+        reactor.limits().connectTimeout().multipliedBy(2),
+        "no response to the request for a connection");
     reactor
         .dial(new InetSocketAddress(chosen, address.port()), this::initialize)
         .addListener(
