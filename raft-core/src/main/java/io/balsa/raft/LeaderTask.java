@@ -94,9 +94,11 @@ public final class LeaderTask implements TaskListener {
   }
 
   @Override
-  public boolean hasFailed() {
+  public String problem() {
     Run run = running;
-    return run != null && run.isPausing;
+    return run != null && run.isPausing
+        ? "a LeaderTask threw an exception, and starts again after a pause; see the log"
+        : "";
   }
 
   /** Runs the task for one leadership, until the task returns. */

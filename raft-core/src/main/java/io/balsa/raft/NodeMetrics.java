@@ -13,7 +13,7 @@ package io.balsa.raft;
  * @param leaderChanges how often this node became the leader. The sum over all nodes is the number
  *     of leader changes in the cluster
  * @param storageFailures how often the storage failed
- * @param rejectedRequests the number of requests that were refused because too many were waiting
+ * @param rejectedRequests the number of requests that were refused because of overload
  * @param requestsWithoutLeader the number of requests that failed because this node found no leader
  *     within their timeout
  * @param slowRequests the number of requests that took longer than half an election timeout, or had

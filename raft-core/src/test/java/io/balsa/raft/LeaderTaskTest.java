@@ -75,7 +75,7 @@ class LeaderTaskTest {
     listener.leadershipGained(1);
     assertThat(next()).isEqualTo("begin 1");
     assertThat(next()).isEqualTo("begin 1");
-    assertThat(listener.hasFailed()).isFalse();
+    assertThat(listener.problem()).isEmpty();
   }
 
   /** After a pause of the process, a node can lead the same term again. */

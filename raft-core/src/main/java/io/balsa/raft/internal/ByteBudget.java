@@ -7,7 +7,6 @@ final class ByteBudget {
   private final long all;
   private final long limit;
   private final AtomicLong taken = new AtomicLong();
-  private final AtomicLong refusals = new AtomicLong();
 
   /** Creates the budget. A sixteenth is reserved for keep-alives. */
   ByteBudget(long all) {
@@ -33,7 +32,6 @@ final class ByteBudget {
       return true;
     }
     taken.addAndGet(-bytes);
-    refusals.getAndIncrement();
     return false;
   }
 
@@ -43,11 +41,6 @@ final class ByteBudget {
 
   long taken() {
     return taken.get();
-  }
-
-  /** Returns how often the limit was exceeded. */
-  long refusals() {
-    return refusals.get();
   }
 
   /** Returns the limit without the reserve. */

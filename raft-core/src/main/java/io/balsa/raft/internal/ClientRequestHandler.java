@@ -32,6 +32,7 @@ final class ClientRequestHandler {
   private final BiFunction<String, ClientRequest, CompletableFuture<ClientResponse>> others;
   private final ClientRequestLimits limits;
   private final int maxBytes;
+  private final Consumer<String> refusals;
 
   /**
    * Creates the handler.
@@ -41,18 +42,21 @@ final class ClientRequestHandler {
    * @param others executes all other requests of a client
    * @param budget the budget for the bytes of queries
    * @param maxBytes the maximum size of a query
+   * @param refusals receives the reason for each refusal because of overload
    */
   ClientRequestHandler(
       Supplier<NodeStatus> status,
       SessionService sessions,
       BiFunction<String, ClientRequest, CompletableFuture<ClientResponse>> others,
       ByteBudget budget,
-      int maxBytes) {
+      int maxBytes,
+      Consumer<String> refusals) {
     this.status = status;
     this.sessions = sessions;
     this.others = others;
     limits = new ClientRequestLimits(budget);
     this.maxBytes = maxBytes;
+    this.refusals = refusals;
   }
 
   /** Handles a request. {@code reply} is called exactly once, now or later, on any thread. */
@@ -64,7 +68,9 @@ final class ClientRequestHandler {
     }
     String refusal = limits.take(client, request);
     if (refusal != null) {
-      reply.accept(new ClientResponse.Failed(Failure.BUSY, "this node is overloaded: " + refusal));
+      String reason = "this node is overloaded: " + refusal;
+      refusals.accept(reason);
+      reply.accept(new ClientResponse.Failed(Failure.BUSY, reason));
       return;
     }
     CompletableFuture.completedFuture(request)

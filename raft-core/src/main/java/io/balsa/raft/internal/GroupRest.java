@@ -160,7 +160,6 @@ final class GroupRest {
 
   /** Queries can wait for a change of the state during the rest, until their deadlines. */
   private void begin(long nanos) {
-    health.onRest();
     clock.setResting(true);
     resting = true;
     restsSince = context.settings().environment().nanoTime();

@@ -97,8 +97,9 @@ public final class ListenerNotifier {
         return "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
             + " listener again until it succeeds";
       }
-      if (recipients.get(i).taskHasFailed()) {
-        return "a LeaderTask threw an exception, and starts again after a pause; see the log";
+      String problem = recipients.get(i).taskProblem();
+      if (!problem.isEmpty()) {
+        return problem;
       }
       isStopping |= recipients.get(i).isStopping();
     }
@@ -114,7 +115,7 @@ public final class ListenerNotifier {
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */
   boolean needsTicks() {
     for (Recipient recipient : recipients) {
-      if (recipient.hasFailed || recipient.taskHasFailed() || recipient.isStopping()) {
+      if (recipient.hasFailed || !recipient.taskProblem().isEmpty() || recipient.isStopping()) {
         return true;
       }
     }
@@ -155,8 +156,8 @@ public final class ListenerNotifier {
       return task != null && task.isStopping();
     }
 
-    boolean taskHasFailed() {
-      return task != null && task.hasFailed();
+    String taskProblem() {
+      return task == null ? "" : task.problem();
     }
 
     void notifySoon() {

@@ -158,8 +158,8 @@ public final class NodeLoop {
             context.applier().userCode,
             context.disk(),
             context.link(),
-            options.electionTicks(),
-            settings.requestTimeout().toNanos() / settings.tickNanos());
+            measurements,
+            options.electionTicks());
     rest = new GroupRest(context, clock, requests.openRequests, health);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
@@ -191,7 +191,7 @@ public final class NodeLoop {
   }
 
   private boolean hasMissedProblem() {
-    return rest.isResting() && listeners.needsTicks()
+    return rest.isResting() && (listeners.needsTicks() || health.isOutdated())
         || !context.link().warning().equals(status.health().warning());
   }
 
@@ -454,7 +454,7 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
-    health.checkProgress(ticks, status, measurements.hasNewRefusals() || timedOut > 0);
+    health.checkProgress(ticks, status);
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;

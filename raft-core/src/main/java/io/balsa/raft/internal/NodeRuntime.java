@@ -105,7 +105,7 @@ public final class NodeRuntime {
     budget = new ByteBudget(limits.proposedBytes());
     measurements =
         new Measurements(
-            events, settings.electionTimeout(), environment::nanoTime, budget::refusals);
+            events, settings.electionTimeout(), settings.requestTimeout(), environment::nanoTime);
     Duration tick = Duration.ofNanos(settings.tickNanos());
     loopRunner = settings.transport().runner(environment, settings.threadName("loop"), tick);
     writerRunner = environment.runner(settings.threadName("log"), 0);
@@ -154,7 +154,8 @@ public final class NodeRuntime {
             "node " + settings.id(),
             (data, deadline) -> propose(EntryType.SESSION, data, ownRequests, deadline),
             clock,
-            limits);
+            limits,
+            measurements::refused);
     sessions =
         new ProcessSessions(
             sessionRequests,
@@ -191,7 +192,8 @@ public final class NodeRuntime {
         sessionRequests,
         new ClientRequestExecutor(this, settings.stateMachine(), ownRequests)::execute,
         budget,
-        limits.commandBytes());
+        limits.commandBytes(),
+        measurements::refused);
   }
 
   private LogStore openStorage() throws IOException {
@@ -360,9 +362,11 @@ public final class NodeRuntime {
   }
 
   NotExecutedException overloaded() {
-    return NotExecutedException.overload(
+    String reason =
         "node %s is overloaded: more than %d bytes of proposals and reads are waiting"
-            .formatted(id(), budget.limit()));
+            .formatted(id(), budget.limit());
+    measurements.refused(reason);
+    return NotExecutedException.overload(reason);
   }
 
   public ClosedException closedException() {

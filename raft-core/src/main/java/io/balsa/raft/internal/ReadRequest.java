@@ -126,6 +126,12 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
+  /** Fails the request because of overload. */
+  void refuse(String reason) {
+    context.measurements().refused(reason);
+    failed(NotExecutedException.overload(reason));
+  }
+
   /** A read that sees all commands that were complete before it began (section 6.4). */
   public static sealed class Linearizable<T> extends ReadRequest<T> {
     public Linearizable(Supplier<T> query, RequestContext context, long deadline) {

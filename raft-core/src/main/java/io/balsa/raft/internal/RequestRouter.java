@@ -89,6 +89,7 @@ final class RequestRouter {
           "leader %s has an earlier release, which does not know this request: upgrade the leader"
               .formatted(settings.id()));
     } else if (!Proposal.fits(proposal.type(), proposal.command(), context.budget())) {
+      context.measurements().refused("this leader is overloaded, so it refuses forwarded commands");
       refuse(from, proposal.id(), Failure.BUSY, "");
     } else {
       proposals.add(

@@ -12,6 +12,7 @@ import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Executes session requests of this node's service and of remote clients. */
 public final class SessionService implements ProcessSessions.Access {
@@ -24,6 +25,7 @@ public final class SessionService implements ProcessSessions.Access {
   private final Proposer proposer;
   private final RequestClock clock;
   private final int maxCommandBytes;
+  private final Consumer<String> refusals;
 
   /** Limits the commands of this node's service. */
   final RequestLimits ownCommands;
@@ -35,8 +37,15 @@ public final class SessionService implements ProcessSessions.Access {
    * @param proposer proposes the requests
    * @param clock the clock of the node
    * @param limits limits the size of commands
+   * @param refusals receives the reason for each refusal because of overload
    */
-  SessionService(String node, Proposer proposer, RequestClock clock, Limits limits) {
+  SessionService(
+      String node,
+      Proposer proposer,
+      RequestClock clock,
+      Limits limits,
+      Consumer<String> refusals) {
+    this.refusals = refusals;
     this.node = node;
     this.proposer = proposer;
     this.clock = clock;
@@ -46,7 +55,23 @@ public final class SessionService implements ProcessSessions.Access {
             maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
             maxCommandBytes,
             Math.min(
-                ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
+                ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD)) {
+          @Override
+          public byte[] copy(byte[] payload) {
+            try {
+              return super.copy(payload);
+            } catch (NotExecutedException e) {
+              throw count(e);
+            }
+          }
+        };
+  }
+
+  private RaftException count(RaftException failure) {
+    if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
+      refusals.accept(refusal.getMessage());
+    }
+    return failure;
   }
 
   /** Executes a request of this node's service. */
@@ -86,7 +111,7 @@ public final class SessionService implements ProcessSessions.Access {
           try {
             future.complete(SessionResponse.decode(proposed.index(), response));
           } catch (RaftException e) {
-            future.completeExceptionally(e);
+            future.completeExceptionally(count(e));
           } catch (Throwable e) { // for example an OutOfMemoryError
             future.completeExceptionally(
                 new ResponseLostException(

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +18,9 @@ import java.util.Map;
 final class WaitingQueries {
   static final int MAX = 1 << 14;
 
+  private static final String FULL =
+      "this node already has " + MAX + " waiting queries, which is the limit";
+
   private final Map<String, List<ReadRequest.When<?>>> byTopic = new LinkedHashMap<>();
   private int size;
   private RaftException closed;
@@ -34,11 +36,11 @@ final class WaitingQueries {
         return;
       }
     }
-    query.failed(
-        refusal != null
-            ? refusal
-            : NotExecutedException.overload(
-                "this node already has " + MAX + " waiting queries, which is the limit"));
+    if (refusal != null) {
+      query.failed(refusal);
+    } else {
+      query.refuse(FULL);
+    }
   }
 
   /** Removes and returns the queries that wait for a topic. */

@@ -17,12 +17,12 @@ public interface TaskListener extends RaftListener {
   boolean isStopping();
 
   /**
-   * Returns whether the task should run, but waits after an exception. Thread-safe, and does not
-   * block.
+   * Returns why the task does not run although it should, for the status of the node. Thread-safe,
+   * and does not block.
    *
-   * @return true until the next start of the task; always false by default
+   * @return the problem and the next step, or an empty string, which is the default
    */
-  default boolean hasFailed() {
-    return false;
+  default String problem() {
+    return "";
   }
 }

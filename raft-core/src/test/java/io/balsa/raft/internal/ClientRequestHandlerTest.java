@@ -51,7 +51,8 @@ class ClientRequestHandlerTest {
               "n1",
               this::propose,
               TestSettings.clock(() -> 0),
-              new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0)),
+              new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0),
+              reason -> {}),
           (name, request) -> {
             if (!hasMemory) {
               throw new OutOfMemoryError("test");
@@ -64,7 +65,8 @@ class ClientRequestHandlerTest {
             return read;
           },
           budget,
-          MAX_BYTES);
+          MAX_BYTES,
+          reason -> {});
 
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
     Proposal proposal =

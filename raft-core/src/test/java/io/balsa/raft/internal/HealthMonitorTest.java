@@ -31,8 +31,8 @@ class HealthMonitorTest {
               return warning;
             }
           },
-          BLOCKED / 2,
-          50);
+          TestSettings.measurements(),
+          BLOCKED / 2);
 
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {

@@ -23,7 +23,8 @@ class MeasurementsTest {
   private final ByteBudget budget = new ByteBudget(1 << 20);
   private long millis;
   private final Measurements measurements =
-      new Measurements(events, Duration.ofSeconds(1), () -> millis * 1_000_000, budget::refusals);
+      new Measurements(
+          events, Duration.ofSeconds(1), Duration.ofSeconds(10), () -> millis * 1_000_000);
 
   private final RequestContext context =
       new RequestContext(budget, new LongAccumulator(Math::max, 0), Runnable::run, measurements);
@@ -159,7 +160,8 @@ class MeasurementsTest {
     measurements.roleChanged(Role.CANDIDATE, Role.LEADER);
     measurements.roleChanged(Role.LEADER, Role.FOLLOWER);
     measurements.roleChanged(Role.FOLLOWER, Role.CANDIDATE); // after a leadership transfer
-    budget.take(1 << 21);
+    measurements.refused("overloaded");
+    measurements.refusedByLeader(); // the leader counts it
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);

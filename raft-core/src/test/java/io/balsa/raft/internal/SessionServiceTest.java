@@ -45,12 +45,13 @@ class SessionServiceTest {
   private boolean full;
   private boolean hasMemory = true;
   private long nanos;
+  private final List<String> refusals = new ArrayList<>();
   private final RequestClock clock = TestSettings.clock(() -> nanos);
   private final ProcessSessions service = newService(LIMITS);
   private final Session session = open(service);
 
   private ProcessSessions newService(Limits limits) {
-    SessionService requests = new SessionService("n1", this::propose, clock, limits);
+    SessionService requests = new SessionService("n1", this::propose, clock, limits, refusals::add);
     return new ProcessSessions(
         requests,
         clock,
@@ -246,6 +247,7 @@ class SessionServiceTest {
     last().executed(8, SessionResponse.executed(new byte[0]));
     assertThat(first).isCompleted();
     assertThat(session.propose(new byte[600])).isNotDone();
+    assertThat(refusals).singleElement().asString().contains("overloaded");
   }
 
   @Test

@@ -28,7 +28,8 @@ final class TestSettings {
   }
 
   static Measurements measurements() {
-    return new Measurements(events(), Duration.ofSeconds(1), System::nanoTime, () -> 0);
+    return new Measurements(
+        events(), Duration.ofSeconds(1), Duration.ofSeconds(10), System::nanoTime);
   }
 
   static DiskMonitor disk(LongSupplier nanoTime) {

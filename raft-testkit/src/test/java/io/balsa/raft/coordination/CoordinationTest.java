@@ -200,6 +200,21 @@ class CoordinationTest {
   }
 
   @Test
+  void statusNamesATaskThatFails() throws Exception {
+    try (Coordination local = Coordination.of(nodes.get(0))) {
+      local
+          .election("e")
+          .whenElected(
+              grant -> {
+                throw new IllegalStateException("on purpose");
+              });
+      while (!nodes.get(0).status().health().problem().contains("election e threw")) {
+        nodes.get(0).read(state -> 0).get();
+      }
+    }
+  }
+
+  @Test
   void mapKeepsVersionsAndReportsChanges() throws Exception {
     ClusterMap flags = ann.map("flags");
     long first = flags.put("dark", "on").join();

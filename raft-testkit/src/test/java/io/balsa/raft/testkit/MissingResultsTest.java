@@ -257,7 +257,8 @@ class MissingResultsTest {
     for (int i = 0; i < 7; i++) {
       letReadTimeOut();
     }
-    assertThat(leader.status().health().problem()).contains("keep reaching their timeout");
+    assertThat(leader.status().health().problem())
+        .contains("keep failing: they reach their timeout");
     assertThat(leader.status().ready().ok()).as("other requests may succeed").isTrue();
 
     runFor(15_000);
@@ -273,7 +274,8 @@ class MissingResultsTest {
       runFor(1000);
       resume();
     }
-    assertThat(leader.status().health().problem()).contains("keep reaching their timeout");
+    assertThat(leader.status().health().problem())
+        .contains("keep failing: they reach their timeout");
   }
 
   @Test
@@ -290,8 +292,8 @@ class MissingResultsTest {
       assertThat(forwarded).isCompletedExceptionally();
       resume();
     }
-    assertThat(leader.status().health().problem()).contains("because of overload");
-    assertThat(follower.status().health().problem()).contains("because of overload");
+    assertThat(leader.status().health().problem()).contains("keep failing", "is overloaded");
+    assertThat(follower.status().health().problem()).contains("the leader is overloaded");
   }
 
   @Test

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +66,11 @@ class RestingGroupTest {
   private static final class Alarm implements StateMachine {
     private boolean hasFired;
     private boolean isDiskFull;
+
+    @Override
+    public byte[] query(byte[] query) {
+      return null;
+    }
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
@@ -204,6 +210,58 @@ class RestingGroupTest {
   }
 
   @Test
+  void restHidesNoSeriesOfTimeouts() {
+    for (int i = 0; i < 2; i++) {
+      node.read(state -> 1).completeExceptionally(new TimeoutException());
+      runFor(7);
+      assertThat(node.isResting()).isTrue();
+    }
+    assertThat(node.status().health().problem()).contains("they reach their timeout");
+
+    runFor(15);
+    assertThat(node.status().health().problem()).isEmpty();
+    assertThat(node.isResting()).isTrue();
+  }
+
+  @Test
+  void namesTheLimitOfWaitingQueries() {
+    for (int i = 0; i < 1 << 14; i++) {
+      node.withTimeout(Duration.ofHours(1)).readWhen("topic", state -> null);
+      if (i % 1000 == 0) {
+        runFor(1);
+      }
+    }
+    for (int i = 0; i < 8; i++) {
+      node.readWhen("topic", state -> null);
+      runFor(1);
+    }
+    assertThat(node.status().health().problem()).contains("16384 waiting queries");
+    assertThat(node.metrics().rejectedRequests()).isEqualTo(8);
+  }
+
+  /** Such refusals do not reach the event loop. */
+  @Test
+  void namesAClientWithTooManyRequests() throws IOException {
+    node.close();
+    node = host.group("g", alarm).members("h1=h1:1").requestTimeout(Duration.ofHours(1)).start();
+    turns.runUntil(() -> node.ready().isDone());
+    ClientRequest query =
+        new ClientRequest.Read(new byte[0], new ClientRequest.Awaited(new byte[1], 3_600_000));
+    for (int i = 0; i < 1 << 13; i++) {
+      request(query);
+      if (i % 1000 == 0) {
+        runFor(1);
+      }
+    }
+    turns.runUntil(node::isResting);
+    for (int i = 0; i < 8; i++) {
+      assertThat(request(query)).isDone();
+      runFor(1);
+    }
+    assertThat(node.status().health().problem()).contains("keep failing", "backup has");
+  }
+
+  @Test
   void namesATaskThatHasFailed() {
     turns.runUntil(node::isResting);
     AtomicBoolean hasFailed = new AtomicBoolean();
@@ -215,14 +273,14 @@ class RestingGroupTest {
           }
 
           @Override
-          public boolean hasFailed() {
-            return hasFailed.get();
+          public String problem() {
+            return hasFailed.get() ? "the task has failed" : "";
           }
         });
     runFor(20);
     hasFailed.set(true);
     runFor(3);
-    assertThat(node.status().health().problem()).contains("LeaderTask threw an exception");
+    assertThat(node.status().health().problem()).isEqualTo("the task has failed");
   }
 
   /** For example, the node has no file descriptor for the connection of the leader. */

@@ -15,6 +15,7 @@ public final class HealthMonitor {
   private final DiskMonitor disk;
   private final Transport.Link link;
   private final ProgressMonitor progress;
+  private final FailureSeries failures;
 
   /** The duration of a call, in ticks, from which on the call counts as blocked. */
   private final long blockedTicks;
@@ -44,27 +45,29 @@ public final class HealthMonitor {
   private String stall = "";
 
   private String lag = "";
-  private String timeouts = "";
+
+  /** The problem of {@link #failures} at the latest tick. */
+  private volatile String failureProblem = "";
 
   /**
    * Creates the monitor.
    *
    * @param electionTicks the election timeout
-   * @param requestTicks the default timeout of requests
    */
   public HealthMonitor(
       EventRecorder events,
       UserCodeMonitor userCode,
       DiskMonitor disk,
       Transport.Link link,
-      long electionTicks,
-      long requestTicks) {
+      Measurements measurements,
+      long electionTicks) {
     this.events = events;
     this.userCode = userCode;
     this.disk = disk;
     this.link = link;
     blockedTicks = 2 * electionTicks;
-    progress = new ProgressMonitor(electionTicks, requestTicks);
+    progress = new ProgressMonitor(electionTicks);
+    failures = measurements.failures;
   }
 
   /**
@@ -95,12 +98,15 @@ public final class HealthMonitor {
   }
 
   /** Looks for missing results. Called after {@link #tick}, with the latest status. */
-  public void checkProgress(long ticks, NodeStatus status, boolean hasTimeouts) {
-    progress.tick(ticks, status, hasTimeouts);
+  public void checkProgress(long ticks, NodeStatus status) {
+    progress.tick(ticks, status);
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
     Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
-    timeouts = logBegin(Kind.NO_RESULT, timeouts, progress.timeouts());
+    if (status.leader() == null || status.health().state() != NodeStatus.State.OK) {
+      failures.end(); // the status has a better explanation
+    }
+    failureProblem = logBegin(Kind.NO_RESULT, failureProblem, failures.problem());
   }
 
   /** Logs only the first text of a problem, because its details can change. Returns the text. */
@@ -122,10 +128,9 @@ public final class HealthMonitor {
         || !stall.isEmpty();
   }
 
-  /** The node rests, so it has no requests that could reach their timeout. */
-  public void onRest() {
-    progress.endSeries();
-    timeouts = "";
+  /** Returns whether {@link #current} lacks a change that needs no event. Thread-safe. */
+  public boolean isOutdated() {
+    return failures.problem().isEmpty() != failureProblem.isEmpty();
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */
@@ -182,7 +187,7 @@ public final class HealthMonitor {
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
     problem = both(problem, lag);
-    problem = problem.isEmpty() ? timeouts : problem; // otherwise, they have a known cause
+    problem = problem.isEmpty() ? failureProblem : problem; // otherwise, they have a known cause
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 

@@ -28,10 +28,15 @@ public final class Measurements {
   /** The pause between two reports, in election timeouts. */
   private static final int PAUSE = 10;
 
+  private static final String TIMEOUTS =
+      "they reach their timeout. Check whether commands or queries take too long, or are too many,"
+          + " and see the status of the leader";
+
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLongArray leaderChanges = new AtomicLongArray(LeaderLoss.values().length);
   private final AtomicLong storageFailures = new AtomicLong();
   private final AtomicLong requestsWithoutLeader = new AtomicLong();
+  private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong slowRequests = new AtomicLong();
   private final LatencyRecorder queue = new LatencyRecorder();
   private final LatencyRecorder leaderDisk = new LatencyRecorder();
@@ -46,15 +51,12 @@ public final class Measurements {
   public final LatencyRecorder readAfter = new LatencyRecorder();
   private final LatencyRecorder snapshot = new LatencyRecorder();
 
+  final FailureSeries failures;
   private final LongSupplier nanoTime;
   private final long slowNanos;
-  private final LongSupplier refusals;
   private final EventRecorder events;
   private final long pauseNanos;
   private final AtomicLong nextReportAt;
-
-  /** Confined to the event loop. */
-  private long knownRefusals;
 
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
@@ -64,16 +66,16 @@ public final class Measurements {
    *
    * @param events logs and keeps the events of the node
    * @param electionTimeout the shortest election timeout
+   * @param requestTimeout the default timeout of requests
    * @param nanoTime returns the value of the monotonic clock
-   * @param refusals returns the number of requests that the node refused because of overload
    */
   public Measurements(
       EventRecorder events,
       Duration electionTimeout,
-      LongSupplier nanoTime,
-      LongSupplier refusals) {
+      Duration requestTimeout,
+      LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.refusals = refusals;
+    failures = new FailureSeries(nanoTime, electionTimeout, requestTimeout);
     long timeout = electionTimeout.toNanos();
     slowNanos = timeout / 2;
     this.events = events;
@@ -116,16 +118,15 @@ public final class Measurements {
     requestsWithoutLeader.getAndAdd(requests);
   }
 
-  /** The leader has refused a command of this node because of overload. */
-  public void refusedByLeader() {
-    knownRefusals = -1;
+  /** This node has refused a request because of overload. Thread-safe. */
+  public void refused(String reason) {
+    refusals.getAndIncrement();
+    failures.add(reason);
   }
 
-  /** Returns whether a request was refused because of overload since the previous call. */
-  public boolean hasNewRefusals() {
-    long before = knownRefusals;
-    knownRefusals = refusals.getAsLong();
-    return knownRefusals != before;
+  /** The leader has refused and counted a command of this node because of overload. */
+  public void refusedByLeader() {
+    failures.add("the leader is overloaded; see its status");
   }
 
   public void storageFailed() {
@@ -183,6 +184,7 @@ public final class Measurements {
   /** Requests have reached their deadline without a result. */
   public void timedOut(int count, NodeStatus status) {
     slowRequests.getAndAdd(count);
+    failures.add(TIMEOUTS);
     report(Kind.NO_RESULT, 0, () -> describeTimeout(count, status));
   }
 
@@ -258,7 +260,7 @@ public final class Measurements {
             leaderChanges.get(LeaderLoss.CONNECTION.ordinal()),
             leaderChanges.get(LeaderLoss.SILENCE.ordinal())),
         storageFailures.get(),
-        refusals.getAsLong(),
+        refusals.get(),
         requestsWithoutLeader.get(),
         slowRequests.get(),
         histogram(queue),

@@ -11,11 +11,8 @@ final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
   private static final int STALL = 3;
 
-  /** The duration of a lag or of a series of timeouts that is a problem, in election timeouts. */
-  private static final int SERIES = 5;
-
-  private static final String TIMEOUTS =
-      "requests of this node keep reaching their timeout or being refused because of overload. Check whether commands or queries take too long, or are too many, and see the status of the leader";
+  /** The duration of a lag that is a problem, in election timeouts. */
+  private static final int LAG = 5;
 
   private static final String BEHIND =
       "the state of this node has lagged for five election timeouts, so its requests wait. If"
@@ -28,28 +25,17 @@ final class ProgressMonitor {
 
   private final long electionTicks;
 
-  /** The time without a timeout that ends a series. A caller may send one request at a time. */
-  private final long gapTicks;
-
   private long committed;
   private long ticksStalled;
   private String stall = "";
   private long ticksBehind;
   private boolean hasLeader;
 
-  /** The time since the first and the latest timeout of the present series. */
-  private long sinceFirst;
-
-  private long sinceLatest;
-
-  ProgressMonitor(long electionTicks, long requestTicks) {
+  ProgressMonitor(long electionTicks) {
     this.electionTicks = electionTicks;
-    gapTicks = requestTicks + 2 * electionTicks;
-    sinceLatest = gapTicks;
   }
 
-  /** A refusal because of overload counts as a timeout. */
-  void tick(long ticks, NodeStatus status, boolean hasTimeouts) {
+  void tick(long ticks, NodeStatus status) {
     boolean waits =
         status.leaderCommitIndex() == committed && status.lastIndex() > status.leaderCommitIndex();
     committed = status.leaderCommitIndex();
@@ -62,12 +48,6 @@ final class ProgressMonitor {
             && status.lag().compareTo(status.electionTimeout()) >= 0;
     ticksBehind = isBehind && hasLeader == (status.leader() != null) ? ticksBehind + ticks : 0;
     hasLeader = status.leader() != null;
-
-    sinceFirst = isWatching() ? sinceFirst + ticks : 0;
-    sinceLatest = hasTimeouts ? 0 : sinceLatest + ticks;
-    if (status.leader() == null || status.health().state() != NodeStatus.State.OK) {
-      endSeries(); // the status has a better explanation
-    }
   }
 
   private static String describeStall(NodeStatus status) {
@@ -89,21 +69,6 @@ final class ProgressMonitor {
 
   /** Returns that the state does not keep up with the cluster, or an empty string. */
   String lag() {
-    return ticksBehind < SERIES * electionTicks ? "" : hasLeader ? BEHIND : NO_LEADER;
-  }
-
-  /** Returns that requests keep failing, or an empty string. */
-  String timeouts() {
-    return isWatching() && sinceFirst - sinceLatest >= SERIES * electionTicks ? TIMEOUTS : "";
-  }
-
-  /** Forgets the timeouts so far. */
-  void endSeries() {
-    sinceLatest = gapTicks;
-  }
-
-  /** Returns whether a series of timeouts has begun, and not ended. */
-  private boolean isWatching() {
-    return sinceLatest < gapTicks;
+    return ticksBehind < LAG * electionTicks ? "" : hasLeader ? BEHIND : NO_LEADER;
   }
 }

@@ -30,6 +30,9 @@ interface ClusterAccess {
   /** Reports a task that has not returned after the loss of its lock, or its end. */
   default void setLate(Object task, boolean isLate) {}
 
+  /** Lets the status of the local node name a problem for some seconds. */
+  default void report(String problem) {}
+
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
     return System.nanoTime();
@@ -41,6 +44,6 @@ interface ClusterAccess {
    * @return a timer, which can be cancelled
    */
   default Future<?> schedule(Duration delay, Runnable task) {
-    return Timers.SHARED.schedule(delay, task);
+    return Timers.SHARED.schedule(delay, task, this::report);
   }
 }

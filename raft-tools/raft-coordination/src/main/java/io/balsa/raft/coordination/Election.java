@@ -33,7 +33,7 @@ public final class Election {
    *   <li>If the process loses the election, the thread is interrupted. If the task still runs 5
    *       seconds later, a warning is logged, and the status of the local node names the problem.
    *   <li>If the task returns or throws an exception, another candidate is elected. The exception
-   *       is logged.
+   *       is logged, and the status of the local node names the problem for 5 seconds.
    *   <li>1 second after the end of the task, this process is a candidate again.
    * </ul>
    *
@@ -87,6 +87,10 @@ public final class Election {
       LOG.info("this process has lost the election {}, and becomes a candidate again", name);
     } catch (Throwable e) {
       LOG.error("the task of the election {} failed; another candidate is elected", name, e);
+      coordination
+          .sender()
+          .access()
+          .report("the task of the election " + name + " threw an exception; see the log");
     }
   }
 }

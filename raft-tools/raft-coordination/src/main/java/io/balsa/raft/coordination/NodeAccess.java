@@ -8,18 +8,20 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Uses a node of this process. */
 final class NodeAccess implements ClusterAccess, TaskListener {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+  private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RaftNode<?> node;
   private final Function<Object, CoordinationState> state;
   private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isListening = new AtomicBoolean();
+  private boolean isListening;
+  private volatile String reported = "";
+  private volatile long reportedAt;
 
   /** Creates the access. {@code state} returns the state of the node for its state machine. */
   NodeAccess(RaftNode<?> node, Function<Object, CoordinationState> state) {
@@ -47,14 +49,34 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     return node.withTimeout(LONGEST_WAIT).readWhen(topic, state.andThen(query::execute));
   }
 
-  /** Listens only from the first late task on, because a node never removes a listener. */
   @Override
   public void setLate(Object task, boolean isLate) {
     if (!isLate) {
       lateTasks.remove(task);
-    } else if (lateTasks.add(task) && !isListening.getAndSet(true)) {
-      node.addListener(this);
+    } else if (lateTasks.add(task)) {
+      listen();
     }
+  }
+
+  @Override
+  public void report(String problem) {
+    reportedAt = nanoTime();
+    reported = problem;
+    listen();
+  }
+
+  /** Listens only from the first problem on, because a node never removes a listener. */
+  private synchronized void listen() {
+    if (!isListening) {
+      node.addListener(this);
+      isListening = true;
+    }
+  }
+
+  @Override
+  public String problem() {
+    String problem = reported;
+    return nanoTime() - reportedAt < REPORT_NANOS ? problem : "";
   }
 
   @Override

@@ -26,6 +26,8 @@ final class Timers {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(Timers.class);
   private static final Consumer<Runnable> RUN = Runnable::run;
+  private static final String LATE =
+      "retries and time limits of locks and watches wait for a thread or memory";
 
   private final ScheduledThreadPoolExecutor clock;
   private final ThreadPoolExecutor workers;
@@ -76,24 +78,26 @@ final class Timers {
     }
   }
 
-  /** Runs a task after a delay, and repeats it while memory is exhausted. */
-  Future<?> schedule(Duration delay, Runnable task) {
-    Runnable start = () -> start(task);
+  /**
+   * Runs a task after a delay, and repeats it while memory is exhausted. Reports a wait for a
+   * thread.
+   */
+  Future<?> schedule(Duration delay, Runnable task, Consumer<String> report) {
+    Runnable start = () -> start(task, report);
     return clock.schedule(
         () -> CallbackGuard.untilDone(RUN, start), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private void start(Runnable task) {
+  private void start(Runnable task, Consumer<String> report) {
     try {
       workers.execute(() -> CallbackGuard.untilDone(RUN, task));
       isLate = false;
     } catch (OutOfMemoryError e) {
       if (!isLate) {
-        LOG.warn(
-            "retries and time limits of locks and watches wait for a thread or memory: {}",
-            e.toString());
+        LOG.warn("{}: {}", LATE, e.toString());
       }
       isLate = true;
+      report.accept(LATE);
       throw e;
     }
   }

@@ -103,9 +103,16 @@ class DelayedTasksTest {
     hasThreads.set(false);
     CountDownLatch done = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) { // some find the only thread busy
-      timers.schedule(SHORT, done::countDown);
+      timers.schedule(SHORT, done::countDown, problem -> {});
     }
     assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
+    CompletableFuture<String> reported = new CompletableFuture<>();
+    timers.schedule(SHORT, reported::join, reported::complete); // blocks the only thread
+    timers.schedule(SHORT, reported::join, reported::complete);
+    assertThat(reported)
+        .succeedsWithin(Duration.ofMinutes(2))
+        .asString()
+        .contains("wait for a thread");
     timers.removeUser(this);
     for (Thread thread : threads) {
       thread.join(Duration.ofMinutes(2).toMillis());

@@ -47,7 +47,7 @@ class TimerThreadTest {
               return thread;
             });
     timers.addUser(threads);
-    timers.schedule(Duration.ofHours(1), () -> {});
+    timers.schedule(Duration.ofHours(1), () -> {}, problem -> {});
     Thread timer = threads.get(0);
     while (!isWaiting(timer) || LockSupport.getBlocker(timer) == null) {
       Thread.yield();

@@ -1,0 +1,68 @@
+package io.balsa.raft.internal.monitor;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds requests that keep failing. Uses the clock instead of ticks, because a group can rest
+ * between two failures. Thread-safe.
+ */
+final class FailureSeries {
+  /** The duration of a series that is a problem, in election timeouts. */
+  private static final int LASTING = 5;
+
+  private final LongSupplier nanoTime;
+  private final long lastingNanos;
+
+  /** The time without a failure that ends a series. A caller may send one request at a time. */
+  private final long gapNanos;
+
+  private long latestAt;
+
+  /** The begin of the series, then the latest change of {@link #problem}. */
+  private long describedAt;
+
+  private volatile boolean hasBegun;
+  private String problem = "";
+
+  FailureSeries(LongSupplier nanoTime, Duration electionTimeout, Duration requestTimeout) {
+    this.nanoTime = nanoTime;
+    lastingNanos = LASTING * electionTimeout.toNanos();
+    gapNanos = requestTimeout.toNanos() + 2 * electionTimeout.toNanos();
+  }
+
+  /** Adds a failure. The problem changes rarely, because each change calls the listeners. */
+  synchronized void add(String cause) {
+    long now = nanoTime.getAsLong();
+    if (!continues(now)) {
+      describedAt = now;
+      problem = "";
+      hasBegun = true;
+    }
+    latestAt = now;
+    if (now - describedAt >= lastingNanos) {
+      problem = "requests of this node keep failing: " + cause;
+      describedAt = now;
+    }
+  }
+
+  private boolean continues(long now) {
+    return hasBegun && Math.abs(now - latestAt) < gapNanos;
+  }
+
+  /** Forgets the failures so far. */
+  void end() {
+    hasBegun = false;
+  }
+
+  /** Returns why requests keep failing, or an empty string. */
+  String problem() {
+    if (!hasBegun) {
+      return "";
+    }
+    synchronized (this) {
+      hasBegun = continues(nanoTime.getAsLong());
+      return hasBegun ? problem : "";
+    }
+  }
+}
