@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two processes use a cluster of three nodes. */
 class CoordinationTest {
@@ -199,14 +201,15 @@ class CoordinationTest {
     assertThat(elected.poll(1, TimeUnit.MINUTES)).isEqualTo("bob");
   }
 
-  @Test
-  void statusNamesATaskThatFails() throws Exception {
+  @ParameterizedTest
+  @ValueSource(classes = {IllegalStateException.class, InterruptedException.class})
+  void statusNamesATaskThatFails(Class<? extends Exception> failure) throws Exception {
     try (Coordination local = Coordination.of(nodes.get(0))) {
       local
           .election("e")
           .whenElected(
               grant -> {
-                throw new IllegalStateException("on purpose");
+                throw failure.getConstructor().newInstance();
               });
       while (!nodes.get(0).status().health().problem().contains("election e threw")) {
         nodes.get(0).read(state -> 0).get();

@@ -54,7 +54,8 @@ public final class Election {
     while (!coordination.isClosed()) {
       try {
         runOnce(task);
-        TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
+        Thread.interrupted(); // the task may have left an interrupt
+        TimeUnit.SECONDS.sleep(coordination.isClosed() ? 0 : PAUSE_SECONDS);
       } catch (ClosedException e) {
         if (!coordination.isClosed()) {
           LOG.error("this process has left the election {}: {}", name, e.getMessage());
@@ -66,15 +67,15 @@ public final class Election {
     }
   }
 
-  /** A task that has used another closed object does not end the candidacy. */
+  /** Only {@link Coordination#close} ends the candidacy, whatever the task throws. */
   private void run(Grant.Task task, Grant grant) throws Exception {
     try {
       task.run(grant);
-    } catch (ClosedException e) {
+    } catch (ClosedException | InterruptedException e) {
       if (coordination.isClosed()) {
         throw e;
       }
-      throw new IllegalStateException("the task has used a closed object", e);
+      throw new IllegalStateException("the task was interrupted, or has used a closed object", e);
     }
   }
 
