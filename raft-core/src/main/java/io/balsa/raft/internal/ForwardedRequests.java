@@ -117,7 +117,7 @@ final class ForwardedRequests {
         retryable.add(proposal);
       } else {
         if (outcome.failure() == Failure.BUSY && of.request instanceof Proposal) {
-          measurements.refusedByLeader();
+          measurements.failed("the leader is overloaded; see its status");
         }
         of.request.failed(outcome.exception(of.leader));
       }

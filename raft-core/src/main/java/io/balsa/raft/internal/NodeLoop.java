@@ -256,6 +256,7 @@ public final class NodeLoop {
 
   /** A node at rest has no ticks, so it would not notice these problems. */
   private void checkAtRest() {
+    clock.tick();
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
     } else if (hasMissedProblem()) {

@@ -64,6 +64,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     } catch (Throwable e) {
       release();
       future.fail(e);
+      if (e instanceof VirtualMachineError || e instanceof LinkageError) {
+        context.measurements().failed("a query threw " + e.getClass().getName());
+      }
       return true;
     }
     if (!isAllowed || !canComplete(appliedIndex)) {

@@ -80,7 +80,9 @@ final class RequestRouter {
     if (!log.leads() || isRefused) {
       refuse(from, proposal.id(), Failure.NOT_EXECUTED, "");
     } else if (proposal.command().length > settings.limits().commandBytes()) {
-      refuse(from, proposal.id(), Failure.REFUSED, tooLarge(proposal));
+      String reason = tooLarge(proposal);
+      context.measurements().failed(reason);
+      refuse(from, proposal.id(), Failure.REFUSED, reason);
     } else if (proposal.type() == EntryType.SESSION && !SessionEntry.isKnown(proposal.command())) {
       refuse(
           from,

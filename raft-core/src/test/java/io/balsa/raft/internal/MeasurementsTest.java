@@ -161,9 +161,10 @@ class MeasurementsTest {
     measurements.roleChanged(Role.LEADER, Role.FOLLOWER);
     measurements.roleChanged(Role.FOLLOWER, Role.CANDIDATE); // after a leadership transfer
     measurements.refused("overloaded");
-    measurements.refusedByLeader(); // the leader counts it
+    measurements.failed("the leader is overloaded"); // the leader counts it
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);
+    assertThat(texts()).containsExactly("a request failed: overloaded");
   }
 }

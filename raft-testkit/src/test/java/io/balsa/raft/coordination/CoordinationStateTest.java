@@ -4,6 +4,7 @@ import static io.balsa.raft.coordination.MapTable.ABSENT;
 import static io.balsa.raft.coordination.MapTable.ANY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
@@ -185,7 +186,10 @@ class CoordinationStateTest {
     }
     assertThat((long) written * large.length()).isBetween(60L << 20, (long) Limit.MAP_BYTES.max());
     CoordinationResult refused = put(ann, "k" + written, large, ANY);
-    assertThatThrownBy(refused::checkLimit)
+    List<String> reports = new ArrayList<>();
+
+    assertThat(catchThrowable(() -> refused.checkLimit(reports::add)))
+        .hasMessage(reports.get(0))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContaining("limit of 67,108,864 bytes in maps; remove entries");
     execute(ann, write("k0", null, ANY, Lifetime.UNLIMITED));

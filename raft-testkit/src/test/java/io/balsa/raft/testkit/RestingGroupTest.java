@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -47,6 +48,7 @@ class RestingGroupTest {
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
+  private Duration timeOfDayOffset = Duration.ZERO;
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
@@ -55,6 +57,11 @@ class RestingGroupTest {
         public long nanoTime() {
           onClock.run();
           return super.nanoTime();
+        }
+
+        @Override
+        public Instant timeOfDay() {
+          return super.timeOfDay().plus(timeOfDayOffset);
         }
       };
 
@@ -211,7 +218,8 @@ class RestingGroupTest {
 
   @Test
   void restHidesNoSeriesOfTimeouts() {
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 3; i++) {
+      assertThat(node.status().health().problem()).isEmpty();
       node.read(state -> 1).completeExceptionally(new TimeoutException());
       runFor(7);
       assertThat(node.isResting()).isTrue();
@@ -221,6 +229,35 @@ class RestingGroupTest {
     runFor(15);
     assertThat(node.status().health().problem()).isEmpty();
     assertThat(node.isResting()).isTrue();
+  }
+
+  /** Other exceptions of a query can be its normal result. */
+  @Test
+  void namesQueriesWithoutMemory() {
+    for (int i = 0; i < 8; i++) {
+      node.read(
+          state -> {
+            throw new OutOfMemoryError("on purpose");
+          });
+      node.read(
+          state -> {
+            throw new IllegalArgumentException("no such key");
+          });
+      runFor(1);
+    }
+    assertThat(node.status().health().problem())
+        .contains("a query threw java.lang.OutOfMemoryError");
+  }
+
+  @Test
+  void timerFiresInTimeAlthoughTheTimeOfDayWentBack() {
+    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
+    runFor(20);
+    timeOfDayOffset = Duration.ofMinutes(-1);
+    runFor(39);
+    assertThat(alarm.hasFired).isFalse();
+    runFor(4);
+    assertThat(alarm.hasFired).isTrue();
   }
 
   @Test

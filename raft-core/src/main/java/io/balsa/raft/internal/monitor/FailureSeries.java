@@ -11,12 +11,16 @@ final class FailureSeries {
   /** The duration of a series that is a problem, in election timeouts. */
   private static final int LASTING = 5;
 
+  /** The smallest number of failures that is a problem. */
+  private static final int MANY = 3;
+
   private final LongSupplier nanoTime;
   private final long lastingNanos;
 
   /** The time without a failure that ends a series. A caller may send one request at a time. */
   private final long gapNanos;
 
+  private long count;
   private long latestAt;
 
   /** The begin of the series, then the latest change of {@link #problem}. */
@@ -31,19 +35,24 @@ final class FailureSeries {
     gapNanos = requestTimeout.toNanos() + 2 * electionTimeout.toNanos();
   }
 
-  /** Adds a failure. The problem changes rarely, because each change calls the listeners. */
-  synchronized void add(String cause) {
+  /**
+   * Adds a failure, and returns whether it begins a series. The problem changes rarely, because
+   * each change calls the listeners.
+   */
+  synchronized boolean add(String cause) {
     long now = nanoTime.getAsLong();
     if (!continues(now)) {
       describedAt = now;
       problem = "";
+      count = 0;
       hasBegun = true;
     }
     latestAt = now;
-    if (now - describedAt >= lastingNanos) {
+    if (++count >= MANY && now - describedAt >= lastingNanos) {
       problem = "requests of this node keep failing: " + cause;
       describedAt = now;
     }
+    return count == 1;
   }
 
   private boolean continues(long now) {

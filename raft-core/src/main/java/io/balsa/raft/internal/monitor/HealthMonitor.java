@@ -186,8 +186,7 @@ public final class HealthMonitor {
     }
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
-    problem = both(problem, lag);
-    problem = problem.isEmpty() ? failureProblem : problem; // otherwise, they have a known cause
+    problem = both(problem, both(lag, failureProblem));
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 

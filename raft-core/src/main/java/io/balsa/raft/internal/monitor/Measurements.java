@@ -121,12 +121,14 @@ public final class Measurements {
   /** This node has refused a request because of overload. Thread-safe. */
   public void refused(String reason) {
     refusals.getAndIncrement();
-    failures.add(reason);
+    failed(reason);
   }
 
-  /** The leader has refused and counted a command of this node because of overload. */
-  public void refusedByLeader() {
-    failures.add("the leader is overloaded; see its status");
+  /** A valid request has failed for another reason than its timeout. Thread-safe. */
+  public void failed(String reason) {
+    if (failures.add(reason)) {
+      report(Kind.NO_RESULT, 0, () -> "a request failed: " + reason);
+    }
   }
 
   public void storageFailed() {

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clock that a leader writes into entries. The clock continues from the log time of the last
- * applied entry, at the speed of the leader's monotonic clock.
+ * The clock that a leader writes into entries. Thread-safe. The clock continues from the log time
+ * of the last applied entry, at the speed of the leader's monotonic clock.
  *
  * <ul>
  *   <li>It does not compare clocks of different machines. The time of day only confirms a pause or
@@ -57,29 +57,32 @@ public final class LogClock {
     return passedNanos < 0 && passedNanos >= -TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** Advances the clock. Called periodically, except during a rest. */
-  public void tick() {
+  /**
+   * Advances the clock. Called periodically, also during a rest, so that a step of the time of day
+   * costs only one period.
+   */
+  public synchronized void tick() {
     long now = nanoTime.getAsLong();
     if (isJitter(now - readAt)) {
       return;
     }
     long passed = Math.max(0, now - readAt); // a faulty clock can go back
     long ofDay = millisOfDay.getAsLong();
-    long confirmed =
-        Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay), maxPauseNanos / 10);
+    long confirmed = // the time of day is rounded to milliseconds
+        Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay + 1), maxPauseNanos / 10);
     passedNanos += Math.min(passed, isResting ? confirmed : Math.min(confirmed, maxPauseNanos));
     readAt = now;
     readAtOfDay = ofDay;
   }
 
   /** Begins or ends a rest of the group, which is no pause. */
-  public void setResting(boolean resting) {
+  public synchronized void setResting(boolean resting) {
     tick();
     isResting = resting;
   }
 
   /** Returns the log time for the leader of a term, in milliseconds. */
-  public long now(long leaderTerm) {
+  public synchronized long now(long leaderTerm) {
     tick();
     long applied = logTime.getAsLong();
     if (leaderTerm != term || applied > current()) {

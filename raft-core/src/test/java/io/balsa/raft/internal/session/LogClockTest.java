@@ -30,7 +30,7 @@ class LogClockTest {
     pass(2000);
     nanos += TimeUnit.SECONDS.toNanos(60);
     clock.setResting(false);
-    assertThat(clock.now(2)).isEqualTo(7_100);
+    assertThat(clock.now(2)).isEqualTo(7_101);
   }
 
   @Test

@@ -96,7 +96,8 @@ final class Acquisition {
             case DONE -> grant(session, claim, claim);
             case WAITING -> awaitTurn(session, claim);
             case CONFLICT -> result.complete(null);
-            case FULL -> result.completeExceptionally(response.limitException());
+            case FULL ->
+                result.completeExceptionally(response.limitException(sender.access()::report));
           }
         });
   }

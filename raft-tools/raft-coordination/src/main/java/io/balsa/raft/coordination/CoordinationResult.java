@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.NotExecutedException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * The result of a {@link CoordinationCommand}.
@@ -62,23 +63,25 @@ record CoordinationResult(Status status, long value) {
    *
    * @throws NotExecutedException if a limit has refused the command
    */
-  CoordinationResult checkLimit() {
+  CoordinationResult checkLimit(Consumer<String> report) {
     if (status == Status.FULL) {
-      throw limitException();
+      throw limitException(report);
     }
     return this;
   }
 
-  /** Returns the exception for a command that was refused because of a limit. */
-  NotExecutedException limitException() {
+  /** Returns the exception for a command that was refused because of a limit, and reports it. */
+  NotExecutedException limitException(Consumer<String> report) {
     Limit limit = LIMITS[(int) value];
-    return NotExecutedException.overload(
+    String reason =
         String.format(
             Locale.ROOT,
             "the cluster has reached its limit of %,d %s; %s",
             limit.max,
             limit.resource,
-            limit.remedy));
+            limit.remedy);
+    report.accept(reason);
+    return NotExecutedException.overload(reason);
   }
 
   byte[] encode() {

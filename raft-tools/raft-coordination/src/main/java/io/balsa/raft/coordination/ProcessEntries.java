@@ -87,7 +87,7 @@ final class ProcessEntries {
     return compose(
         open.execute(new Write(entry.get(0), List.of(change))),
         result -> {
-          if (result.checkLimit().status() == Status.CONFLICT) {
+          if (result.checkLimit(sender.access()::report).status() == Status.CONFLICT) {
             sessions.remove(open.id()); // a later change of this process has this session
             return resolve(entry, change, sessions);
           }

@@ -150,7 +150,7 @@ final class RequestSender {
 
   /** Executes a command that needs no session of this process. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
-    return map(command.send(access::propose), CoordinationResult::checkLimit);
+    return map(command.send(access::propose), result -> result.checkLimit(access::report));
   }
 
   /** Executes the changes of a map. */
@@ -165,7 +165,7 @@ final class RequestSender {
     return map(
         open.execute(write),
         result -> {
-          record(write, result.checkLimit());
+          record(write, result.checkLimit(access::report));
           if (!open.isOpen()) { // perhaps before the entry was recorded
             sessionEnded();
           }
