@@ -32,7 +32,7 @@ public class MeasurementBenchmark {
   public void setUp() {
     Duration timeout = Duration.ofDays(1); // no command is slow
     EventRecorder events = new EventRecorder("n1", Instant::now, text -> true);
-    measurements = new Measurements(events, timeout, timeout, System::nanoTime);
+    measurements = new Measurements(events, timeout, System::nanoTime);
     times = new CommitTimes(measurements.now());
     times.syncedAt = times.appendedAt;
     times.committedAt = times.appendedAt;

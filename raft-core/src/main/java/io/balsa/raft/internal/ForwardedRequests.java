@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Failure;
@@ -116,10 +117,11 @@ final class ForwardedRequests {
           && of.request instanceof Proposal proposal) {
         retryable.add(proposal);
       } else {
-        if (outcome.failure() == Failure.BUSY && of.request instanceof Proposal) {
-          measurements.failed("the leader is overloaded; see its status");
+        RaftException why = outcome.exception(of.leader);
+        if (why instanceof NotExecutedException && of.request instanceof Proposal) {
+          measurements.failed(why.getMessage());
         }
-        of.request.failed(outcome.exception(of.leader));
+        of.request.failed(why);
       }
     }
     return retryable;

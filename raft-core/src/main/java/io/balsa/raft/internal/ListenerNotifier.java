@@ -7,6 +7,7 @@ import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.TaskListener;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,6 +31,16 @@ public final class ListenerNotifier {
       Optional<NodeId> leader,
       Configuration configuration,
       NodeStatus.Health health) {}
+
+  private static final String NO_MEMORY =
+      "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
+          + " listener again until it succeeds";
+
+  private static final String STILL_RUNS =
+      "a task still runs two election timeouts after the end of its leadership or lock, so it"
+          + " may run beside the next one, and cannot start again here. See the stack of the thread"
+          + " that the log names; a LeaderTask has thread balsa-leader-task. Let the task return"
+          + " after an interrupt";
 
   private final EventRecorder events;
   private final Executor callbacks;
@@ -92,24 +103,19 @@ public final class ListenerNotifier {
    */
   String tick(long ticks, long limit) {
     boolean isStopping = false;
-    for (int i = 0; i < recipients.size(); i++) {
-      if (recipients.get(i).hasFailed) {
-        return "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
-            + " listener again until it succeeds";
+    List<String> problems = new ArrayList<>(0);
+    for (Recipient recipient : recipients) {
+      String problem = recipient.hasFailed ? NO_MEMORY : recipient.taskProblem();
+      if (!problem.isEmpty() && !problems.contains(problem)) {
+        problems.add(problem);
       }
-      String problem = recipients.get(i).taskProblem();
-      if (!problem.isEmpty()) {
-        return problem;
-      }
-      isStopping |= recipients.get(i).isStopping();
+      isStopping |= recipient.isStopping();
     }
     ticksStopping = isStopping ? ticksStopping + ticks : 0;
-    return ticksStopping < limit
-        ? ""
-        : "a task still runs two election timeouts after the end of its leadership or lock, so it"
-            + " may run beside the next one, and cannot start again here. See the stack of the thread"
-            + " that the log names; a LeaderTask has thread balsa-leader-task. Let the task return"
-            + " after an interrupt";
+    if (ticksStopping >= limit) {
+      problems.add(STILL_RUNS);
+    }
+    return problems.isEmpty() ? "" : String.join("; ", problems);
   }
 
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */

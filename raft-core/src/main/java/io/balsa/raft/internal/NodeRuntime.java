@@ -103,9 +103,7 @@ public final class NodeRuntime {
     events =
         new EventRecorder(settings.node(), environment::timeOfDay, environment::permitsLogLine);
     budget = new ByteBudget(limits.proposedBytes());
-    measurements =
-        new Measurements(
-            events, settings.electionTimeout(), settings.requestTimeout(), environment::nanoTime);
+    measurements = new Measurements(events, settings.electionTimeout(), environment::nanoTime);
     Duration tick = Duration.ofNanos(settings.tickNanos());
     loopRunner = settings.transport().runner(environment, settings.threadName("loop"), tick);
     writerRunner = environment.runner(settings.threadName("log"), 0);

@@ -6,6 +6,7 @@ import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.internal.monitor.LatencyRecorder;
 import io.balsa.raft.spi.ServiceFuture;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -64,8 +65,8 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     } catch (Throwable e) {
       release();
       future.fail(e);
-      if (e instanceof VirtualMachineError || e instanceof LinkageError) {
-        context.measurements().failed("a query threw " + e.getClass().getName());
+      if (isFault(e) || isFault(e.getCause())) {
+        context.measurements().failed("a query threw " + e);
       }
       return true;
     }
@@ -127,6 +128,13 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   void failed(RaftException why) {
     release();
     future.fail(why);
+  }
+
+  /** Returns whether the process has a fault. Other exceptions can be the result of a query. */
+  private static boolean isFault(Throwable e) {
+    return e instanceof VirtualMachineError
+        || e instanceof LinkageError
+        || e instanceof IOException;
   }
 
   /** Fails the request because of overload. */

@@ -23,8 +23,7 @@ class MeasurementsTest {
   private final ByteBudget budget = new ByteBudget(1 << 20);
   private long millis;
   private final Measurements measurements =
-      new Measurements(
-          events, Duration.ofSeconds(1), Duration.ofSeconds(10), () -> millis * 1_000_000);
+      new Measurements(events, Duration.ofSeconds(1), () -> millis * 1_000_000);
 
   private final RequestContext context =
       new RequestContext(budget, new LongAccumulator(Math::max, 0), Runnable::run, measurements);

@@ -28,8 +28,7 @@ final class TestSettings {
   }
 
   static Measurements measurements() {
-    return new Measurements(
-        events(), Duration.ofSeconds(1), Duration.ofSeconds(10), System::nanoTime);
+    return new Measurements(events(), Duration.ofSeconds(1), System::nanoTime);
   }
 
   static DiskMonitor disk(LongSupplier nanoTime) {

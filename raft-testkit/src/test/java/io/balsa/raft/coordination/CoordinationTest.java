@@ -211,9 +211,27 @@ class CoordinationTest {
               grant -> {
                 throw failure.getConstructor().newInstance();
               });
-      while (!nodes.get(0).status().health().problem().contains("election e threw")) {
-        nodes.get(0).read(state -> 0).get();
-      }
+      awaitProblem("election e threw");
+    }
+  }
+
+  @Test
+  void statusNamesAWatchWithoutMemory() throws Exception {
+    try (Coordination local = Coordination.of(nodes.get(0))) {
+      local
+          .map("m")
+          .watch(
+              (key, entry) -> {
+                throw new OutOfMemoryError("on purpose");
+              });
+      local.map("m").put("key", "value").get();
+      awaitProblem("the watch of the map m");
+    }
+  }
+
+  private void awaitProblem(String text) throws Exception {
+    while (!nodes.get(0).status().health().problem().contains(text)) {
+      nodes.get(0).read(state -> 0).get();
     }
   }
 

@@ -293,7 +293,8 @@ class MissingResultsTest {
       resume();
     }
     assertThat(leader.status().health().problem()).contains("keep failing", "is overloaded");
-    assertThat(follower.status().health().problem()).contains("the leader is overloaded");
+    assertThat(follower.status().health().problem())
+        .contains("keep failing: leader", "is overloaded");
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -233,11 +234,11 @@ class RestingGroupTest {
 
   /** Other exceptions of a query can be its normal result. */
   @Test
-  void namesQueriesWithoutMemory() {
+  void namesQueriesThatLackAResource() {
     for (int i = 0; i < 8; i++) {
       node.read(
           state -> {
-            throw new OutOfMemoryError("on purpose");
+            throw new UncheckedIOException(new IOException("Too many open files"));
           });
       node.read(
           state -> {
@@ -245,8 +246,7 @@ class RestingGroupTest {
           });
       runFor(1);
     }
-    assertThat(node.status().health().problem())
-        .contains("a query threw java.lang.OutOfMemoryError");
+    assertThat(node.status().health().problem()).contains("a query threw", "Too many open files");
   }
 
   @Test
@@ -306,7 +306,7 @@ class RestingGroupTest {
         new TaskListener() {
           @Override
           public boolean isStopping() {
-            return false;
+            return hasFailed.get();
           }
 
           @Override
@@ -316,8 +316,8 @@ class RestingGroupTest {
         });
     runFor(20);
     hasFailed.set(true);
-    runFor(3);
-    assertThat(node.status().health().problem()).isEqualTo("the task has failed");
+    runFor(5);
+    assertThat(node.status().health().problem()).contains("the task has failed", "still runs");
   }
 
   /** For example, the node has no file descriptor for the connection of the leader. */

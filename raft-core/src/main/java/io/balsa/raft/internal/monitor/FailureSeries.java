@@ -14,10 +14,14 @@ final class FailureSeries {
   /** The smallest number of failures that is a problem. */
   private static final int MANY = 3;
 
+  /**
+   * The pause that ends a series, in election timeouts. A caller may send one request at a time,
+   * which has a timeout of 10 by default.
+   */
+  private static final int GAP = 12;
+
   private final LongSupplier nanoTime;
   private final long lastingNanos;
-
-  /** The time without a failure that ends a series. A caller may send one request at a time. */
   private final long gapNanos;
 
   private long count;
@@ -29,10 +33,10 @@ final class FailureSeries {
   private volatile boolean hasBegun;
   private String problem = "";
 
-  FailureSeries(LongSupplier nanoTime, Duration electionTimeout, Duration requestTimeout) {
+  FailureSeries(LongSupplier nanoTime, Duration electionTimeout) {
     this.nanoTime = nanoTime;
     lastingNanos = LASTING * electionTimeout.toNanos();
-    gapNanos = requestTimeout.toNanos() + 2 * electionTimeout.toNanos();
+    gapNanos = GAP * electionTimeout.toNanos();
   }
 
   /**

@@ -66,16 +66,11 @@ public final class Measurements {
    *
    * @param events logs and keeps the events of the node
    * @param electionTimeout the shortest election timeout
-   * @param requestTimeout the default timeout of requests
    * @param nanoTime returns the value of the monotonic clock
    */
-  public Measurements(
-      EventRecorder events,
-      Duration electionTimeout,
-      Duration requestTimeout,
-      LongSupplier nanoTime) {
+  public Measurements(EventRecorder events, Duration electionTimeout, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    failures = new FailureSeries(nanoTime, electionTimeout, requestTimeout);
+    failures = new FailureSeries(nanoTime, electionTimeout);
     long timeout = electionTimeout.toNanos();
     slowNanos = timeout / 2;
     this.events = events;

@@ -67,15 +67,18 @@ public final class Election {
     }
   }
 
-  /** Only {@link Coordination#close} ends the candidacy, whatever the task throws. */
-  private void run(Grant.Task task, Grant grant) throws Exception {
+  /** An exception of the task says nothing about the election, even if it is an interrupt. */
+  private void run(Grant.Task task, Grant grant) {
     try {
       task.run(grant);
-    } catch (ClosedException | InterruptedException e) {
-      if (coordination.isClosed()) {
-        throw e;
+    } catch (Throwable e) {
+      if (grant.isValid() && !coordination.isClosed()) {
+        LOG.error("the task of the election {} failed; another candidate is elected", name, e);
+        String problem = "the task of the election " + name + " threw an exception; see the log";
+        coordination.sender().access().report(problem);
+      } else {
+        LOG.debug("the task of the election {} has ended after its loss", name, e);
       }
-      throw new IllegalStateException("the task was interrupted, or has used a closed object", e);
     }
   }
 
@@ -87,11 +90,7 @@ public final class Election {
     } catch (GrantLostException e) {
       LOG.info("this process has lost the election {}, and becomes a candidate again", name);
     } catch (Throwable e) {
-      LOG.error("the task of the election {} failed; another candidate is elected", name, e);
-      coordination
-          .sender()
-          .access()
-          .report("the task of the election " + name + " threw an exception; see the log");
+      LOG.error("this process could not take part in the election {}; trying again", name, e);
     }
   }
 }

@@ -47,6 +47,10 @@ public final class MapWatch implements AutoCloseable {
   private final CompletableFuture<@Nullable Void> listed = new CompletableFuture<>();
   private final CallbackGuard guard = new CallbackGuard(this::onError);
   private volatile boolean isListed;
+
+  /** Whether an error has ended the latest attempt. */
+  private volatile boolean isRepeating;
+
   private volatile boolean isClosed;
 
   MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
@@ -94,6 +98,7 @@ public final class MapWatch implements AutoCloseable {
             onFailed(failure);
           } else {
             report(changes);
+            isRepeating = false;
             awaitChange();
           }
         });
@@ -104,7 +109,12 @@ public final class MapWatch implements AutoCloseable {
 
   /** For example, there is no memory for a part of the listing. */
   private void onError(Throwable error) {
-    LOG.error("the watch of the map {} could not report all changes; trying again", map, error);
+    String problem = "the watch of the map " + map + " could not report all changes; trying again";
+    if (!isRepeating) {
+      LOG.error(problem, error);
+    }
+    isRepeating = true;
+    sender.access().report(problem);
     sender.access().schedule(RequestSender.RETRY_DELAY, this::start);
   }
 
