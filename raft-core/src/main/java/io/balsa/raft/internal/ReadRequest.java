@@ -26,6 +26,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   /** The approximate memory of a waiting read, in bytes. */
   static final long BYTES = 256;
 
+  /** The causes of an exception can be a cycle. */
+  private static final int MAX_CAUSES = 8;
+
   final RequestFuture<T> future;
 
   /** Whether only a quorum can confirm this read. */
@@ -65,9 +68,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     } catch (Throwable e) {
       release();
       future.fail(e);
-      if (isFault(e) || isFault(e.getCause())) {
-        context.measurements().failed("a query threw " + e);
-      }
+      reportFault(e);
       return true;
     }
     if (!isAllowed || !canComplete(appliedIndex)) {
@@ -130,11 +131,18 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
-  /** Returns whether the process has a fault. Other exceptions can be the result of a query. */
-  private static boolean isFault(Throwable e) {
-    return e instanceof VirtualMachineError
-        || e instanceof LinkageError
-        || e instanceof IOException;
+  /** Reports a fault of the process. Other exceptions can be the normal result of a query. */
+  private void reportFault(Throwable thrown) {
+    Throwable e = thrown;
+    for (int i = 0; i < MAX_CAUSES && e != null && !(e instanceof IllegalArgumentException); i++) {
+      if (e instanceof VirtualMachineError
+          || e instanceof LinkageError
+          || e instanceof IOException) {
+        context.measurements().failed("a query threw " + e);
+        return;
+      }
+      e = e.getCause();
+    }
   }
 
   /** Fails the request because of overload. */

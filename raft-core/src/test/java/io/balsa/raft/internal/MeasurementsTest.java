@@ -110,6 +110,14 @@ class MeasurementsTest {
   }
 
   @Test
+  void slowRequestsHideNoFailure() {
+    millis = 1000;
+    measurements.completedRead(measurements.read, 0, 17);
+    measurements.refused("overloaded");
+    assertThat(texts()).hasSize(2);
+  }
+
+  @Test
   void commandIsMeasuredInEachPart() {
     Proposal command = commit(10, 15, 30);
     millis = 70;

@@ -209,6 +209,9 @@ class CoordinationTest {
           .election("e")
           .whenElected(
               grant -> {
+                if (failure == IllegalStateException.class) {
+                  grant.close();
+                }
                 throw failure.getConstructor().newInstance();
               });
       awaitProblem("election e threw");

@@ -238,15 +238,20 @@ class RestingGroupTest {
     for (int i = 0; i < 8; i++) {
       node.read(
           state -> {
-            throw new UncheckedIOException(new IOException("Too many open files"));
-          });
-      node.read(
-          state -> {
-            throw new IllegalArgumentException("no such key");
+            throw new IllegalStateException(
+                new UncheckedIOException(new IOException("Too many open files")));
           });
       runFor(1);
     }
     assertThat(node.status().health().problem()).contains("a query threw", "Too many open files");
+    for (int i = 0; i < 15; i++) {
+      node.read(
+          state -> {
+            throw new IllegalArgumentException("malformed query", new IOException("no key"));
+          });
+      runFor(1);
+    }
+    assertThat(node.status().health().problem()).isEmpty();
   }
 
   @Test

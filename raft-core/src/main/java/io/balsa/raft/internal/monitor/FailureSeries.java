@@ -15,8 +15,8 @@ final class FailureSeries {
   private static final int MANY = 3;
 
   /**
-   * The pause that ends a series, in election timeouts. A caller may send one request at a time,
-   * which has a timeout of 10 by default.
+   * The pause that ends a series, in election timeouts or seconds, whichever is longer. A caller
+   * may send one request at a time, which has a timeout of 10 by default.
    */
   private static final int GAP = 12;
 
@@ -36,7 +36,7 @@ final class FailureSeries {
   FailureSeries(LongSupplier nanoTime, Duration electionTimeout) {
     this.nanoTime = nanoTime;
     lastingNanos = LASTING * electionTimeout.toNanos();
-    gapNanos = GAP * electionTimeout.toNanos();
+    gapNanos = GAP * Math.max(electionTimeout.toNanos(), Duration.ofSeconds(1).toNanos());
   }
 
   /**

@@ -56,7 +56,11 @@ public final class Measurements {
   private final long slowNanos;
   private final EventRecorder events;
   private final long pauseNanos;
-  private final AtomicLong nextReportAt;
+
+  /** Separate pauses, so that slow requests do not hide failed ones. */
+  private final AtomicLong nextSlowAt;
+
+  private final AtomicLong nextFailureAt;
 
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
@@ -75,7 +79,8 @@ public final class Measurements {
     slowNanos = timeout / 2;
     this.events = events;
     pauseNanos = PAUSE * timeout;
-    nextReportAt = new AtomicLong(now());
+    nextSlowAt = new AtomicLong(now());
+    nextFailureAt = new AtomicLong(now());
   }
 
   /** Returns the value of the monotonic clock. */
@@ -237,6 +242,7 @@ public final class Measurements {
   /** Reports slow requests, with a pause after each report. The counter contains all of them. */
   private void report(Kind kind, long index, Supplier<String> text) {
     long now = now();
+    AtomicLong nextReportAt = kind == Kind.SLOW_REQUEST ? nextSlowAt : nextFailureAt;
     long due = nextReportAt.get();
     if (now - due >= 0 && nextReportAt.compareAndSet(due, now + pauseNanos)) {
       events.record(Level.WARN, kind, index, index, text.get());

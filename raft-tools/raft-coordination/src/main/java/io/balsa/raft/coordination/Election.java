@@ -72,7 +72,7 @@ public final class Election {
     try {
       task.run(grant);
     } catch (Throwable e) {
-      if (grant.isValid() && !coordination.isClosed()) {
+      if ((grant.isValid() || grant.isClosed()) && !coordination.isClosed()) {
         LOG.error("the task of the election {} failed; another candidate is elected", name, e);
         String problem = "the task of the election " + name + " threw an exception; see the log";
         coordination.sender().access().report(problem);

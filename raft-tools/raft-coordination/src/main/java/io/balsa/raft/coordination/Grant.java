@@ -101,6 +101,11 @@ public final class Grant implements AutoCloseable {
     }
   }
 
+  /** Returns whether the holder has closed this grant before any loss. */
+  synchronized boolean isClosed() {
+    return state == State.CLOSED;
+  }
+
   private long nanosLeft() {
     return endTimer == null ? Long.MAX_VALUE : end - session.access().nanoTime();
   }

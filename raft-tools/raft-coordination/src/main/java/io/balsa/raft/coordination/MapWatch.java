@@ -171,6 +171,7 @@ public final class MapWatch implements AutoCloseable {
       throw e; // else a local copy would lack the change for ever
     } catch (Throwable e) {
       LOG.error("the listener of the map {} failed for the key {}", map, key, e);
+      sender.access().report("the listener of the map " + map + " threw an exception; see the log");
     }
     if (entry == null) {
       reported.remove(key);
