@@ -125,7 +125,8 @@ public interface StateMachine {
    * @param image the bytes that the {@link SnapshotWriter} wrote; need not be closed. If other
    *     threads read the state, read the image to its end before you change the state.
    * @throws IOException if {@code image} throws it or has an unknown format. The exception stops
-   *     the node, because its state is not known any more.
+   *     the node, because its state is not known any more. A failed read also stops the node if
+   *     this method ignores it, as {@link java.util.Scanner} does.
    */
   void restore(InputStream image) throws IOException;
 }

@@ -320,6 +320,22 @@ final class ReplicatedStateMachine {
                   + ". Restore the state that belongs to this log,")
               + " or start the node with an empty state and an empty log");
     }
-    machine.restore(snapshot);
+    restoreMachine(new SnapshotInput(snapshot));
+  }
+
+  private void restoreMachine(SnapshotInput image) throws IOException {
+    machine.restore(image);
+    if (image.failure() == null) {
+      return;
+    }
+    String problem = "restore(...) has ignored a failed read, so the state is incomplete: ";
+    if (isOnDisk()) { // a restart would continue with this state
+      throw new SuspendedException(
+          NodeStatus.State.DIVERGED,
+          problem
+              + image.failure()
+              + ". Start the node with an empty state and an empty directory");
+    }
+    throw new IOException(problem + image.failure(), image.failure());
   }
 }

@@ -182,11 +182,22 @@ final class SnapshotWorker {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
+      checkRunning();
+      out.write(bytes, offset, length);
+      written.addAndGet(length);
+    }
+
+    /** Fails, too, because a {@code PrintStream} hides the failure of a write. */
+    @Override
+    public void flush() throws IOException {
+      checkRunning();
+      out.flush();
+    }
+
+    private void checkRunning() throws IOException {
       if (stopped) {
         throw new InterruptedIOException("the node is closed");
       }
-      out.write(bytes, offset, length);
-      written.addAndGet(length);
     }
 
     /** The state machine may close its stream. The snapshot is complete only after that. */

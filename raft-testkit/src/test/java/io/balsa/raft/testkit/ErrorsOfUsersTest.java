@@ -25,10 +25,14 @@ import io.balsa.raft.testkit.TestCluster.Counter;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -36,6 +40,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -487,6 +493,89 @@ class ErrorsOfUsersTest {
         };
     try (RaftNode<?> node = builder(counter, FileStorage.open(dir.resolve("n1"))).start()) {
       awaitFailure(node, "could not restore");
+    }
+  }
+
+  /** Like {@code Scanner} and {@code PrintStream}, this state machine ignores I/O errors. */
+  private static class Careless extends Counter {
+    private static final byte[] BLOCK = new byte[1 << 16];
+
+    final CountDownLatch writing = new CountDownLatch(2);
+    long blocks = 3;
+
+    @Override
+    public SnapshotWriter snapshot() {
+      return out -> {
+        PrintStream print = new PrintStream(out);
+        for (long i = 0; i < blocks && !print.checkError() && !Thread.interrupted(); i++) {
+          print.writeBytes(BLOCK);
+          writing.countDown();
+          LockSupport.parkNanos(10_000_000); // the disk of the test is in memory
+        }
+      };
+    }
+
+    @Override
+    public void restore(InputStream image) {
+      new Scanner(image, StandardCharsets.UTF_8).tokens().forEach(token -> {});
+    }
+  }
+
+  private void writeCorruptSnapshot() throws Exception {
+    try (RaftNode<?> node = alone(new Careless())) {
+      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.snapshot().get(2, TimeUnit.MINUTES);
+    }
+    try (Stream<Path> files = Files.walk(dir)) {
+      Path file = files.filter(path -> path.toString().endsWith(".snap")).findAny().orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[bytes.length - 1] ^= 1;
+      Files.write(file, bytes);
+    }
+  }
+
+  @Test
+  void ignoredReadErrorOfRestoreFailsNode() throws Exception {
+    writeCorruptSnapshot();
+    try (RaftNode<?> node = builder(new Careless(), FileStorage.open(dir.resolve("n1"))).start()) {
+      Await.until("it is ready or has failed", node.ready()::isDone);
+      assertThat(node.ready()).isCompletedExceptionally();
+      awaitFailure(node, "checksum mismatch");
+    }
+  }
+
+  /** After a restart, the incomplete state would count as complete. */
+  @Test
+  void ignoredReadErrorKeepsStateOnDiskOutOfService() throws Exception {
+    writeCorruptSnapshot();
+    for (long appliedIndex : List.of(0L, 3L)) {
+      Counter onDisk =
+          new Careless() {
+            @Override
+            public long appliedIndex() {
+              return appliedIndex;
+            }
+          };
+      try (RaftNode<?> node = builder(onDisk, FileStorage.open(dir.resolve("n1"))).start()) {
+        Await.until("it is ready or has failed", node.ready()::isDone);
+        assertThat(node.ready()).isCompletedExceptionally();
+        Await.until("diverged", () -> node.status().health().state() == NodeStatus.State.DIVERGED);
+        assertThat(node.status().health().problem()).contains("checksum mismatch", "empty state");
+      }
+    }
+  }
+
+  @Test
+  void snapshotThatIgnoresTheShutdownIsNotPublished() throws Exception {
+    Careless endless = new Careless();
+    endless.blocks = Long.MAX_VALUE;
+    try (RaftNode<?> node = alone(endless)) {
+      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.snapshot();
+      endless.writing.await();
+    }
+    try (RaftNode<?> node = alone(new Careless())) {
+      assertThat(node.status().snapshotIndex()).isZero();
     }
   }
 
