@@ -6,7 +6,6 @@ import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.internal.monitor.LatencyRecorder;
 import io.balsa.raft.spi.ServiceFuture;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -131,13 +130,13 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
-  /** Reports a fault of the process. Other exceptions can be the normal result of a query. */
+  /**
+   * Reports errors and checked exceptions. A runtime exception can be the normal result of a query.
+   */
   private void reportFault(Throwable thrown) {
     Throwable e = thrown;
     for (int i = 0; i < MAX_CAUSES && e != null && !(e instanceof IllegalArgumentException); i++) {
-      if (e instanceof VirtualMachineError
-          || e instanceof LinkageError
-          || e instanceof IOException) {
+      if (!(e instanceof RuntimeException)) {
         context.measurements().failed("a query threw " + e);
         return;
       }

@@ -12,6 +12,7 @@ import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -295,6 +296,23 @@ class MissingResultsTest {
     assertThat(leader.status().health().problem()).contains("keep failing", "is overloaded");
     assertThat(follower.status().health().problem())
         .contains("keep failing: leader", "is overloaded");
+  }
+
+  @Test
+  void transfersOfTheLeadershipHideNoFailingQueries() {
+    for (int i = 0; i < 7; i++) {
+      leader.read(
+          state -> {
+            throw new UncheckedIOException(new IOException("Input/output error"));
+          });
+      runFor(1000);
+      hangs = name -> name.endsWith("-log"); // the election lasts for some ticks
+      leader.transferLeadership();
+      runFor(100);
+      resume();
+    }
+    runFor(100);
+    assertThat(leader.status().health().problem()).contains("Input/output error");
   }
 
   @Test

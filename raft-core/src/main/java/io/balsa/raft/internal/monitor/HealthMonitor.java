@@ -103,7 +103,9 @@ public final class HealthMonitor {
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
     Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
-    if (status.leader() == null || status.health().state() != NodeStatus.State.OK) {
+    boolean lacksLeader =
+        status.leader() == null && status.lag().compareTo(status.electionTimeout()) >= 0;
+    if (lacksLeader || status.health().state() != NodeStatus.State.OK) {
       failures.end(); // the status has a better explanation
     }
     failureProblem = logBegin(Kind.NO_RESULT, failureProblem, failures.problem());
