@@ -115,9 +115,8 @@ final class GroupRest {
    * transfer its leadership.
    */
   private long nanosToWork(OpenLog log) {
-    long millis = context.applier().state.nextTimer() - log.logTime();
     long ticks = Math.min(log.raft.ticksToTransfer(), LONGEST_NANOS / tickNanos);
-    return Math.min(Duration.ofMillis(millis).toNanos(), ticks * tickNanos);
+    return Math.min(Duration.ofMillis(log.millisToTimer()).toNanos(), ticks * tickNanos);
   }
 
   private Set<NodeId> unreachable() {

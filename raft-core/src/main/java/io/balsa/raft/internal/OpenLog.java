@@ -160,6 +160,12 @@ final class OpenLog extends LogState {
     return clock.now(raft.term());
   }
 
+  /** Returns the time until this leader must append a timer entry. */
+  long millisToTimer() {
+    long now = logTime();
+    return context.applier().state.nextTimer(clock.ledSince()) - now;
+  }
+
   @Override
   void step(Event event) {
     raft.step(event);

@@ -101,10 +101,7 @@ final class ReplicaCoordinator {
 
   /** Appends a timer entry when a session expires or a timer of the state machine is due. */
   private void appendTimer(OpenLog log) {
-    if (log.leads()
-        && log.raft.term() == term
-        && hasApplied()
-        && state.nextTimer() <= log.logTime()) {
+    if (log.leads() && log.raft.term() == term && hasApplied() && log.millisToTimer() <= 0) {
       append(log, EntryType.TIMER, NOTHING, Completion.NONE);
     }
   }

@@ -42,6 +42,7 @@ final class ReplicatedStateMachine {
   /** A timer entry follows after this part of the time until the next timer, within the limits. */
   private static final int STEPS = 4;
 
+  private static final long FIRST_STEP_MILLIS = 1000;
   private static final long MIN_STEP_MILLIS = 10_000;
   private static final long MAX_STEP_MILLIS = 600_000;
 
@@ -196,12 +197,19 @@ final class ReplicatedStateMachine {
   /**
    * Returns the log time at which a timer entry is due, in milliseconds; thread-safe. An idle
    * leader also writes such entries earlier, because the next leader continues from the last one.
+   * While a timer or session waits, the first intervals of a leader grow from one second. So they
+   * end although each leader fails soon.
+   *
+   * @param ledSince the log time at which the leader began
    */
-  long nextTimer() {
+  long nextTimer(long ledSince) {
     long expiry = sessions.nextExpiry();
     long due = timers.nextDue();
     long time = logTime;
     long step = Math.max(MIN_STEP_MILLIS, Math.min((due - time) / STEPS, MAX_STEP_MILLIS));
+    if (Math.min(due, expiry) != TimerQueue.NEVER) {
+      step = Math.min(step, Math.max(FIRST_STEP_MILLIS, time - ledSince));
+    }
     return Math.min(Math.min(due, time + step), expiry == TimerQueue.NEVER ? expiry : expiry + 1);
   }
 

@@ -7,6 +7,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log time of an idle cluster follows the real time, also if its leaders change or pause. */
 class LogTimeTest {
@@ -27,6 +30,7 @@ class LogTimeTest {
   private final TurnEnvironment turns = new TurnEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
+  private final Path dir = TestStorage.newDisk();
   private long setAt;
   private boolean hasFired;
   private Instant logTime = Instant.EPOCH;
@@ -41,21 +45,30 @@ class LogTimeTest {
       }
       return null;
     }
+
+    @Override
+    public void sessionsEnded(CommandContext context, List<Long> sessions) {
+      hasFired = true;
+    }
   }
 
   @BeforeEach
   void start() throws IOException {
     for (String id : IDS) {
-      nodes.add(
-          RaftNode.builder(id, new Alarm())
-              .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
-              .storage(TestStorage.inMemory())
-              .transport(network.transport())
-              .environment(turns)
-              .start());
+      start(id);
     }
     turns.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
     setAt = turns.nanoTime();
+  }
+
+  private void start(String id) throws IOException {
+    nodes.add(
+        RaftNode.builder(id, new Alarm())
+            .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
+            .storage(TestStorage.open(dir.resolve(id), 1 << 20))
+            .transport(network.transport())
+            .environment(turns)
+            .start());
   }
 
   @AfterEach
@@ -107,14 +120,38 @@ class LogTimeTest {
     assertThat(secondsUntilTimerWith(transfer)).isBetween(TIMER_SECONDS - 1, TIMER_SECONDS + 2);
   }
 
-  @Test
-  void timerFiresAlthoughLeadersKeepFailing() {
+  @ParameterizedTest
+  @CsvSource({"20000, 2", "6000, 3"})
+  void timerFiresAlthoughLeadersKeepFailing(long millisOfLeader, int factor) {
     Runnable failure =
         () -> {
-          runFor(20_000);
+          runFor(millisOfLeader);
           loseLeader();
         };
-    assertThat(secondsUntilTimerWith(failure)).isBetween(TIMER_SECONDS, 2 * TIMER_SECONDS);
+    assertThat(secondsUntilTimerWith(failure)).isBetween(TIMER_SECONDS, factor * TIMER_SECONDS);
+  }
+
+  @Test
+  void sessionExpiresAlthoughLeadersKeepFailing() throws IOException {
+    RaftNode<?> owner = leader();
+    await(owner.openSession(Duration.ofSeconds(9)));
+    IDS.forEach(id -> network.cut(owner.status().id().value(), id));
+    runFor(3000);
+    owner.close();
+    network.heal();
+    start(owner.status().id().value());
+    while (!hasFired && seconds() < TIMER_SECONDS) {
+      runFor(4000);
+      loseLeader();
+    }
+    assertThat(hasFired).isTrue();
+  }
+
+  @Test
+  void leaderStoresTheTimeAtGrowingIntervals() {
+    long before = leader().status().lastIndex();
+    secondsUntilTimerWith(() -> runFor(1000));
+    assertThat(leader().status().lastIndex() - before).isLessThan(15);
   }
 
   @Test

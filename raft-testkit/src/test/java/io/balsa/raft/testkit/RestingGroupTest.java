@@ -21,9 +21,9 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -140,10 +140,10 @@ class RestingGroupTest {
   @Test
   void timerFiresInTimeAlthoughAnotherHostWasLost() {
     node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
-    runFor(40);
+    runFor(43);
     assertThat(node.isResting()).isTrue();
     loseOtherHost();
-    runFor(15);
+    runFor(12);
     assertThat(node.isResting()).as("the loss of the other host does not matter").isTrue();
     assertThat(alarm.hasFired).isFalse();
     runFor(10);
@@ -239,7 +239,7 @@ class RestingGroupTest {
       node.read(
           state -> {
             throw new IllegalStateException(
-                new UncheckedIOException(new IOException("Too many open files")));
+                new RuntimeException(new SQLException("Too many open files")));
           });
       runFor(1);
     }
@@ -347,11 +347,11 @@ class RestingGroupTest {
 
   /** For example, a faulty machine sets its monotonic clock back. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 40})
+  @ValueSource(ints = {1, 43})
   void timerFiresAlthoughTheClockWentBack(int seconds) {
     node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(seconds);
-    assertThat(node.isResting()).isEqualTo(seconds == 40);
+    assertThat(node.isResting()).isEqualTo(seconds == 43);
     turns.pause(Duration.ofHours(-1));
     runFor(65); // the rest before does not count
     assertThat(alarm.hasFired).isTrue();

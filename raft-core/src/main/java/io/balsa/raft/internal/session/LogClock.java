@@ -93,6 +93,11 @@ public final class LogClock {
     return current();
   }
 
+  /** Returns the log time at which the leader of the latest call of {@link #now} began. */
+  public synchronized long ledSince() {
+    return base;
+  }
+
   private long current() {
     return base + TimeUnit.NANOSECONDS.toMillis(passedNanos);
   }
