@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.Decorators;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.NodeSettings;
 import io.balsa.raft.internal.ReadRequest;
@@ -596,7 +597,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
     private final NodeId id;
     private final M stateMachine;
-    private UnaryOperator<StateMachine> decorator = UnaryOperator.identity();
+    private final List<UnaryOperator<StateMachine>> decorators = new ArrayList<>();
     private String group = "default";
     private @Nullable Configuration members;
     private @Nullable String address;
@@ -650,12 +651,15 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Adds a module beside the state machine of the service. The node replicates the decorated
      * state machine, which passes all commands to the one of the service except its own. Queries
      * such as those of {@link RaftNode#read(Function)} still get the state machine of the service.
+     * The module of a second call contains that of the first.
      *
-     * @param decorator returns a state machine that contains the given one; the same on all members
+     * @param decorator returns a state machine that contains the given one; the same on all
+     *     members. It must override each default method that the given one overrides, and pass the
+     *     calls on
      * @return this
      */
     public Builder<M> decorate(UnaryOperator<StateMachine> decorator) {
-      this.decorator = Objects.requireNonNull(decorator, "decorator");
+      decorators.add(Objects.requireNonNull(decorator, "decorator"));
       return this;
     }
 
@@ -835,7 +839,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @return the running node
      * @throws IllegalStateException if members, storage or transport are missing, or if this
      *     builder has already started a node
-     * @throws IllegalArgumentException if the node is not one of the members
+     * @throws IllegalArgumentException if the node is not one of the members, or a {@linkplain
+     *     #decorate decorator} lacks a method
      * @throws CorruptDataException if the log on disk is corrupt
      * @throws StorageException if the storage belongs to another node or cluster, is in use, or
      *     cannot be used
@@ -857,7 +862,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     members == null ? address : members.member(id).address(),
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
-                    environment.instrument(decorator.apply(stateMachine)),
+                    environment.instrument(Decorators.apply(decorators, stateMachine)),
                     version,
                     storage,
                     transport,

@@ -52,6 +52,11 @@ record TimedMachine(StateMachine machine, Longest longest) implements StateMachi
   }
 
   @Override
+  public long appliedIndex() {
+    return machine.appliedIndex();
+  }
+
+  @Override
   public byte[] query(byte[] query) {
     return machine.query(query);
   }

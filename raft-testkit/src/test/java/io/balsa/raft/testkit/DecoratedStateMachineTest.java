@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static io.balsa.raft.testkit.TestCluster.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
@@ -52,7 +53,12 @@ class DecoratedStateMachineTest {
   }
 
   private RaftNode<Counter> start(Module module) throws IOException {
-    return RaftNode.builder("n1", new Counter())
+    return start(RaftNode.builder("n1", new Counter()), module);
+  }
+
+  private RaftNode<Counter> start(RaftNode.Builder<Counter> builder, Module module)
+      throws IOException {
+    return builder
         .decorate(module::beside)
         .members("n1=memory:1")
         .storage(TestStorage.open(dir, 1 << 16))
@@ -62,6 +68,29 @@ class DecoratedStateMachineTest {
 
   private static byte[] propose(RaftNode<Counter> node, byte[] command) throws Exception {
     return node.propose(command).get(2, TimeUnit.MINUTES);
+  }
+
+  /** The node would apply all commands again to a state that contains them. */
+  @Test
+  void refusesADecoratorThatHidesAMethod() {
+    Counter onDisk =
+        new Counter() {
+          @Override
+          public long appliedIndex() {
+            return 0;
+          }
+        };
+    assertThatThrownBy(() -> start(RaftNode.builder("n1", onDisk), new Module()).close())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("Module", "appliedIndex");
+  }
+
+  @Test
+  void secondDecoratorContainsTheFirst() throws Exception {
+    Module inner = new Module();
+    Module outer = new Module();
+    start(RaftNode.builder("n1", new Counter()).decorate(inner::beside), outer).close();
+    assertThat(outer.service).isSameAs(inner);
   }
 
   @Test
