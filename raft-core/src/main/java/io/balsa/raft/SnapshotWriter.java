@@ -15,6 +15,9 @@ public interface SnapshotWriter {
    * Writes the captured state. The node calls this method at most once, on a different thread than
    * {@link StateMachine#apply}.
    *
+   * <p>The snapshot is complete when this method returns. Therefore, <b>close each writer or stream
+   * that you wrap around {@code out}</b>. Otherwise, the data in its buffer is lost.
+   *
    * @param out the destination; buffered, need not be closed
    * @throws IOException if {@code out} throws it, or if the state cannot be read. The snapshot is
    *     abandoned, the log is kept, and the node tries again later.

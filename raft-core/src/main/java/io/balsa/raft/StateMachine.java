@@ -48,10 +48,11 @@ public interface StateMachine {
   default void sessionsEnded(CommandContext context, List<Long> sessions) {}
 
   /**
-   * Reports that no more commands are available at the moment, or that a snapshot follows. A state
-   * machine that keeps its state in a database can commit one transaction here for all commands
-   * since the last call. The replicated state must not depend on these calls, because each node
-   * calls this method at different indexes.
+   * Reports that no more commands are available at the moment, or that {@link #snapshot} or {@link
+   * #restore} follows. A state machine that keeps its state in a database can commit one
+   * transaction here for all commands since the last call. The replicated state must not depend on
+   * these calls, because each node calls this method at different indexes. Queries and {@link
+   * #digest} can run within a batch, and must see its commands.
    *
    * @param lastIndex the index of the last call of {@link #apply} or {@link #sessionsEnded}
    * @throws RuntimeException stops this node, as in {@link #apply}
@@ -121,6 +122,10 @@ public interface StateMachine {
   /**
    * Replaces the complete state by one that {@link #snapshot()} captured on this node or on another
    * node.
+   *
+   * <p>A state machine on disk must store the new {@link #appliedIndex()} only when the new state
+   * is complete and durable, for example by renaming a file. Otherwise, a crash or a failed read
+   * leaves a part of the state, which counts as complete after the restart.
    *
    * @param image the bytes that the {@link SnapshotWriter} wrote; need not be closed. If other
    *     threads read the state, read the image to its end before you change the state.

@@ -69,7 +69,7 @@ final class Applier {
   /** The health of a replica that applies no commands while its node remains a member, or null. */
   private volatile NodeStatus.State suspension;
 
-  /** The index of the last command when the state machine was last told the end of a batch. */
+  /** The index of the last command at the latest end of a batch, also of an earlier process. */
   private long lastBatch;
 
   Applier(
@@ -85,6 +85,7 @@ final class Applier {
             settings.version(),
             maxBytesAhead,
             topic -> readAgain(waitingQueries.take(topic)));
+    lastBatch = Math.max(0, state.keptIndex);
     userCode =
         new UserCodeMonitor(
             settings.stateMachine().getClass().getClassLoader(), () -> !tasks.isEmpty());
@@ -208,6 +209,7 @@ final class Applier {
 
   /** Does nothing if a later snapshot has replaced this snapshot. */
   private void restoreFrom(LogStore log, SnapshotMetadata snapshot) {
+    endBatch(); // otherwise, its commands could be written over the restored state
     if (failure != null || snapshot.index() <= doneIndex) {
       return;
     }

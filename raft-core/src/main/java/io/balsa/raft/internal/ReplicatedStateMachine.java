@@ -315,6 +315,12 @@ final class ReplicatedStateMachine {
     setVersion(content.version(), progress.get() != 0);
     results.read(progress);
     timers.read(snapshot);
+    if (keptIndex > lastExecuted && keptIndex <= metadata.index()) {
+      throw new IOException(
+          ("the state machine has applied index %d, but this log has no command with that index."
+                  + " If you have restored a backup, start the node with an empty state")
+              .formatted(keptIndex));
+    }
     if (isOnDisk() && keptIndex >= lastExecuted) {
       return;
     }

@@ -30,10 +30,12 @@ final class SnapshotInput extends InputStream {
     }
   }
 
+  /** Fills the range like a file, because many callers ignore the count. */
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
     try {
-      return in.read(bytes, offset, length);
+      int count = in.readNBytes(bytes, offset, length);
+      return count == 0 && length > 0 ? -1 : count;
     } catch (IOException e) {
       failure = e;
       throw e;

@@ -122,7 +122,9 @@ final class SnapshotReader extends InputStream {
 
   @Override
   public int available() {
-    return block.remaining();
+    long blocks = (size - offset + SnapshotFormat.BLOCK - 1) / SnapshotFormat.BLOCK;
+    long bytes = block.remaining() + size - offset - blocks * SnapshotFormat.CRC;
+    return (int) Math.min(bytes, Integer.MAX_VALUE);
   }
 
   /** Loads the next block if the current one is used up. Returns false at the end. */

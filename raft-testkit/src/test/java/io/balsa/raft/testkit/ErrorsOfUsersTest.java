@@ -521,11 +521,15 @@ class ErrorsOfUsersTest {
     }
   }
 
-  private void writeCorruptSnapshot() throws Exception {
+  private void writeSnapshot() throws Exception {
     try (RaftNode<?> node = alone(new Careless())) {
       node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       node.snapshot().get(2, TimeUnit.MINUTES);
     }
+  }
+
+  private void writeCorruptSnapshot() throws Exception {
+    writeSnapshot();
     try (Stream<Path> files = Files.walk(dir)) {
       Path file = files.filter(path -> path.toString().endsWith(".snap")).findAny().orElseThrow();
       byte[] bytes = Files.readAllBytes(file);
@@ -563,6 +567,26 @@ class ErrorsOfUsersTest {
         assertThat(node.status().health().problem()).contains("checksum mismatch", "empty state");
       }
     }
+  }
+
+  /** Such code works with a file, and with each small state. */
+  @Test
+  void imageHasNoShortReads() throws Exception {
+    writeSnapshot();
+    CompletableFuture<List<Integer>> counts = new CompletableFuture<>();
+    Counter counter =
+        new Counter() {
+          @Override
+          public void restore(InputStream image) throws IOException {
+            byte[] all = new byte[1 << 20];
+            counts.complete(
+                List.of(image.available(), image.read(all), image.available(), image.read(all)));
+          }
+        };
+    try (RaftNode<?> node = alone(counter)) {
+      node.ready().get(2, TimeUnit.MINUTES);
+    }
+    assertThat(counts).isCompletedWithValue(List.of(3 << 16, 3 << 16, 0, -1));
   }
 
   @Test

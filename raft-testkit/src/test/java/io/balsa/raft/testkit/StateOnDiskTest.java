@@ -10,9 +10,12 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** State machines that persist their state themselves, like a database. */
@@ -191,6 +195,102 @@ class StateOnDiskTest {
         assertThat(cluster.read("n1")).as("round %d", round).isEqualTo((long) round * COMMANDS);
         cluster.stop("n1");
       }
+    }
+  }
+
+  /** A database would store the older index, and get the commands again after the next restart. */
+  @Test
+  void restartReportsNoBatchThatTheStateContains() throws Exception {
+    Disk disk = new Disk();
+    try (TestCluster cluster = new TestCluster(dir, 1)) {
+      cluster.start("n1", new BatchedDatabase(disk, COMMANDS));
+      cluster.add("n1", 1);
+      snapshot(cluster.node("n1"));
+      cluster.add("n1", 1);
+      cluster.stop("n1");
+      cluster.start("n1", new BatchedDatabase(disk, COMMANDS));
+      assertThat(cluster.read("n1")).isEqualTo(2);
+      assertThat(cluster.add("n1", 1)).isEqualTo(3);
+    }
+  }
+
+  /** Buffers commands until the end of their batch, and waits for the test in its first command. */
+  private static final class Buffering extends TestCluster.Counter {
+    final CompletableFuture<Void> began = new CompletableFuture<>();
+    final CompletableFuture<Void> go = new CompletableFuture<>();
+    private final List<Runnable> buffer = new ArrayList<>();
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      began.complete(null);
+      go.join();
+      buffer.add(() -> super.apply(context, command));
+      return bytes(value() + buffer.size());
+    }
+
+    @Override
+    public void batchApplied(long lastIndex) {
+      buffer.forEach(Runnable::run);
+      buffer.clear();
+    }
+  }
+
+  private static void awaitCommitted(TestCluster cluster, RaftNode<?> follower) {
+    long last = cluster.node(cluster.leader()).status().lastIndex();
+    Await.until("the follower has all entries", () -> follower.status().commitIndex() >= last);
+  }
+
+  @Test
+  void batchEndsBeforeARestore() throws Exception {
+    Buffering slow = new Buffering();
+    try (TestCluster cluster = new TestCluster(dir, 3)) {
+      cluster.start("n1");
+      cluster.start("n2");
+      RaftNode<?> follower = cluster.start("n3", slow);
+      if (cluster.leader().equals("n3")) {
+        follower.transferLeadership().get(2, TimeUnit.MINUTES);
+      }
+      cluster.add("n1", 1);
+      slow.began.get(2, TimeUnit.MINUTES);
+      cluster.add("n1", 1);
+      awaitCommitted(cluster, follower);
+      cluster.network.cut("n3", "n1");
+      cluster.network.cut("n3", "n2");
+      for (int round = 1; round <= 3; round++) {
+        addAndSnapshot(cluster, 2 + 10L * round, "n1", "n2");
+      }
+      cluster.network.heal();
+      cluster.add("n1", 1);
+      awaitCommitted(cluster, follower);
+      assertThat(follower.status().snapshotIndex()).isPositive();
+      slow.go.complete(null);
+      Await.until("n3 has applied it", () -> slow.seen() >= 33);
+      assertThat(cluster.read("n3")).isEqualTo(33);
+    } finally {
+      slow.go.complete(null);
+    }
+  }
+
+  @Test
+  void refusesABackupBesideALaterState() throws Exception {
+    Path backup = dir.resolve("backup");
+    try (TestCluster cluster = new TestCluster(dir, 1)) {
+      cluster.start("n1");
+      addAndSnapshot(cluster, 10, "n1");
+    }
+    try (Stream<Path> files = Files.walk(dir)) {
+      Files.copy(files.filter(f -> f.toString().endsWith(".snap")).findAny().orElseThrow(), backup);
+    }
+    Backup.read(backup).restore(dir.resolve("new/n1"), Member.parse("n1=memory:1"));
+    disks.put("n1", new Disk());
+    disks.get("n1").index = 100;
+    try (TestCluster cluster = new TestCluster(dir.resolve("new"), 1)) {
+      start(cluster, "n1");
+      RaftNode<?> node = cluster.node("n1");
+      Await.until("it is ready or has failed", node.ready()::isDone);
+      assertThat(node.ready()).isCompletedExceptionally();
+      Await.until("it says so", () -> node.status().health().state() == NodeStatus.State.FAILED);
+      assertThat(node.status().health().problem()).contains("index 100", "empty state");
     }
   }
 

@@ -42,6 +42,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   private long capturedAt;
   private int captures;
   private boolean reported;
+  private boolean isInBatch;
 
   WatchedMachine(SimulatedCluster<M> cluster, SimulatedProcess<M> process) {
     this.cluster = cluster;
@@ -131,7 +132,8 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     process.throwIfDue(CallbackPoint.APPLYING);
     byte[] response = checked.apply(context, command);
     context.changed(StaleReaders.TOPIC);
-    this.index = context.index();
+    index = context.index();
+    isInBatch = true;
     hash = 31 * (31 * (31 * hash + hashOf(context)) + Arrays.hashCode(command)) + hashOf(response);
     if (context.index() % COMPARE_INTERVAL == 0) {
       hash = 31 * hash + hashOfState();
@@ -154,15 +156,32 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     checked.sessionsEnded(context, sessions);
     context.changed(StaleReaders.TOPIC);
     index = context.index();
+    isInBatch = true;
     hash = 31 * (31 * hash + hashOf(context)) + sessions.hashCode();
     cluster.staleReaders().applied(index);
   }
 
   @Override
   public void batchApplied(long lastIndex) {
-    if (!process.hasEnded()) {
-      checked.batchApplied(lastIndex);
+    if (process.hasEnded()) {
+      return;
     }
+    if (lastIndex != index) {
+      failCall("batchApplied(" + lastIndex + ") after the command with index " + index);
+    }
+    isInBatch = false;
+    checked.batchApplied(lastIndex);
+  }
+
+  /** A state machine on disk may hold an open transaction until the end of a batch. */
+  private void checkBatchHasEnded(String method) {
+    if (isInBatch && !process.hasEnded()) {
+      failCall(method + " before batchApplied(" + index + ")");
+    }
+  }
+
+  private void failCall(String call) {
+    cluster.fail(new AssertionError(process.host() + " calls " + call));
   }
 
   private static int hashOf(CommandContext c) {
@@ -177,6 +196,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   /** Writes the values for the check after a restore in front of the state. */
   @Override
   public SnapshotWriter snapshot() {
+    checkBatchHasEnded("snapshot");
     countCaptures();
     process.throwIfDue(CallbackPoint.CAPTURING);
     byte[] header =
@@ -210,6 +230,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return;
     }
+    checkBatchHasEnded("restore");
     ByteBuffer header = ByteBuffer.wrap(image.readNBytes(HEADER_BYTES));
     checked.restore(new FailingInput(image));
     process.throwIfDue(CallbackPoint.RESTORED);
