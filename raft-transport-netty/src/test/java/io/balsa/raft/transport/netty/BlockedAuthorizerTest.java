@@ -3,17 +3,25 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Operation;
+import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.Identity;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** SE-04: an authorizer that blocks delays only the connections that it was asked about. */
@@ -56,6 +64,40 @@ class BlockedAuthorizerTest {
       assertThat(slow.get(39).answer().refusal()).isEqualTo(Refusal.NONE);
     } finally {
       slow.forEach(RawConnection::close);
+    }
+  }
+
+  /**
+   * One call after the other would outlast the validity of each decision, so a client with mixed
+   * requests would need a call for each of them.
+   */
+  @Test
+  void waitingRequestsAreAuthorizedTogether() throws IOException {
+    CompletableFuture<Boolean> secondAsked = new CompletableFuture<>();
+    Authorizer slow =
+        (principal, action, group) -> {
+          if (action == Authorizer.Action.SNAPSHOT) {
+            secondAsked.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+          } else if (action == Authorizer.Action.TRANSFER) {
+            secondAsked.complete(true);
+          }
+          return action == Authorizer.Action.CLIENT_READ;
+        };
+    KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
+    Tls tls = keys.settings().authorizer(slow).build();
+    try (TestNode n1 = SecureNodes.at("n1", tls, new LogLines().logger());
+        RawConnection client = SecureNodes.connect(n1, KeyDirectory.client("ann"))) {
+      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP))).answer();
+      ClientRequest transfer = new ClientRequest.Execute(new Operation.TransferLeadership(null));
+      client.say(
+          ByteBufUtil.getBytes(
+              Unpooled.wrappedBuffer(
+                  RecordCodec.toFrame(new ClientFrame.Request(1, new ClientRequest.TakeSnapshot())),
+                  RecordCodec.toFrame(new ClientFrame.Request(2, transfer)))));
+      ClientFrame.Response first =
+          RecordCodec.read(ClientFrame.Response.class, Unpooled.wrappedBuffer(client.frame()));
+      assertThat(first.id()).isEqualTo(1);
+      assertThat(secondAsked).isCompletedWithValue(true);
     }
   }
 

@@ -95,6 +95,7 @@ final class Authorizations {
     if (!decision.isDone()) {
       decision.thenRun(slowCalls::decrementAndGet);
       slowCalls.incrementAndGet();
+      log.warn("{}", warning());
     }
   }
 

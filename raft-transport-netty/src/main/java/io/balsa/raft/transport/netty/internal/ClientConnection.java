@@ -35,10 +35,13 @@ final class ClientConnection extends AcceptedConnection {
   /** Responses are written in chunks, because only a finished write shows that the client reads. */
   private static final int CHUNK_BYTES = 64 << 10;
 
+  /** A request, and the reason why it is denied or null. */
+  private record Unauthorized(ClientFrame.Request asked, CompletableFuture<String> refusal) {}
+
   private final Principal principal;
   private final String client;
   private final ClientMemoryBudget.Share memory;
-  private final Queue<ClientFrame.Request> unauthorized = new ArrayDeque<>();
+  private final Queue<Unauthorized> unauthorized = new ArrayDeque<>();
   private final Queue<ByteBuf> responses = new ConcurrentLinkedQueue<>();
   private final LoopTask drain;
   private boolean receiving;
@@ -82,8 +85,9 @@ final class ClientConnection extends AcceptedConnection {
     }
   }
 
+  /** Asks at once, because slow calls one after the other would outlast their decisions. */
   private void onRequest(ClientFrame.Request asked) {
-    unauthorized.add(asked);
+    unauthorized.add(new Unauthorized(asked, refusalReason(asked.request())));
     if (unauthorized.size() == 1) {
       authorizeNext();
     }
@@ -92,12 +96,12 @@ final class ClientConnection extends AcceptedConnection {
   /** Handles requests in order, as long as the authorizer has decided. Reads no more meanwhile. */
   private void authorizeNext() {
     while (!closed && !unauthorized.isEmpty()) {
-      CompletableFuture<String> refusal = refusalReason(unauthorized.peek().request());
+      CompletableFuture<String> refusal = unauthorized.peek().refusal;
       if (!refusal.isDone()) {
         refusal.thenRun(this::authorizeNext).exceptionally(this::failAfterDecision);
         break;
       }
-      handle(unauthorized.remove(), refusal.join());
+      handle(unauthorized.remove().asked, refusal.join());
     }
     updateReading();
   }

@@ -168,6 +168,11 @@ final class Credentials {
     return self;
   }
 
+  /** Returns the time from which on the own certificate is valid. */
+  Instant begin() {
+    return own.getNotBefore().toInstant();
+  }
+
   /** Returns the time at which the own certificate expires. */
   Instant end() {
     return own.getNotAfter().toInstant();
@@ -178,7 +183,7 @@ final class Credentials {
    * certificate after half to nine tenths of its lifetime.
    */
   Instant renewalDue() {
-    Duration lastTenth = Duration.between(own.getNotBefore().toInstant(), end()).dividedBy(10);
+    Duration lastTenth = Duration.between(begin(), end()).dividedBy(10);
     return end().minus(lastTenth.compareTo(MAX_NOTICE) < 0 ? lastTenth : MAX_NOTICE);
   }
 

@@ -53,10 +53,21 @@ final class ReloadingCredentials {
     }
   }
 
-  /** Returns that the certificate should have been replaced, or an empty string. Thread-safe. */
+  /**
+   * Returns that the certificate is not valid yet or should have been replaced, or an empty string.
+   * Thread-safe.
+   */
   String warning() {
+    return warning(Instant.now());
+  }
+
+  String warning(Instant now) {
     Credentials own = current;
-    Instant now = Instant.now();
+    if (now.isBefore(own.begin())) {
+      return ("the certificate in %s is not valid before %s, so new connections may fail. Correct the"
+              + " time of day of this machine")
+          .formatted(tls.certificateChain(), own.begin());
+    }
     return now.isBefore(own.renewalDue())
         ? ""
         : "the certificate in %s %s at %s. Replace the file; no restart is necessary"
