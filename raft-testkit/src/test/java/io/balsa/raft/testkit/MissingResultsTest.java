@@ -315,10 +315,24 @@ class MissingResultsTest {
     assertThat(leader.status().health().problem()).contains("Input/output error");
   }
 
+  /** For example, a service spreads its requests over hundreds of groups. */
+  @Test
+  void rareTimeoutsWithoutASuccessAreAProblem() {
+    for (int i = 0; i < 3; i++) {
+      letReadTimeOut();
+      runFor(20_000);
+    }
+    assertThat(leader.status().health().problem()).contains("keep failing");
+    leader.read(state -> 1);
+    runFor(1000);
+    assertThat(leader.status().health().problem()).isEmpty();
+  }
+
   @Test
   void rareTimeoutsAreNoProblem() {
     for (int i = 0; i < 3; i++) {
       letReadTimeOut();
+      leader.read(state -> 1);
       for (int second = 0; second < 15; second++) {
         assertThat(leader.status().health().problem()).isEmpty();
         runFor(1000);

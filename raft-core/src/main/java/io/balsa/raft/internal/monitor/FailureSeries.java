@@ -20,12 +20,20 @@ final class FailureSeries {
    */
   private static final int GAP = 12;
 
+  /** The pause is so many times as long while no request succeeds. */
+  private static final int WITHOUT_SUCCESS = 10;
+
   private final LongSupplier nanoTime;
   private final long lastingNanos;
   private final long gapNanos;
 
   private long count;
   private long latestAt;
+
+  /** The time between the two latest failures. */
+  private long interval;
+
+  private volatile boolean hasSucceeded = true;
 
   /** The begin of the series, then the latest change of {@link #problem}. */
   private long describedAt;
@@ -51,7 +59,9 @@ final class FailureSeries {
       count = 0;
       hasBegun = true;
     }
+    interval = now - latestAt;
     latestAt = now;
+    hasSucceeded = false;
     if (++count >= MANY && now - describedAt >= lastingNanos) {
       problem = "requests of this node keep failing: " + cause;
       describedAt = now;
@@ -60,7 +70,13 @@ final class FailureSeries {
   }
 
   private boolean continues(long now) {
-    return hasBegun && Math.abs(now - latestAt) < gapNanos;
+    return hasBegun && Math.abs(now - latestAt) < gapNanos * (hasSucceeded ? 1 : WITHOUT_SUCCESS);
+  }
+
+  void addSuccess() {
+    if (!hasSucceeded) { // saves a slow write for each request
+      hasSucceeded = true;
+    }
   }
 
   /** Forgets the failures so far. */
@@ -74,8 +90,10 @@ final class FailureSeries {
       return "";
     }
     synchronized (this) {
-      hasBegun = continues(nanoTime.getAsLong());
-      return hasBegun ? problem : "";
+      long now = nanoTime.getAsLong();
+      hasBegun = continues(now);
+      boolean isRecent = now - latestAt < Math.max(gapNanos, 2 * interval);
+      return hasBegun && isRecent ? problem : "";
     }
   }
 }

@@ -138,6 +138,7 @@ public final class Measurements {
   /** This leader has executed a command of its own service, or of another node. */
   public void executed(boolean isOwn, long startedAt, CommitTimes times, long index) {
     long now = now();
+    failures.addSuccess();
     queue.record(times.appendedAt - startedAt);
     leaderDisk.record(times.syncedAt - times.appendedAt);
     replication.record(times.committedAt - times.appendedAt);
@@ -165,6 +166,7 @@ public final class Measurements {
   /** The leader has executed a command that this node forwarded. */
   public void executedBy(NodeId leader, long startedAt, long index) {
     long total = now() - startedAt;
+    failures.addSuccess();
     forwarded.record(total);
     if (total > slowNanos) {
       reportSlow(
@@ -177,6 +179,7 @@ public final class Measurements {
 
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
+    failures.addSuccess();
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
