@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -12,6 +13,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,21 @@ class ClientCoordinationTest extends CoordinationTest {
     awaitClaims("lock/a", 2);
     first.close();
     assertThat(next.get().isValid()).isTrue();
+  }
+
+  /** The new cluster has passed the index of the watch, and has used the same versions. */
+  @Test
+  void copyFollowsAClusterThatHasReplacedTheOldOne() throws Exception {
+    Coordination.of(nodes.get(0)).map("m").update().put("a", "old").put("b", "old").execute().get();
+    Map<String, String> copy = Coordination.connect(clients.get(0)).map("m").localCopy().get();
+    assertThat(copy).containsOnlyKeys("a", "b");
+    nodes.forEach(RaftNode::close);
+    nodes.clear();
+    startNodes();
+    Coordination.of(nodes.get(0)).map("m").put("a", "new").get();
+    while (!copy.equals(Map.of("a", "new")) && !Thread.interrupted()) {
+      Thread.onSpinWait();
+    }
   }
 
   /** A program can use one client for many of them. */

@@ -29,6 +29,7 @@ class CoordinationTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   final List<RaftNode<CoordinationState>> nodes = new ArrayList<>();
+  private List<String> addresses;
   private Coordination ann;
   private Coordination bob;
 
@@ -48,7 +49,14 @@ class CoordinationTest {
 
   @BeforeEach
   void start() throws IOException {
-    List<String> addresses = addresses();
+    addresses = addresses();
+    startNodes();
+    ann = connect(0, addresses);
+    bob = connect(1, addresses);
+  }
+
+  /** Starts a new cluster. */
+  void startNodes() throws IOException {
     List<String> members = new ArrayList<>();
     addresses.forEach(address -> members.add("n" + members.size() + "=" + address));
     for (String address : addresses) {
@@ -59,8 +67,6 @@ class CoordinationTest {
               .transport(transport(address))
               .start());
     }
-    ann = connect(0, addresses);
-    bob = connect(1, addresses);
   }
 
   @AfterEach
@@ -268,6 +274,13 @@ class CoordinationTest {
     while (leases.get("page17").get() != null) {
       Thread.onSpinWait();
     }
+  }
+
+  @Test
+  void removedEntryCannotBeReplacedByOneOfAProcess() {
+    long version = ann.map("jobs").put("7", "open").join();
+    bob.map("jobs").remove("7").join();
+    assertThat(ann.map("jobs").replace("7", "ann", version, Lifetime.ofProcess()).join()).isNull();
   }
 
   /** An entry of a process ends with the process, not with its first session. */

@@ -277,8 +277,8 @@ public final class RaftClient implements AutoCloseable {
    *     KiB together. The array is copied.
    * @return a future that completes with the first result that is not null. The future fails as
    *     that of {@link #read(byte[])}, and with a {@link NotExecutedException} if the query had no
-   *     result within the time limit, or if too many queries wait: 16,384 on the node, or half of
-   *     them from this client.
+   *     result within the time limit, if another cluster has replaced this one, or if too many
+   *     queries wait: 16,384 on the node, or half of them from this client.
    * @throws IllegalArgumentException if the query and the topic are larger than 2 KiB
    */
   public CompletableFuture<byte[]> readWhen(String topic, byte[] query) {

@@ -185,6 +185,10 @@ final class RequestDispatcher implements ResponseReceiver {
           .filter(pending -> pending.request instanceof ClientRequest.SessionRequest)
           .filter(pending -> !(pending.request instanceof ClientRequest.OpenSession))
           .forEach(pending -> fail(pending, lost));
+      token = new ReadToken(id, 0);
+      RaftException obsolete = // the query may compare with a state that no longer exists
+          new NotExecutedException("another cluster runs at the addresses: read its state again");
+      requests.all().stream().filter(PendingRequest::waits).forEach(query -> fail(query, obsolete));
     }
     clusterId = id;
   }

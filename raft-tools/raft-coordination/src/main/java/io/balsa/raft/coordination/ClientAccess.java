@@ -53,6 +53,11 @@ final class ClientAccess implements ClusterAccess {
     return result;
   }
 
+  @Override
+  public Object clusterId() {
+    return client.token().clusterId();
+  }
+
   /** If too many queries wait, runs the query once. Without a result, the caller tries again. */
   private <R> void readOnce(
       CoordinationQuery<R> query, NotExecutedException refusal, CompletableFuture<R> result) {

@@ -22,6 +22,14 @@ interface ClusterAccess {
   /** Waits for some minutes until a query has a result. */
   <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query);
 
+  /**
+   * Identifies the cluster of the latest results. A client can find another cluster at its
+   * addresses, for example after the restore of a backup.
+   */
+  default Object clusterId() {
+    return this;
+  }
+
   /** Returns whether a waiting query ends soon after a change of the state. */
   default boolean isUpToDate() {
     return true;

@@ -44,8 +44,8 @@ public final class ClusterMap {
 
   /**
    * Reads all entries. The result reflects every change that was complete before this call. If the
-   * entries have more than 256 KiB, the result can also contain a part of the changes during the
-   * call.
+   * entries have more than 256 KiB, with 250 additional bytes for each, the result can also contain
+   * a part of the changes during the call.
    *
    * @return a new map, in the order of the keys
    */
@@ -53,16 +53,15 @@ public final class ClusterMap {
     return readBehind("", new TreeMap<>());
   }
 
-  /** The last part of a listing is empty. */
   private CompletableFuture<NavigableMap<String, MapEntry>> readBehind(
       String key, NavigableMap<String, MapEntry> found) {
     return compose(
         sender.read(new AwaitChanges(name, -1, key)),
         part -> {
           part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
-          return part.entries().isEmpty()
-              ? CompletableFuture.completedFuture(found)
-              : readBehind(part.entries().lastKey(), found);
+          return MapTable.isFull(part.entries())
+              ? readBehind(part.entries().lastKey(), found)
+              : CompletableFuture.completedFuture(found);
         });
   }
 

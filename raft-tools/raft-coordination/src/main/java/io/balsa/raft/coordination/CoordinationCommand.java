@@ -84,14 +84,9 @@ sealed interface CoordinationCommand {
       }
     }
 
-    /**
-     * Returns whether the change applies to this version. A process writes its entries again after
-     * the end of its session, and then expects its last version or none.
-     */
+    /** Returns whether the change applies to this version. */
     boolean accepts(long version) {
-      return expected == MapTable.ANY
-          || expected == version
-          || lifetime.isOfProcess() && version == MapTable.ABSENT;
+      return expected == MapTable.ANY || expected == version;
     }
   }
 

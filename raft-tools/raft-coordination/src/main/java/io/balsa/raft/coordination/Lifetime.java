@@ -44,6 +44,10 @@ public final class Lifetime {
    * process fails, the entry ends after the session timeout. So other processes can see which
    * processes run.
    *
+   * <p>If the process loses its session and continues, it writes the entry again, unless the key
+   * has an entry of another process. It does so even if another process has removed the entry. To
+   * remove the entry for ever, remove it through the same {@code Coordination}.
+   *
    * @return the lifetime
    */
   public static Lifetime ofProcess() {

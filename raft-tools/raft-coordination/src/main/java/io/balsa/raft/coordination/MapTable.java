@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -215,6 +216,15 @@ final class MapTable {
       }
     }
     return new MapChanges(lastChange(), true, found);
+  }
+
+  /** Returns whether further entries may follow this part of a listing. */
+  static boolean isFull(Map<String, @Nullable Entry> part) {
+    long size = 0;
+    for (Map.Entry<String, @Nullable Entry> entry : part.entrySet()) {
+      size += memory(entry.getKey(), Objects.requireNonNull(entry.getValue()).value);
+    }
+    return size >= ANSWER_BYTES;
   }
 
   /** Returns false if the entries are too large for one answer. */

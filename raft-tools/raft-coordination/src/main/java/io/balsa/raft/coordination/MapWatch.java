@@ -32,6 +32,9 @@ public final class MapWatch implements AutoCloseable {
   /** The versions of the entries that the listener knows. */
   private final NavigableMap<String, Long> reported = new TreeMap<>();
 
+  /** The cluster to which the indexes and versions belong. */
+  private @Nullable Object cluster;
+
   /** The listener knows all changes up to this index. */
   private long index = -1;
 
@@ -80,11 +83,10 @@ public final class MapWatch implements AutoCloseable {
   }
 
   private void awaitChange() {
-    AwaitChanges query = new AwaitChanges(map, index, behind);
     CompletableFuture<MapChanges> answer =
         behind.isEmpty()
-            ? sender.await(MapTable.topic(map), query)
-            : sender.retry(() -> sender.read(query), RequestSender::isTemporary);
+            ? sender.await(MapTable.topic(map), this::query)
+            : sender.retry(() -> sender.read(query()), RequestSender::isTemporary);
     next = answer;
     if (isClosed) { // meanwhile
       answer.cancel(false);
@@ -97,7 +99,9 @@ public final class MapWatch implements AutoCloseable {
           } else if (failure != null) {
             onFailed(failure);
           } else {
-            report(changes);
+            if (!restartInOtherCluster()) {
+              report(changes);
+            }
             isRepeating = false;
             awaitChange();
           }
@@ -105,6 +109,24 @@ public final class MapWatch implements AutoCloseable {
     if (isListed) {
       listed.complete(null); // only now, because a callback of the service may block
     }
+  }
+
+  private AwaitChanges query() {
+    restartInOtherCluster();
+    return new AwaitChanges(map, index, behind);
+  }
+
+  /** Indexes and versions mean nothing in another cluster. Returns whether the watch restarts. */
+  private boolean restartInOtherCluster() {
+    Object present = sender.access().clusterId();
+    if (present.equals(cluster)) {
+      return false;
+    }
+    reported.replaceAll((key, version) -> UNKNOWN_VERSION);
+    index = -1;
+    behind = "";
+    cluster = present;
+    return true;
   }
 
   /** For example, there is no memory for a part of the listing. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The map entries that end with this process. They are written again after the end of a session,
- * unless another process has written them meanwhile.
+ * unless another process has an entry with the same key by then.
  */
 final class ProcessEntries {
   private static final BackgroundLogger LOG = new BackgroundLogger(ProcessEntries.class);
@@ -61,7 +61,7 @@ final class ProcessEntries {
     for (List<String> entry : entries.keySet()) {
       CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
       CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(failure)));
-      guard.then(restoring, before -> guard.then(restore(entry), done::complete));
+      guard.then(restoring, before -> guard.then(restore(entry, MapTable.ABSENT), done::complete));
       restoring = done;
     }
   }
@@ -73,19 +73,19 @@ final class ProcessEntries {
     return null;
   }
 
-  private CompletableFuture<@Nullable Void> restore(List<String> entry) {
+  private CompletableFuture<@Nullable Void> restore(List<String> entry, long expected) {
     Change change = entries.get(entry);
     return change == null
         ? CompletableFuture.completedFuture(null)
-        : compose(sender.session(), open -> restore(entry, change, open));
+        : compose(sender.session(), open -> restore(entry, change, expected, open));
   }
 
   private CompletableFuture<@Nullable Void> restore(
-      List<String> entry, Change change, GrantSession open) {
+      List<String> entry, Change change, long expected, GrantSession open) {
     Set<Long> sessions = attempts.computeIfAbsent(entry, e -> new ConcurrentSkipListSet<>());
     sessions.add(open.id());
     return compose(
-        open.execute(new Write(entry.get(0), List.of(change))),
+        open.execute(new Write(entry.get(0), List.of(expecting(change, expected)))),
         result -> {
           if (result.checkLimit(sender.access()::report).status() == Status.CONFLICT) {
             sessions.remove(open.id()); // a later change of this process has this session
@@ -104,10 +104,12 @@ final class ProcessEntries {
     return compose(
         sender.retry(() -> sender.read(query), RequestSender::isRefused),
         found -> {
-          if (found == null || earlierSessions.contains(found.session())) {
-            long version = found == null ? change.expected() : found.version();
-            entries.replace(entry, change, expecting(change, version));
-            return restore(entry);
+          if (found == null) {
+            return restore(entry, MapTable.ABSENT);
+          } else if (found.version() == change.expected()
+              || earlierSessions.contains(found.session())) {
+            entries.replace(entry, change, expecting(change, found.version()));
+            return restore(entry, found.version());
           }
           attempts.remove(entry);
           entries.remove(entry, change);

@@ -192,11 +192,16 @@ final class RequestSender {
 
   /** Waits until a query has a result, also after a lack of memory. */
   <R> CompletableFuture<R> await(String topic, CoordinationQuery<R> query) {
+    return await(topic, () -> query);
+  }
+
+  /** Like {@link #await(String, CoordinationQuery)}, with a new query for each attempt. */
+  <R> CompletableFuture<R> await(String topic, Supplier<CoordinationQuery<R>> query) {
     AtomicReference<CompletableFuture<?>> sent = new AtomicReference<>();
     CompletableFuture<R> result =
         retry(
             () -> {
-              CompletableFuture<R> request = access.readWhen(topic, query);
+              CompletableFuture<R> request = access.readWhen(topic, query.get());
               sent.set(request);
               return request;
             },

@@ -321,6 +321,29 @@ class MapWatchTest {
     assertThat(queriesInCallback).isCompletedWithValue(2);
   }
 
+  /** A second query could see a part of a later update. */
+  @Test
+  void readsASmallMapInOneQuery() {
+    Deque<MapChanges> answers = new ArrayDeque<>();
+    answers.add(
+        new MapChanges(1, true, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 1, 0, 0)))));
+    ClusterAccess access =
+        new UnusedAccess() {
+          @Override
+          @SuppressWarnings("unchecked")
+          public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
+            return CompletableFuture.completedFuture((R) answers.remove());
+          }
+
+          @Override
+          public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
+            throw new UnsupportedOperationException();
+          }
+        };
+    assertThat(new Coordination(access, Duration.ofMinutes(1)).map("m").entries().join())
+        .containsOnlyKeys("a");
+  }
+
   @Test
   void closedCoordinationHasNoCopy() {
     Coordination closed = cluster.connect();
