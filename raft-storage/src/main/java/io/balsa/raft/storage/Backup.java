@@ -50,11 +50,10 @@ public record Backup(
   private static final String PART_SUFFIX = ".part";
 
   /**
-   * The distance in index and term between a backup and the restored cluster. The old cluster may
-   * have used later indexes and terms as ids and fencing tokens. The new cluster must not reuse
-   * these indexes and terms.
+   * The distance in index and term between a backup and the restored cluster if the time of day is
+   * wrong.
    */
-  static final LogPosition DISTANCE = new LogPosition(1_000_000, 1_000_000_000_000L);
+  private static final LogPosition DISTANCE = new LogPosition(1_000_000, 1_000_000_000_000L);
 
   /**
    * Writes a snapshot of a running node to a new file. The name of an unfinished backup ends in
@@ -172,7 +171,8 @@ public record Backup(
    *   <li>The new cluster has another cluster id, so nodes and sessions of the old cluster cannot
    *       use the new cluster.
    *   <li>The new cluster never repeats an index or a term of the old cluster, because it starts
-   *       far above the index and the term of the backup.
+   *       far above the index and the term of the backup. If the time of day is correct, the same
+   *       holds for the clusters of earlier restores.
    *   <li>If the directory belongs to a host with several groups, the other groups are not
    *       affected.
    * </ul>
@@ -201,7 +201,7 @@ public record Backup(
         return found.configuration();
       }
       refuseData(directory, log.recovered());
-      copyState(log.snapshots(), members);
+      copyState(log.snapshots(), members, firstPosition(environment.timeOfDay()));
       return members;
     }
   }
@@ -224,13 +224,25 @@ public record Backup(
   }
 
   /**
+   * Earlier clusters may have used their indexes and terms as ids and fencing tokens, also those of
+   * earlier restores. So the position grows with the time, faster than a cluster can.
+   */
+  LogPosition firstPosition(Instant now) {
+    return new LogPosition(
+        above(snapshot.last().term(), now.getEpochSecond(), DISTANCE.term()),
+        above(snapshot.index(), now.toEpochMilli() * 1000, DISTANCE.index()));
+  }
+
+  private static long above(long old, long time, long distance) {
+    return distance + (distance + time > old ? Math.max(0, time) : old);
+  }
+
+  /**
    * Writes the state as the first snapshot of the directory. The snapshot already has the new
    * configuration, so that no crash leaves a node with that of the old cluster.
    */
-  private void copyState(SnapshotStore snapshots, Configuration members) throws IOException {
-    LogPosition last =
-        new LogPosition(
-            snapshot.last().term() + DISTANCE.term(), snapshot.index() + DISTANCE.index());
+  private void copyState(SnapshotStore snapshots, Configuration members, LogPosition last)
+      throws IOException {
     try (SnapshotReader state = new SnapshotReader(file);
         SnapshotStore.Writer copy = snapshots.create(snapshot.id(), last, last.index(), members)) {
       state.transferTo(copy);

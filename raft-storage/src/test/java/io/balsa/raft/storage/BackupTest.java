@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -100,6 +101,23 @@ class BackupTest {
     assertThat(written.time()).isEqualTo(QuietEnvironment.TIME);
     assertThat(Backup.read(file)).isEqualTo(written);
     assertThat(files()).containsExactly("orders.backup");
+  }
+
+  /** Otherwise, a resource would refuse the fencing tokens of the second cluster. */
+  @Test
+  void laterRestoreBeginsAboveAllThatAnEarlierOneCanReach() throws IOException {
+    Backup backup = write();
+    Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    LogPosition first = backup.firstPosition(now);
+    LogPosition second = backup.firstPosition(now.plusSeconds(60));
+    assertThat(second.index() - first.index()).isEqualTo(60_000_000);
+    assertThat(second.term() - first.term()).isEqualTo(60);
+    assertThat(second.index()).as("exact in JavaScript").isLessThan(1L << 53);
+
+    SnapshotMetadata later = new SnapshotMetadata(snapshot.id(), first, 1, MEMBERS, 100);
+    LogPosition wrongClock = new Backup(file, now, "g", 1, later).firstPosition(Instant.EPOCH);
+    assertThat(wrongClock.index()).isGreaterThan(second.index());
+    assertThat(wrongClock.term()).isGreaterThan(second.term());
   }
 
   @Test
@@ -236,9 +254,9 @@ class BackupTest {
       assertThat(members.clusterId()).isNotNull().isNotEqualTo(CLUSTER);
       assertThat(members.members())
           .containsExactly(NODE.withIncarnation(log.identity().incarnation()));
-      assertThat(restored.last()).isEqualTo(new LogPosition(1_000_001, 1_000_000_000_020L));
+      assertThat(restored.last()).isEqualTo(new LogPosition(1_768_323_045, 1_768_323_045_000_000L));
       assertThat(log.recovered().last()).isEqualTo(restored.last());
-      assertThat(log.recovered().hardState()).isEqualTo(new HardState(1_000_001, null));
+      assertThat(log.recovered().hardState()).isEqualTo(new HardState(1_768_323_045, null));
       try (InputStream state = log.snapshots().open(restored)) {
         assertThat(state.readAllBytes()).isEqualTo(content);
       }
