@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isReady whether the node can serve requests; see {@link NodeStatus#ready}
  * @param safeToStop whether the group stays available without this node
  * @param members the number of voters and learners, or 0 if the node does not know them
+ * @param warning see {@link NodeStatus.Health#warning}; an empty string if there is none
  */
 public record GroupSummary(
     String name,
@@ -30,11 +31,12 @@ public record GroupSummary(
     NodeId node,
     boolean isReady,
     NodeStatus.Check safeToStop,
-    int members) {
+    int members,
+    String warning) {
 
   static GroupSummary failed(String name, NodeId node, String reason) {
     NodeStatus.Check noLoss = new NodeStatus.Check(true, "the node does not run");
-    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss, 0);
+    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss, 0, "");
   }
 
   static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
@@ -59,6 +61,7 @@ public record GroupSummary(
         status.id(),
         status.ready().ok(),
         status.safeToStop(),
-        status.configuration().members().size());
+        status.configuration().members().size(),
+        status.health().warning());
   }
 }

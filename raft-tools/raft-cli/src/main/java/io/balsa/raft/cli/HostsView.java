@@ -135,9 +135,18 @@ final class HostsView {
               List.of(
                   id, "" + groups.size(), "" + leads, "" + resting, "" + problems.size(), address));
           lines.addAll(describe(id, problems));
+          List<String> warnings =
+              groups.stream()
+                  .map(GroupSummary::warning)
+                  .filter(w -> !w.isEmpty())
+                  .distinct()
+                  .toList();
+          warnings.stream()
+              .limit(SHOWN_PROBLEMS)
+              .forEach(warning -> lines.add("warning: " + id + ": " + warning));
           Map<String, String> byGroup = new LinkedHashMap<>();
           problems.forEach(group -> byGroup.put(group.name(), group.problem()));
-          json.add(new Host(id, address, groups.size(), leads, resting, byGroup));
+          json.add(new Host(id, address, groups.size(), leads, resting, byGroup, warnings));
         });
     if (output.isJson()) {
       output.print("", Map.of("hosts", json, "unreachable", unreachable));
@@ -157,7 +166,8 @@ final class HostsView {
       int groups,
       long leads,
       long resting,
-      Map<String, String> problems) {}
+      Map<String, String> problems,
+      List<String> warnings) {}
 
   private static List<String> describe(String host, List<GroupSummary> problems) {
     List<String> lines = new ArrayList<>();

@@ -3,7 +3,9 @@ package io.balsa.raft.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -124,15 +126,39 @@ class TlsTest {
     }
   }
 
-  @Test
-  void certificateThatExpiresSoonIsNoProblem() throws IOException {
+  private NettyTransport transportWithOldCertificate() throws IOException {
     Tls tls = tls("raft://orders/node/n1", "n1");
     Instant now = Instant.now();
     AUTHORITY
         .issue(
             now.minus(Duration.ofHours(23)), now.plus(Duration.ofHours(1)), "raft://orders/node/n1")
         .writeTo(directory, "n1");
-    NettyTransport transport = NettyTransport.bind("127.0.0.1:0", tls);
+    return NettyTransport.bind("127.0.0.1:0", tls);
+  }
+
+  @Test
+  void statusOfHostsNamesTheirWarnings() throws IOException {
+    NettyTransport transport = transportWithOldCertificate();
+    try (RaftHost host =
+        RaftHost.builder("n1")
+            .storage(FileHostStorage.open(file("data")))
+            .transport(transport)
+            .start()) {
+      for (String group : List.of("a", "b")) {
+        host.group(group, new LocalCluster.Register())
+            .members("n1=" + transport.address())
+            .start()
+            .ready()
+            .join();
+      }
+      assertThat(balsa("ops", transport.address(), "status", "--wait=200")).isEqualTo(ExitCode.OK);
+      assertThat(output.toString(UTF_8)).containsOnlyOnce("- warning: n1: the certificate in ");
+    }
+  }
+
+  @Test
+  void certificateThatExpiresSoonIsNoProblem() throws IOException {
+    NettyTransport transport = transportWithOldCertificate();
     try (RaftNode<?> node = start(transport)) {
       assertThat(balsa("ops", transport.address(), "status", "--wait=200"))
           .as("%s", output)
