@@ -75,10 +75,10 @@ public final class NettyTransport implements Transport {
     reactor.whenEnded(this::stopped);
   }
 
-  /** An error can end a pause of the listener, or the attempts to connect to a peer. */
+  /** An error can end a pause of the listener, or interrupt the events of a connection. */
   private void continueAfterErrors() {
     listener.config().setAutoRead(true);
-    groups.all().forEach(GroupLink::checkAttempts);
+    groups.all().forEach(GroupLink::checkConnections);
   }
 
   /** Releases the port, so that clients try another node at once. */

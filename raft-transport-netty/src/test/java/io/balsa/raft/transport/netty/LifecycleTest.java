@@ -6,7 +6,10 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.RecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -280,6 +283,34 @@ class LifecycleTest {
       TestNode.connect(n1, n2);
       assertThat(isExhausted).isFalse();
     }
+  }
+
+  /** Otherwise, the node would refuse the next process of its peer for ever. */
+  @Test
+  void tr12_forgetsConnectionsWhoseEndAnErrorHasHidden() throws IOException {
+    try (TestNode n1 = TestNode.named("n1")) {
+      n1.transport.listener.pipeline().addFirst(new HiddenEnds());
+      try (TestNode n2 = TestNode.named("n2")) {
+        TestNode.connect(n1, n2);
+      }
+      try (TestNode next = TestNode.named("n2")) {
+        TestNode.connect(n1, next);
+      }
+    }
+  }
+
+  /** Drops the last event of each accepted connection, as a lack of memory does. */
+  private static final class HiddenEnds extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      if (message instanceof Channel accepted) {
+        accepted.pipeline().addFirst(new HiddenEnds());
+      }
+      ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {}
   }
 
   /** Java never loads a class again after a failure, for example without file descriptors. */

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 
 /** This node's side of an open connection that a node or client has opened. */
 abstract class AcceptedConnection extends FrameHandler {
@@ -17,12 +18,27 @@ abstract class AcceptedConnection extends FrameHandler {
   /** Called when the other side knows that it is accepted. */
   abstract void onOpen();
 
+  /** Lets the link forget the connection. Idempotent. */
+  abstract void onEnd();
+
   /** Returns the other side, for log lines. */
   abstract String name();
 
   void close() {
     closed = true;
     channel.close();
+  }
+
+  final void endIfClosed() {
+    if (closed || !channel.isOpen()) {
+      close();
+      onEnd();
+    }
+  }
+
+  @Override
+  public final void channelInactive(ChannelHandlerContext ctx) {
+    endIfClosed();
   }
 
   @Override

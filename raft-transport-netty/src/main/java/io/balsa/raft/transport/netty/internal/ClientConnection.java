@@ -216,8 +216,7 @@ final class ClientConnection extends AcceptedConnection {
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext ctx) {
-    closed = true;
+  void onEnd() {
     link.removeClient(this);
   }
 }

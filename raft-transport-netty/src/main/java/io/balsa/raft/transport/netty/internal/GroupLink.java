@@ -297,8 +297,13 @@ public final class GroupLink implements Transport.Link {
     }
   }
 
-  /** Continues attempts to connect that an error has ended. Called periodically. */
-  public void checkAttempts() {
+  /**
+   * Continues attempts to connect that an error has ended, and forgets the connections whose end an
+   * error has hidden. Called periodically.
+   */
+  public void checkConnections() {
+    inbound.forEach(AcceptedConnection::endIfClosed);
+    clients.forEach(AcceptedConnection::endIfClosed);
     peers.values().forEach(Peer::checkAttempts);
   }
 

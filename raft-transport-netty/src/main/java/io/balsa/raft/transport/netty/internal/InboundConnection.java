@@ -87,8 +87,7 @@ final class InboundConnection extends AcceptedConnection {
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext ctx) {
-    close();
+  void onEnd() {
     link.closed(this);
   }
 }

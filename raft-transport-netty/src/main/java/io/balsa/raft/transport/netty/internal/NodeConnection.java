@@ -135,6 +135,10 @@ public final class NodeConnection {
     return channel != null && channel.isWritable(); // an error may have prevented the connection
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   Channel channel() {
     return channel;
   }

@@ -88,10 +88,18 @@ final class OutboundLane implements NodeConnection.User {
     connection = next;
   }
 
-  /** Connects if an error has ended the attempts. Called periodically. */
+  /** Connects if an error has ended the attempts, or hidden the end of a connection. */
   void checkAttempt() {
-    if (!closed && connection == null && (retry == null || retry.isDone())) {
-      connect();
+    if (closed) {
+      return;
+    }
+    if (connection == null) {
+      if (retry == null || retry.isDone()) {
+        connect();
+      }
+    } else if (connection.isClosed() || sender != null && !connection.channel().isOpen()) {
+      connection.close();
+      onDisconnected("connection closed by peer");
     }
   }
 
