@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * nodes. A state machine uses the log time in this context in place of a clock.
  *
  * @param index the index of the command in the log; higher than that of the previous command, not
- *     always by one
+ *     always by one. Only the commands of {@linkplain Timers timers} can share an index
  * @param time the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
  *     runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
  *     while there is no leader, so it is not the time of day. Use the log time for durations, for

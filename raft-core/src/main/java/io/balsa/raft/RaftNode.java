@@ -655,7 +655,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      *
      * @param decorator returns a state machine that contains the given one; the same on all
      *     members. It must override each default method that the given one overrides, and pass the
-     *     calls on
+     *     calls on. Beside a state on disk, it can have no state of its own in memory
      * @return this
      */
     public Builder<M> decorate(UnaryOperator<StateMachine> decorator) {

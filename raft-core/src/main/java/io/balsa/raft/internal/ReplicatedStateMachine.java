@@ -188,7 +188,7 @@ final class ReplicatedStateMachine {
 
   private void fireTimers(long index) {
     for (TimerQueue.Timer timer : timers.due(logTime)) {
-      if (timers.take(timer)) {
+      if (timers.take(timer) && index > keptIndex) {
         execute(index, 0, timer.command());
       }
     }
@@ -301,7 +301,10 @@ final class ReplicatedStateMachine {
     }
   }
 
-  /** Replaces the state by a snapshot. A state machine with a later durable state keeps it. */
+  /**
+   * Replaces the state by a snapshot. A state machine on disk keeps its state if that lacks no
+   * command.
+   */
   void restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
     if (!metadata.configuration().isKnown()) {
       throw ofLaterRelease("the configuration in " + metadata);
@@ -311,6 +314,7 @@ final class ReplicatedStateMachine {
     setLogTime(sessions.time());
     ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
     new DataInputStream(snapshot).readFully(progress.array());
+    long contained = Math.max(lastExecuted, keptIndex);
     lastExecuted = progress.getLong();
     setVersion(content.version(), progress.get() != 0);
     results.read(progress);
@@ -321,7 +325,7 @@ final class ReplicatedStateMachine {
                   + " If you have restored a backup, start the node with an empty state")
               .formatted(keptIndex));
     }
-    if (isOnDisk() && keptIndex >= lastExecuted) {
+    if (isOnDisk() && contained >= lastExecuted) {
       return;
     }
     if (!content.hasState()) {

@@ -333,7 +333,9 @@ final class SnapshotScheduler {
     usageBefore = context.disk().usage();
     if (capturesImage) {
       recordImage(snapshot);
-      imageWanted = false; // this image also satisfies later requests
+      // This image also satisfies followers that have asked meanwhile, but no later backup.
+      imageWanted =
+          state.isOnDisk() && requests.stream().anyMatch(LoopEvent.TakeSnapshot::withImage);
     }
     events.info(
         Kind.SNAPSHOT,

@@ -55,7 +55,11 @@ final class TimerQueue implements Timers {
               + " the state, and compare it with the time of the next command");
     }
     Instant due = time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
-    add(new Timer(name, due.isAfter(LAST) ? NEVER : due.toEpochMilli(), command));
+    add(new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command));
+  }
+
+  private static long roundedUp(Instant time) {
+    return time.plusMillis(1).minusNanos(1).toEpochMilli();
   }
 
   private void add(Timer timer) {

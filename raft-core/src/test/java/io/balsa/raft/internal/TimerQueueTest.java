@@ -34,6 +34,13 @@ class TimerQueueTest {
     assertThat(timers.nextDue()).isEqualTo(TimerQueue.NEVER);
   }
 
+  /** A state machine that compares the log time with its deadline would ignore the timer. */
+  @Test
+  void timerIsNotDueBeforeItsTime() {
+    timers.schedule("a", Instant.ofEpochMilli(5).plusNanos(1), new byte[1]);
+    assertThat(timers.nextDue()).isEqualTo(6);
+  }
+
   /** An exception would stop the state machines of all nodes. */
   @Test
   void acceptsAnyTime() {

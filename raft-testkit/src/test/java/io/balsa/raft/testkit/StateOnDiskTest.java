@@ -271,6 +271,31 @@ class StateOnDiskTest {
     }
   }
 
+  /** After a crash within that restore, the unchanged index would hide an incomplete state. */
+  @Test
+  void restoresNoSnapshotWithoutNewCommands() throws Exception {
+    try (TestCluster cluster = new TestCluster(dir, 3)) {
+      start(cluster, "n1");
+      start(cluster, "n2");
+      Database follower = start(cluster, "n3");
+      cluster.add("n1", 1);
+      assertThat(cluster.read("n3")).isEqualTo(1);
+      cluster.network.cut("n3", "n1");
+      cluster.network.cut("n3", "n2");
+      for (int round = 1; round <= 3; round++) {
+        cluster.node(cluster.leaderAmong("n1", "n2")).openSession(Duration.ofHours(1)).join();
+        for (String id : List.of("n1", "n2")) {
+          cluster.read(id);
+          snapshot(cluster.node(id));
+        }
+      }
+      cluster.network.heal();
+      assertThat(cluster.read("n3")).isEqualTo(1);
+      assertThat(cluster.node("n3").status().snapshotIndex()).isPositive();
+      assertThat(follower.restores).isZero();
+    }
+  }
+
   @Test
   void refusesABackupBesideALaterState() throws Exception {
     Path backup = dir.resolve("backup");

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.Backup;
@@ -19,6 +20,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,7 +106,19 @@ class BackupCommandTest {
 
   /** Keeps its state on disk, here in memory, so that its node needs no image of it. */
   private static final class Database extends LocalCluster.Register {
+    final CompletableFuture<Void> writes = new CompletableFuture<>();
+    volatile CompletableFuture<Void> mayWrite = CompletableFuture.completedFuture(null);
     private long index;
+
+    @Override
+    public SnapshotWriter snapshot() {
+      SnapshotWriter image = super.snapshot();
+      return out -> {
+        writes.complete(null);
+        mayWrite.join();
+        image.writeTo(out);
+      };
+    }
 
     @Override
     public long appliedIndex() {
@@ -142,6 +156,25 @@ class BackupCommandTest {
     assertThat(restored.exitCode).as("%s", restored).isEqualTo(ExitCode.OK);
     try (RaftNode<Database> node = startDatabase(data, address)) {
       assertThat(node.read(Database::value).join()).asString(UTF_8).isEqualTo("durable");
+    }
+  }
+
+  @Test
+  void backupThatBeginsDuringAnotherHasTheStateToo() throws IOException {
+    String address = cluster.address("n4");
+    try (RaftNode<Database> node = startDatabase(work.resolve("n4"), address);
+        RaftAdmin admin = RaftAdmin.connectInsecure(address, "default")) {
+      node.ready().join();
+      Database database = node.read(state -> state).join();
+      database.mayWrite = new CompletableFuture<>();
+      admin.takeSnapshot();
+      database.writes.join();
+      CompletableFuture<SnapshotMetadata> second = admin.takeSnapshot();
+      admin.events().join(); // the node has the request before it
+      node.read(state -> state).join();
+      node.propose("later".getBytes(UTF_8)).join();
+      database.mayWrite.complete(null);
+      Backup.write(work.resolve("backup"), second.join(), new RemoteSnapshot(admin, second.join()));
     }
   }
 

@@ -1,0 +1,72 @@
+package io.balsa.raft.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.EntryType;
+import io.balsa.raft.model.LogPosition;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.SnapshotMetadata;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class ReplicatedStateMachineTest {
+  private final List<Long> applied = new ArrayList<>();
+
+  private ReplicatedStateMachine start(long appliedIndex) {
+    StateMachine machine =
+        new StateMachine() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            applied.add(context.index());
+            if (command.length > 0) {
+              context.timers().schedule("a", context.time(), new byte[0]);
+            }
+            return null;
+          }
+
+          @Override
+          public long appliedIndex() {
+            return appliedIndex;
+          }
+
+          @Override
+          public SnapshotWriter snapshot() {
+            return out -> {};
+          }
+
+          @Override
+          public void restore(InputStream image) {}
+        };
+    return new ReplicatedStateMachine(machine, 1, 1 << 20, topic -> {});
+  }
+
+  /** The snapshot is from a release of the service that kept its state in memory. */
+  @Test
+  void timerThatTheStateOnDiskContainsDoesNotFireAgain() throws IOException {
+    ReplicatedStateMachine inMemory = start(StateMachine.IN_MEMORY);
+    inMemory.apply(new Entry(1, 1, EntryType.COMMAND, new byte[1]));
+    ByteArrayOutputStream image = new ByteArrayOutputStream();
+    inMemory.capture(true).writeTo(image);
+    Configuration members = Configuration.of(List.of(Member.parse("n1=host:1")));
+    SnapshotMetadata snapshot =
+        new SnapshotMetadata(new UUID(1, 1), new LogPosition(1, 1), 1, members, image.size());
+
+    for (long appliedIndex : List.of(0L, 2L)) {
+      ReplicatedStateMachine onDisk = start(appliedIndex);
+      onDisk.restore(snapshot, new ByteArrayInputStream(image.toByteArray()));
+      onDisk.apply(new Entry(1, 2, EntryType.TIMER, new byte[0]));
+    }
+    assertThat(applied).containsExactly(1L, 2L);
+  }
+}
