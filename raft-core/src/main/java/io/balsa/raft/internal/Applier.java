@@ -55,6 +55,12 @@ final class Applier {
   /** The query that runs now, or null. */
   volatile ReadRequest<?> running;
 
+  /**
+   * The size of the entries that were submitted after the latest snapshot, also before a failure of
+   * the storage. Used by {@link SnapshotScheduler}.
+   */
+  long bytesSinceSnapshot;
+
   private long submittedIndex; // confined to the event loop
   private volatile boolean loopWaits;
 

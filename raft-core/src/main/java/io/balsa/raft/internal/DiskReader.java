@@ -15,7 +15,6 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,11 +153,11 @@ final class DiskReader {
     UUID id = task.request.id();
     long offset = task.request.offset();
     boolean isLatest = latest != null && id.equals(latest.id());
+    disk.beginRead();
     try {
       if (isLatest && offset == 0 && task.isForPeer() && isRepeated(task)) {
         verify(store, latest);
       }
-      disk.beginRead(); // only now, because a verification takes long
       byte[] bytes = store.read(id, offset, limits.snapshotPieceBytes());
       disk.setReadFailure("");
       return bytes == null
@@ -194,12 +193,13 @@ final class DiskReader {
     }
   }
 
-  private static CorruptDataException findCorruption(SnapshotStore store, SnapshotMetadata snapshot)
+  private CorruptDataException findCorruption(SnapshotStore store, SnapshotMetadata snapshot)
       throws IOException {
     try (InputStream image = store.open(snapshot)) {
-      if (image != null) {
-        image.transferTo(OutputStream.nullOutputStream());
-      }
+      byte[] block = new byte[1 << 16];
+      do {
+        disk.beginRead(); // for each block, because a verification takes long
+      } while (image != null && image.read(block) >= 0);
       return null;
     } catch (CorruptDataException e) {
       return e;

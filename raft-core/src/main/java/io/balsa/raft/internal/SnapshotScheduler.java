@@ -100,7 +100,6 @@ final class SnapshotScheduler {
   private long writtenBefore;
   private long grewAt;
   private LoopEvent.Captured captured;
-  private long bytes;
   private long capturedBytes;
 
   /** The usage that the storage had reported before the latest snapshot, which is obsolete. */
@@ -131,12 +130,12 @@ final class SnapshotScheduler {
 
   /** Entries were submitted to the state machine. */
   void onSubmitted(long more) {
-    bytes += more;
+    applier.bytesSinceSnapshot += more;
   }
 
   /** The state machine restores a snapshot. */
   void restored() {
-    bytes = 0;
+    applier.bytesSinceSnapshot = 0;
   }
 
   /** Reads a piece of the latest snapshot for a follower. */
@@ -228,7 +227,10 @@ final class SnapshotScheduler {
     boolean replace = isCorrupt() || imageWanted;
     if (applied <= index() && !(replace && applied == index())) {
       if (isSuspended || applier.submittedIndex() == applied) {
-        problem = ""; // a snapshot of the leader may have replaced the failed one
+        // A snapshot of the leader may have replaced the failed one. A follower that needs an
+        // image asks again within the pause.
+        boolean lacksImage = capturesImage && state.isOnDisk() && now < failedUntil;
+        problem = lacksImage ? problem : "";
         succeed(requests);
       }
       return;
@@ -241,7 +243,7 @@ final class SnapshotScheduler {
       imageWanted = false;
       currentRequests.addAll(requests);
       requests.clear();
-      capturedBytes = bytes;
+      capturedBytes = applier.bytesSinceSnapshot;
       applier.capture(log, capturesImage);
     }
   }
@@ -284,6 +286,7 @@ final class SnapshotScheduler {
             : Long.MAX_VALUE;
     boolean isNeeded = disk.needsSnapshot() && disk != usageBefore;
     long enough = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
+    long bytes = applier.bytesSinceSnapshot;
     return bytes >= enough && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
   }
 
@@ -329,7 +332,7 @@ final class SnapshotScheduler {
   void onTaken(SnapshotMetadata snapshot) {
     capturing = false;
     problem = "";
-    bytes -= capturedBytes;
+    applier.bytesSinceSnapshot -= capturedBytes;
     usageBefore = context.disk().usage();
     if (capturesImage) {
       recordImage(snapshot);

@@ -14,6 +14,7 @@ import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -126,6 +127,30 @@ class DiskReaderTest {
     assertThat(problems.get(0)).isEmpty();
     assertThat(problems.get(1)).contains("has not responded to a read");
     assertThat(problemAfter(1)).isEmpty();
+  }
+
+  @Test
+  void verificationIsAProblemOnlyIfOneOfItsReadsHangs() {
+    List<String> problems = new ArrayList<>();
+    Corrupt slow =
+        new Corrupt() {
+          @Override
+          public InputStream open(SnapshotMetadata which) {
+            return new ByteArrayInputStream(new byte[0]) {
+              @Override
+              public int read(byte[] bytes, int offset, int length) {
+                problems.add(problemAfter(problems.size() < 2 ? 15 : 30));
+                return problems.size() < 3 ? 1 : -1;
+              }
+            };
+          }
+        };
+    for (int i = 0; i < 2; i++) {
+      request(slow, "n2", 0);
+      reader.poll();
+    }
+    assertThat(problems).hasSize(3).startsWith("", "");
+    assertThat(problems.get(2)).contains("has not responded to a read");
   }
 
   /** A snapshot whose pieces are readable, but whose checksum is wrong. */

@@ -271,6 +271,26 @@ class SnapshotSchedulerTest {
   }
 
   @Test
+  void missingImageOfAnIdleNodeStaysAProblemWhileAFollowerAsks() {
+    SnapshotMetadata latest = snapshot(2, 40, 50);
+    SnapshotScheduler scheduler = scheduler(latest);
+    scheduler.serve(FOLLOWER, new Packet.SnapshotRequest(latest.id(), 0));
+    scheduler.advance(now);
+    scheduler.onFailed(new IOException("No space left on device"), now);
+    scheduler.advance(now + 1);
+    assertThat(scheduler.problem()).contains("No space left");
+    scheduler.advance(now + 10L * ELECTION_TICKS);
+    assertThat(scheduler.problem()).as("the follower no longer asks").isEmpty();
+  }
+
+  /** Otherwise, the log would grow for ever on a disk that fails now and then. */
+  @Test
+  void logBeforeAFailureOfTheStorageCounts() {
+    scheduler(MARK).onSubmitted(DUE - 1);
+    assertThat(isCapturedAfter(1)).isTrue();
+  }
+
+  @Test
   void st04_statusNamesFailureUntilTheNextSnapshot() {
     assertThat(isCapturedAfter(DUE)).isTrue();
     snapshotScheduler.onFailed(new IOException("No space left on device"), now);
