@@ -25,7 +25,8 @@ public interface RaftListener {
 
   /**
    * Called when this node has become the leader and knows all commands that earlier leaders
-   * committed (dissertation section 6.4).
+   * committed (dissertation section 6.4). Its state machine may not have applied these commands
+   * yet, so get the state with {@link RaftNode#read(java.util.function.Function)}.
    *
    * <p>The term is a fencing token. Two nodes can believe that they are the leader, because an old
    * leader may notice late that it was replaced, for example after a pause of its process. Send the

@@ -245,7 +245,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /**
    * Returns a token for the latest state that this node has shown in its responses. A {@link
    * #readAfter(ReadToken, Function)} with this token on another node sees at least the same state,
-   * including the caller's earlier writes on this node.
+   * including the caller's earlier writes on this node. The token does not cover a command that has
+   * failed, even with a {@link ResponseLostException}; call {@link #read(Function)} first in this
+   * case.
    *
    * @return a token, which is valid on all nodes of the cluster
    */

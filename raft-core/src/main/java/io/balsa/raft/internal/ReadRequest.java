@@ -65,6 +65,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
         result = query.apply(appliedIndex);
       }
     } catch (Throwable e) {
+      context.readTokenIndex().accumulate(appliedIndex); // the exception can reveal the state
       release();
       future.fail(e);
       reportFault(e);

@@ -130,6 +130,18 @@ class ReadsTest {
     }
   }
 
+  /** For example, the query throws because an order was deleted. */
+  @Test
+  void tokenCoversExceptionsOfReads() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 3)) {
+      cluster.add("n1", 5);
+      RaftNode<Counter> reader = cluster.node("n2").withTimeout(TestCluster.LONG);
+      assertThatThrownBy(() -> reader.read(counter -> 1 / (counter.value() - 5)).join())
+          .hasCauseInstanceOf(ArithmeticException.class);
+      assertThat(reader.token().index()).isGreaterThanOrEqualTo(cluster.node("n1").token().index());
+    }
+  }
+
   @Test
   void joiningNodeChecksTokenWhenItHasJoined() throws Exception {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {

@@ -241,6 +241,8 @@ public final class RaftClient implements AutoCloseable {
    * and queries. A {@code readAfter} with this token, of any client or node, sees at least the same
    * state.
    *
+   * <p>The token does not cover a request that has failed, even if it was executed.
+   *
    * @return a token, which is valid on all nodes of the cluster
    */
   public ReadToken token() {
@@ -312,7 +314,7 @@ public final class RaftClient implements AutoCloseable {
   /**
    * Checks that a version of the state machine is active. Call this method before you propose a
    * command that earlier versions do not know. One successful check is enough, because the active
-   * version never goes back:
+   * version never goes back, unless a backup is restored:
    *
    * <pre>{@code
    * client.requireVersion(2).thenCompose(active -> client.propose(command));
