@@ -59,7 +59,7 @@ final class ClientRequestHandler {
     this.refusals = refusals;
   }
 
-  /** Handles a request. {@code reply} is called exactly once, now or later, on any thread. */
+  /** Handles a request. {@code reply} gets exactly one response, now or later, on any thread. */
   void handle(String client, ClientRequest request, Consumer<ClientResponse> reply) {
     ClientResponse immediate = respondAtOnce(request);
     if (immediate != null) {
@@ -79,8 +79,19 @@ final class ClientRequestHandler {
         .thenAccept(
             response -> {
               limits.release(client, request);
-              reply.accept(response);
+              respond(request, response, reply);
             });
+  }
+
+  /** The transport copies the response, which can be large. */
+  private void respond(
+      ClientRequest request, ClientResponse response, Consumer<ClientResponse> reply) {
+    try {
+      reply.accept(response);
+    } catch (OutOfMemoryError e) {
+      refusals.accept("this node has no memory for the response to a client: " + e);
+      reply.accept(explain(request, e));
+    }
   }
 
   /** Returns the response if the request needs no execution, otherwise null. */

@@ -246,7 +246,8 @@ public interface Transport extends AutoCloseable {
      *     limits of the node
      * @param request the request
      * @param reply receives the response, exactly once: before this method returns, or later on any
-     *     thread. This callback must not block
+     *     thread. This callback must not block. If it throws an {@link OutOfMemoryError}, it gets a
+     *     failure instead
      */
     default void clientRequested(
         String client, ClientRequest request, Consumer<ClientResponse> reply) {

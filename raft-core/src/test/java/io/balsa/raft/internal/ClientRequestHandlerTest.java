@@ -39,6 +39,7 @@ class ClientRequestHandlerTest {
   private final List<Proposal> proposed = new ArrayList<>();
   private final List<CompletableFuture<ClientResponse>> reads = new ArrayList<>();
   private final List<ClientResponse> responses = new ArrayList<>();
+  private final List<String> refusals = new ArrayList<>();
   private final ByteBudget budget = new ByteBudget(10_000_000);
   private String client = "ann";
   private boolean hasMemory = true;
@@ -66,7 +67,7 @@ class ClientRequestHandlerTest {
           },
           budget,
           MAX_BYTES,
-          reason -> {});
+          refusals::add);
 
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
     Proposal proposal =
@@ -98,6 +99,22 @@ class ClientRequestHandlerTest {
 
   private Failure failure() {
     return ((ClientResponse.Failed) responses.remove(0)).failure();
+  }
+
+  @Test
+  void responseWithoutMemoryBecomesAReportedFailure() {
+    handler.handle(
+        client,
+        new ClientRequest.Read(new byte[1]),
+        response -> {
+          if (response instanceof ClientResponse.Value) {
+            throw new OutOfMemoryError("test");
+          }
+          responses.add(response);
+        });
+    reads.get(0).complete(new ClientResponse.Value(new byte[1], 1));
+    assertThat(responses).singleElement().asString().contains("OutOfMemoryError");
+    assertThat(refusals).singleElement().asString().contains("no memory");
   }
 
   @Test

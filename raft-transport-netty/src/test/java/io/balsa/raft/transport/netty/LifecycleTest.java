@@ -1,15 +1,26 @@
 package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.RecordCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.RecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** RT-04, RT-05: opening and closing, at any time and from anywhere. */
@@ -311,6 +323,54 @@ class LifecycleTest {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {}
+  }
+
+  /** Otherwise, bytes of the next response would fill the gap, and the client would accept them. */
+  @Test
+  void tr12_closesTheConnectionIfAPartOfAResponseIsLost() throws IOException {
+    Transport.Receiver large =
+        new RecordingReceiver() {
+          @Override
+          public void clientRequested(
+              String client, ClientRequest request, Consumer<ClientResponse> reply) {
+            reply.accept(new ClientResponse.Executed(1, new byte[1 << 18]));
+            reply.accept(new ClientResponse.Executed(2, new byte[1 << 18]));
+          }
+        };
+    try (TestNode n1 = TestNode.named("n1")) {
+      n1.transport.listener.pipeline().addFirst(new LostChunk());
+      Identity identity = new Identity(TestNode.CLUSTER, n1.id(), new UUID(1, 1));
+      n1.transport.join("served", identity, n1.address(), true, large);
+      try (RawConnection client = RawConnection.with(n1)) {
+        client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, "served"))).answer();
+        Record request = new ClientFrame.Request(1, new ClientRequest.Status());
+        client.say(ByteBufUtil.getBytes(RecordCodec.toFrame(request)));
+        assertThatThrownBy(client::frame).isInstanceOf(IOException.class);
+      }
+    }
+  }
+
+  /** Has no direct memory for the second large write of each accepted connection. */
+  private static final class LostChunk extends ChannelDuplexHandler {
+    private int chunks;
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      if (message instanceof Channel accepted) {
+        accepted.pipeline().addFirst(new LostChunk());
+      }
+      ctx.fireChannelRead(message);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+      if (message instanceof ByteBuf bytes && bytes.readableBytes() > 1000 && ++chunks == 2) {
+        bytes.release();
+        promise.setFailure(new OutOfMemoryError("test"));
+      } else {
+        ctx.write(message, promise);
+      }
+    }
   }
 
   /** Java never loads a class again after a failure, for example without file descriptors. */

@@ -184,13 +184,29 @@ final class ClientConnection extends AcceptedConnection {
     }
   }
 
+  /** After a lost chunk, the client would take bytes of the next response for those of this one. */
   private void write(ByteBuf bytes) {
     long size = bytes.readableBytes();
     memory.add(size);
-    while (bytes.readableBytes() > CHUNK_BYTES) {
-      channel.write(bytes.readRetainedSlice(CHUNK_BYTES)).addListener(sent -> onSent(0));
+    boolean isWhole = false;
+    try {
+      boolean isIntact = true;
+      while (isIntact && bytes.readableBytes() > CHUNK_BYTES) {
+        isIntact = writeChunk(bytes.readRetainedSlice(CHUNK_BYTES), 0);
+      }
+      isWhole = isIntact && writeChunk(bytes, size);
+    } finally {
+      closed |= !isWhole; // needs no memory
     }
-    channel.write(bytes).addListener(sent -> onSent(size));
+  }
+
+  /** Returns false and closes the connection if Netty has no memory for the chunk, for example. */
+  private boolean writeChunk(ByteBuf chunk, long freedBytes) {
+    Throwable failure = channel.write(chunk).addListener(sent -> onSent(freedBytes)).cause();
+    if (failure != null) {
+      fail(failure);
+    }
+    return failure == null;
   }
 
   private void onSent(long bytes) {

@@ -198,8 +198,8 @@ public final class GroupLink implements Transport.Link {
     String failure = groups.acceptFailure;
     failure = failure.isEmpty() ? reactor.warning() : failure;
     failure = failure.isEmpty() ? reactor.authorizations().warning() : failure;
-    failure = failure.isEmpty() ? reactor.security().warning() : failure;
-    return failure.isEmpty() ? groups.clients.warning() : failure;
+    failure = failure.isEmpty() ? groups.clients.warning() : failure;
+    return failure.isEmpty() ? reactor.security().warning() : failure; // last: it can last for days
   }
 
   @Override
