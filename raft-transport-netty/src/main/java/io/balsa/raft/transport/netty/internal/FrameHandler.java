@@ -16,6 +16,9 @@ import io.netty.handler.timeout.IdleStateEvent;
 abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   final Reactor reactor;
 
+  /** Whether the stream may have a gap. The connection stays open if its closing has no memory. */
+  private boolean hasFailed;
+
   FrameHandler(Reactor reactor) {
     this.reactor = reactor;
   }
@@ -61,7 +64,11 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf frame = (ByteBuf) message;
     try {
-      onFrame(frame);
+      if (hasFailed) {
+        fail("an earlier error may have dropped data");
+      } else {
+        onFrame(frame);
+      }
     } catch (MalformedFrameException e) {
       fail("malformed frame: " + e.getMessage());
     } finally {
@@ -80,6 +87,7 @@ abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
+    hasFailed = true;
     fail(failure);
   }
 }
