@@ -121,6 +121,8 @@ class BlockedAuthorizerTest {
     TransportLimits limits = SecureNodes.limits(Duration.ofSeconds(1), Duration.ofHours(1));
     try (TestNode node = TestNode.at(identity, "127.0.0.1:0", limits, security)) {
       TestNode.until(() -> reasonOfRefusal(node).contains("the Authorizer has not returned"));
+      release.countDown();
+      TestNode.until(() -> node.link.warning().contains("has not returned in time"));
     } finally {
       release.countDown();
     }

@@ -31,6 +31,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Authorizations {
   static final Duration VALIDITY = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(2);
+
+  /** The duration of the warning after a late call. Clients pause between their attempts. */
+  private static final Duration MEMORY = Duration.ofSeconds(15);
+
   static final int MAX_THREADS = 64;
   private static final int THREADS_OF_PRINCIPAL = 8;
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
@@ -45,6 +49,7 @@ final class Authorizations {
   private final Map<Principal, Calls> calls = new HashMap<>();
   private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final AtomicInteger slowCalls = new AtomicInteger();
+  private volatile Long lateAt;
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
     this.reactor = reactor;
@@ -110,10 +115,19 @@ final class Authorizations {
     }
   }
 
-  /** Returns a warning while a call is slow, or an empty string. */
+  /** A handshake was refused, because it had no decision in time. */
+  void onLate() {
+    lateAt = System.nanoTime();
+  }
+
+  /** Returns a warning while a call is slow and after a late one, or an empty string. */
   String warning() {
-    return slowCalls.get() > 0
-        ? "the Authorizer has not returned for 2 s, so this node refuses some clients or peers"
+    if (slowCalls.get() > 0) {
+      return "the Authorizer has not returned for 2 s, so this node refuses some clients or peers";
+    }
+    Long late = lateAt;
+    return late != null && System.nanoTime() - late < MEMORY.toNanos()
+        ? "the Authorizer has not returned in time, so this node refuses new clients or peers"
         : "";
   }
 

@@ -108,8 +108,14 @@ final class InboundHandshake extends FrameHandler {
     if (!done) {
       deciding = true;
       channel.config().setAutoRead(false);
-      Decision late = Decision.refuse(Refusal.NOT_PERMITTED, "the Authorizer has not returned yet");
-      reactor.schedule(() -> reply(hello, late), reactor.limits().handshakeTimeout().dividedBy(2));
+      reactor.schedule(() -> refuseAsLate(hello), reactor.limits().handshakeTimeout().dividedBy(2));
+    }
+  }
+
+  private void refuseAsLate(Hello hello) {
+    if (!done) {
+      reactor.authorizations().onLate();
+      reply(hello, Decision.refuse(Refusal.NOT_PERMITTED, "the Authorizer has not returned yet"));
     }
   }
 
