@@ -7,7 +7,8 @@ def isFree = { port ->
     false
   }
 }
-def tens = (1100..3200).toList()
+// Below the ports of FreePorts, which other modules use at the same time.
+def tens = (900..999).toList()
 Collections.shuffle(tens)
 def free = tens.find { ten -> (1..3).every { isFree(ten * 10 + it) } }
 

@@ -58,15 +58,6 @@ final class ClusterDirectory implements AutoCloseable {
     kept = !exiting;
   }
 
-  /** Deletes the content of the directory. */
-  void clear() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        delete(file);
-      }
-    }
-  }
-
   /** Deletes a file, or a directory with its content. Does nothing if it does not exist. */
   static void delete(Path path) throws IOException {
     if (Files.notExists(path)) {
@@ -100,8 +91,7 @@ final class ClusterDirectory implements AutoCloseable {
       cluster.close();
     }
     if (!named && !kept) {
-      clear();
-      Files.deleteIfExists(directory);
+      delete(directory);
     }
   }
 }

@@ -19,7 +19,6 @@ import picocli.CommandLine.TypeConversionException;
       "2:invalid arguments"
     })
 final class ClusterOptions {
-  private static final int ATTEMPTS = 3;
 
   @Option(
       names = "--data",
@@ -68,8 +67,7 @@ final class ClusterOptions {
   }
 
   /**
-   * Starts three nodes as processes. Retries with other ports if another process takes one of the
-   * free ports first.
+   * Starts three nodes as processes.
    *
    * @param program the main class of a node
    * @param stay whether clients will connect, so that the configured ports must be used
@@ -77,29 +75,18 @@ final class ClusterOptions {
   Cluster start(
       Class<?> program, ClusterDirectory directory, ProgressPrinter progress, boolean stay)
       throws IOException, InterruptedException {
-    boolean fixedPorts = stay || data != null;
-    for (int attempt = 1; ; attempt++) {
-      List<Integer> ports = fixedPorts ? configuredPorts() : FreePorts.find(2 * Cluster.PORTS);
-      Cluster cluster =
-          new Cluster(
-              program,
-              directory.directory(),
-              ports.subList(0, Cluster.PORTS),
-              ports.subList(Cluster.PORTS, 2 * Cluster.PORTS));
-      directory.setCluster(cluster);
-      progress.step("starting n1, n2 and n3; data and logs: %s", directory.directory());
-      try {
-        cluster.start();
-        return cluster;
-      } catch (NodeFailedException e) {
-        if (fixedPorts || e.exitCode() != ExitCode.BIND_FAILED || attempt == ATTEMPTS) {
-          throw e;
-        }
-        progress.detail("%s; trying other ports", e.getMessage());
-        cluster.close();
-        directory.clear();
-      }
-    }
+    List<Integer> ports =
+        stay || data != null ? configuredPorts() : FreePorts.find(2 * Cluster.PORTS);
+    Cluster cluster =
+        new Cluster(
+            program,
+            directory.directory(),
+            ports.subList(0, Cluster.PORTS),
+            ports.subList(Cluster.PORTS, 2 * Cluster.PORTS));
+    directory.setCluster(cluster);
+    progress.step("starting n1, n2 and n3; data and logs: %s", directory.directory());
+    cluster.start();
+    return cluster;
   }
 
   private List<Integer> configuredPorts() throws IOException {

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.examples.FreePorts;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,17 +23,7 @@ class ClientCoordinationTest extends CoordinationTest {
 
   @Override
   List<String> addresses() throws IOException {
-    List<ServerSocket> taken = new ArrayList<>();
-    List<String> addresses = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      taken.add(socket);
-      addresses.add("127.0.0.1:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : taken) {
-      socket.close();
-    }
-    return addresses;
+    return FreePorts.find(3).stream().map(port -> "127.0.0.1:" + port).toList();
   }
 
   @Override

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,7 +38,7 @@ class CounterClusterIT {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void losesNothingAndContinuesInTheNextRun() throws Exception {
-    int first = consecutivePorts(2 * Cluster.PORTS);
+    int first = FreePorts.find(2 * Cluster.PORTS).get(0);
     List<String> arguments =
         List.of(
             "--data",
@@ -155,7 +154,7 @@ class CounterClusterIT {
   void reportsPortInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(taken.getLocalPort());
-      String free = Integer.toString(consecutivePorts(Cluster.PORTS));
+      String free = Integer.toString(FreePorts.find(Cluster.PORTS).get(0));
       start(List.of("--stay", "--http-port", port, "--raft-port", free));
       assertThat(exitCode()).isEqualTo(ExitCode.FAILED);
       assertThat(output()).contains("FAILED: port", port, "--http-port").doesNotContain("\tat ");
@@ -200,23 +199,5 @@ class CounterClusterIT {
   private int exitCode() throws Exception {
     assertThat(launcher.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).as("exited").isTrue();
     return launcher.exitValue();
-  }
-
-  private static int consecutivePorts(int count) throws IOException, InterruptedException {
-    try {
-      return Await.value("free ports", () -> consecutivePortsFrom(FreePorts.find(1), count));
-    } catch (Await.TimeoutException e) {
-      throw new IOException(e);
-    }
-  }
-
-  private static Optional<Integer> consecutivePortsFrom(List<Integer> first, int count)
-      throws IOException {
-    for (int i = 0; i < count; i++) {
-      if (!FreePorts.isFree(first.get(0) + i)) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(first.get(0));
   }
 }

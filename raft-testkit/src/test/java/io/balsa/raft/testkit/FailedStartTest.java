@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.examples.FreePorts;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.FileHostStorage;
@@ -207,8 +208,6 @@ class FailedStartTest {
   }
 
   private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
+    return "127.0.0.1:" + FreePorts.find(1).get(0);
   }
 }

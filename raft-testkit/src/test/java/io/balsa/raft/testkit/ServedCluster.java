@@ -6,6 +6,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.examples.FreePorts;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -15,8 +16,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,15 +105,7 @@ final class ServedCluster implements AutoCloseable {
 
   ServedCluster(Path dir, int size) throws IOException {
     this.dir = dir;
-    List<ServerSocket> taken = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-      taken.add(socket);
-      addresses.add("127.0.0.1:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : taken) {
-      socket.close();
-    }
+    FreePorts.find(size).forEach(port -> addresses.add("127.0.0.1:" + port));
   }
 
   static byte[] bytes(long number) {
