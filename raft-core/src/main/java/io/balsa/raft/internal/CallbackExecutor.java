@@ -194,7 +194,8 @@ final class CallbackExecutor implements Executor {
     boolean hasBacklog = hasBacklog(ticks, limit);
     boolean isStalled = isStalled(ticks, limit);
     if (thread != null) {
-      return "a callback blocks thread " + thread + "; run long tasks on another executor";
+      return "a callback blocks thread %s; run long tasks on another executor%s"
+          .formatted(thread, isStalled ? "; " + STALLED : "");
     }
     return isStalled ? STALLED : hasBacklog ? BACKLOG : "";
   }

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A call of the state machine counts as blocked after 10 ticks. */
@@ -107,5 +108,13 @@ class HealthMonitorTest {
     warning = "a certificate expires";
     assertThat(monitor.current().warning()).isEqualTo(warning);
     assertThat(monitor.current().state()).isEqualTo(NodeStatus.State.OK);
+  }
+
+  @Test
+  void logsAProblemThatJoinsAnother() {
+    for (String problems : List.of("a blocks", "a blocks; b is stalled", "a blocks")) {
+      monitor.tick(1, problems, "", "", "", "");
+    }
+    assertThat(events.latest()).hasSize(2).last().asString().contains("b is stalled");
   }
 }

@@ -353,9 +353,10 @@ public final class HostLink implements Transport.Receiver {
 
   @Override
   public synchronized void disconnected(NodeId host) {
+    silentTicks.replace(host, SILENT_TICKS); // without memory, the next tick tries again
+    groups.values().forEach(group -> group.onLost(host));
     processes.remove(host);
     silentTicks.remove(host);
-    groups.values().forEach(group -> group.onLost(host));
     dueAt.put(host, nanoTime());
   }
 

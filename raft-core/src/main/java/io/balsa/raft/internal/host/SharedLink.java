@@ -348,13 +348,12 @@ final class SharedLink implements Transport.Link {
   private void onDisconnected(NodeId other) {
     RemoteNode remote = remotes.get(other);
     if (remote != null) {
-      boolean wasKnown = remote.presented != null;
       host.removeChannel(remote);
-      remote.presented = null;
       remote.sent = null;
       remote.setOpen(false, host.nanoTime());
-      if (wasKnown) {
+      if (remote.presented != null) {
         receiver.disconnected(other);
+        remote.presented = null; // last, so that the call can be repeated after an error
       }
     }
   }

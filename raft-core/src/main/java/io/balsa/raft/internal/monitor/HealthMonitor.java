@@ -111,9 +111,9 @@ public final class HealthMonitor {
     failureProblem = logBegin(Kind.NO_RESULT, failureProblem, failures.problem());
   }
 
-  /** Logs only the first text of a problem, because its details can change. Returns the text. */
+  /** Logs a problem that is new or joins another, but no change of details. Returns the text. */
   private String logBegin(Kind kind, String before, String problem) {
-    if (before.isEmpty() && !problem.isEmpty()) {
+    if (problem.length() > before.length() && problem.contains(before)) {
       events.warn(kind, problem);
     }
     return problem;

@@ -17,7 +17,7 @@ import java.util.Map;
  *
  * <ul>
  *   <li>The first part of a command reserves the memory for all parts.
- *   <li>The parts arrive in order. A repeated part changes nothing.
+ *   <li>The parts arrive in order. A repeated part only shows that its client is alive.
  *   <li>If there is no room, a new command replaces commands that have received no part for {@link
  *       #IDLE_MILLIS} of log time. Their clients start again.
  * </ul>

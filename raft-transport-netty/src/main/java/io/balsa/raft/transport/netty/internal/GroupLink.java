@@ -195,11 +195,14 @@ public final class GroupLink implements Transport.Link {
 
   @Override
   public String warning() {
-    String failure = groups.acceptFailure;
-    failure = failure.isEmpty() ? reactor.warning() : failure;
-    failure = failure.isEmpty() ? reactor.authorizations().warning() : failure;
-    failure = failure.isEmpty() ? groups.clients.warning() : failure;
-    return failure.isEmpty() ? reactor.security().warning() : failure; // last: it can last for days
+    String warning = both(groups.acceptFailure, reactor.warning());
+    warning = both(warning, reactor.authorizations().warning());
+    warning = both(warning, groups.clients.warning());
+    return both(warning, reactor.security().warning());
+  }
+
+  private static String both(String first, String second) {
+    return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
   }
 
   @Override
