@@ -125,6 +125,11 @@ final class Leader extends RoleState {
     return id.equals(raft.self()) || p != null && p.isActive(now, raft.options.electionTicks());
   }
 
+  /** Returns whether a node is active and has all committed entries. */
+  boolean isUpToDate(NodeId id) {
+    return isActive(id) && matchOf(id) >= raft.log.commitIndex();
+  }
+
   /**
    * Returns true if a node is active, or if it has not responded yet and this leader was elected
    * less than an election timeout ago.
@@ -375,7 +380,7 @@ final class Leader extends RoleState {
   void onDisconnected(NodeId peer) {
     Progress p = progressOf(peer);
     if (p != null) {
-      p.lost();
+      p.disconnected();
     }
   }
 
@@ -611,9 +616,7 @@ final class Leader extends RoleState {
 
   /** Returns whether the other voters could commit entries without this node. */
   private boolean isReplaceable() {
-    return raft.configuration()
-        .hasQuorum(
-            id -> !id.equals(raft.self()) && isActive(id) && matchOf(id) >= raft.log.commitIndex());
+    return raft.configuration().hasQuorum(id -> !id.equals(raft.self()) && isUpToDate(id));
   }
 
   /** Asks another voter to lead at once, and steps down. */

@@ -80,15 +80,11 @@ final class LeadershipTransfer {
     Member best = raft.options.isInHost() ? null : own;
     for (Member m : raft.votersInTurn()) {
       boolean isBetter = best == null || m.priority() > best.priority();
-      if (isBetter && (m.equals(own) || isUpToDate(m.id()))) {
+      if (isBetter && (m.equals(own) || leader.isUpToDate(m.id()))) {
         best = m;
       }
     }
     return best == null ? raft.self() : best.id();
-  }
-
-  private boolean isUpToDate(NodeId id) {
-    return leader.isActive(id) && leader.matchOf(id) >= raft.commitIndex();
   }
 
   private String objection(NodeId chosen) {

@@ -33,6 +33,7 @@ final class Progress {
   private long ackedRound;
   private long progressedAt;
   private long ackedAt = NEVER;
+  private boolean isDisconnected;
   private long timeout;
   private int tailRepetitions;
 
@@ -62,6 +63,7 @@ final class Progress {
     if (round > ackedRound) {
       ackedRound = round;
       ackedAt = now;
+      isDisconnected = false;
     }
   }
 
@@ -74,9 +76,12 @@ final class Progress {
     return hasAcknowledged() ? now - ackedAt : now;
   }
 
-  /** Returns whether the follower acknowledged a new round within a number of ticks. */
+  /**
+   * Returns whether the follower acknowledged a new round within a number of ticks, and after its
+   * latest disconnection. A leader at rest has no ticks, so only the disconnection shows a failure.
+   */
   boolean isActive(long now, long timeout) {
-    return hasAcknowledged() && now - ackedAt < timeout;
+    return hasAcknowledged() && !isDisconnected && now - ackedAt < timeout;
   }
 
   boolean hasRoom() {
@@ -157,6 +162,11 @@ final class Progress {
    */
   void lost() {
     probe(streaming ? matchIndex + 1 : nextIndex);
+  }
+
+  void disconnected() {
+    isDisconnected = true;
+    lost();
   }
 
   /**

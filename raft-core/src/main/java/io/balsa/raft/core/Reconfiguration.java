@@ -19,8 +19,8 @@ import java.util.UUID;
  * <ul>
  *   <li>There is one change at a time, and none before an entry of this term is committed.
  *   <li>A change with new voters takes three steps: a prepared configuration, a joint one and
- *       {@code C_new}. Other changes start with the joint one. Each step waits until the previous
- *       one is committed.
+ *       {@code C_new}. So does a change whose quorum is not known to be up to date. Other changes
+ *       start with the joint one. Each step waits until the previous one is committed.
  *   <li>The last configuration of the log determines the next step. So a new leader completes the
  *       change that its predecessor started.
  *   <li>New voters count only after they have caught up, in rounds (section 4.2.1). Each round
@@ -134,21 +134,29 @@ final class Reconfiguration {
     return committedIndex == raft.configurations.currentIndex() && raft.configuration().isSimple();
   }
 
+  /**
+   * A prepared configuration can be aborted, but a joint one without a quorum stops the cluster.
+   */
   private Configuration firstStep(Configuration target) {
     Configuration current = raft.configuration();
     return target.voters().stream().anyMatch(current::isNewVoter)
+            || !target.hasQuorum(leader::isUpToDate)
         ? current.preparing(target)
         : current.jointWith(target);
   }
 
-  /**
-   * Appends the first step. The incarnations of new voters are fixed only once they have caught up,
-   * because another node may take the id until then.
-   */
   private void begin(Configuration target) {
+    leader.appendConfiguration(firstStep(pinned(target)));
+  }
+
+  /**
+   * The incarnations of new voters are fixed only once they have caught up, because another node
+   * may take the id until then.
+   */
+  private Configuration pinned(Configuration target) {
     Map<NodeId, UUID> known = new TreeMap<>(raft.knownIncarnations);
     known.keySet().removeIf(id -> target.isVoter(id) && !raft.configuration().isVoter(id));
-    leader.appendConfiguration(firstStep(target.pinned(known)));
+    return target.pinned(known);
   }
 
   // ---- the steps of a change
@@ -208,7 +216,7 @@ final class Reconfiguration {
   private void finishCatchUp() {
     Configuration next = raft.configuration().next();
     if (newVoters.keySet().stream().allMatch(this::hasCaughtUp)
-        && next.hasQuorum(leader::isActive)
+        && next.hasQuorum(this::isReady)
         && !needsAnotherRound()) {
       newVoters.clear();
       leader.appendConfiguration(
@@ -233,6 +241,11 @@ final class Reconfiguration {
     return leader.isActive(id) && leader.matchOf(id) >= requiredIndex;
   }
 
+  /** Returns whether a voter counts for the next quorum. New voters have their own time limit. */
+  private boolean isReady(NodeId id) {
+    return newVoters.containsKey(id) ? leader.isActive(id) : hasCaughtUp(id);
+  }
+
   // ---- time
 
   void onTick() {
@@ -245,10 +258,10 @@ final class Reconfiguration {
     if (reason == null && rounds > MAX_ROUNDS) {
       reason = "the new voters did not catch up within " + MAX_ROUNDS + " rounds of replication";
     }
-    if (raft.configuration().next().hasQuorum(leader::isActive)) {
+    if (raft.configuration().next().hasQuorum(this::isReady)) {
       quorumActiveAt = leader.now();
     } else if (reason == null && isOverdue(quorumActiveAt)) {
-      reason = "no quorum of the new configuration responds";
+      reason = "no quorum of the new configuration responds and is up to date";
     }
     if (reason == null) {
       finishCatchUp();
@@ -324,8 +337,8 @@ final class Reconfiguration {
     for (Member m : current.members()) {
       if (hasLostItsDisk(m.id())) {
         Configuration target = current.rejoining(m.id(), raft.knownIncarnations.get(m.id()));
-        if (current.jointWith(target).hasQuorum(leader::isPresumedActive)) {
-          begin(target);
+        if (current.jointWith(target).hasQuorum(leader::isActive)) {
+          leader.appendConfiguration(current.jointWith(pinned(target)));
           return;
         }
       } else if (current.isRejoining(m.id()) && hasCaughtUp(m.id())) {

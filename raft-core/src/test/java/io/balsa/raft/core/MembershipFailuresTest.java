@@ -41,6 +41,52 @@ class MembershipFailuresTest {
     return node.log().stream().filter(e -> e.type() == EntryType.CONFIGURATION).count();
   }
 
+  // ---- a voter is removed just after another one has failed
+
+  /** No time passes for a leader at rest. */
+  @Test
+  void refusesChangeThatNeedsADisconnectedVoter() {
+    Cluster cluster = cluster(configuration("n1", "n2", "n3"));
+    cluster.partition("n3").step("n1", new Event.Disconnected(id("n3")));
+    long change = cluster.change("n1", configuration("n1", "n3"));
+    assertThat(cluster.refused()).extracting(Effects.Completed::id).containsExactly(change);
+
+    cluster.heal().rounds(HB);
+    cluster.change("n1", configuration("n1", "n3"));
+    assertSettled(cluster.rounds(HB), configuration("n1", "n3"));
+  }
+
+  @Test
+  void newLeaderAbortsChangeThatNeedsTheFailedLeader() {
+    Cluster cluster = cluster(configuration("n1", "n2", "n3"));
+    cluster.partition("n1").forgetLeader("n3").timeout("n2").stabilize();
+    long change = cluster.change("n2", configuration("n1", "n2"));
+    cluster.rounds(11 * ET);
+    assertThat(cluster.node("n2").leads()).isTrue();
+    assertThat(cluster.refused()).extracting(Effects.Completed::id).containsExactly(change);
+    assertThat(cluster.raft("n2").configuration()).isEqualTo(configuration("n1", "n2", "n3"));
+  }
+
+  @Test
+  void newLeaderCompletesChangeThatNeedsASlowVoter() {
+    Cluster cluster = cluster(configuration("n1", "n2", "n3"));
+    cluster.partition("n1").forgetLeader("n3").timeout("n2").stabilize();
+    cluster.change("n2", configuration("n1", "n2"));
+    cluster.stabilize().heal().rounds(ET);
+    assertSettled(cluster, configuration("n1", "n2"));
+  }
+
+  @Test
+  void abortsChangeThatNeedsAVoterWhoseDiskHangs() {
+    Cluster cluster = cluster(configuration("n1", "n2", "n3"));
+    cluster.holdDisk("n3").propose("n1", "a");
+    cluster.stabilize();
+    long change = cluster.change("n1", configuration("n1", "n3"));
+    cluster.rounds(11 * ET);
+    assertThat(cluster.refused()).extracting(Effects.Completed::id).containsExactly(change);
+    assertThat(cluster.raft("n1").configuration()).isEqualTo(configuration("n1", "n2", "n3"));
+  }
+
   // ---- CM-01: two leaders change uncommitted configurations
 
   @Test
