@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     check for readiness probes
  * @param safeToStop whether the cluster stays available without this node, according to the leader:
  *     a majority of the voters is connected and up to date without this node. Use this check before
- *     each step of a rolling restart
+ *     each step of a rolling restart. It does not show whether the other voters reach each other
  * @param role the role of the node in the present term
  * @param term the latest term that the node knows
  * @param leader the leader, or null if the node knows none

@@ -19,7 +19,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
@@ -99,7 +104,22 @@ public final class Balsa {
     line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
     line.registerConverter(Member.class, text -> parse(Member::parse, text));
     line.registerConverter(NodeId.class, text -> parse(NodeId::new, text));
+    line.setExecutionStrategy(Balsa::execute);
     return line.setExecutionExceptionHandler((e, command, parsed) -> report(e, err));
+  }
+
+  /** Refuses options before a subcommand, which would use the default cluster instead. */
+  private static int execute(ParseResult all) {
+    for (ParseResult parent = all; parent.hasSubcommand(); parent = parent.subcommand()) {
+      CommandSpec last = parent.subcommand().commandSpec();
+      for (OptionSpec option : parent.matchedOptions()) {
+        if (!option.usageHelp() && !option.versionHelp()) {
+          throw new ParameterException(
+              last.commandLine(), "Write " + option.longestName() + " after " + last.name());
+        }
+      }
+    }
+    return new RunLast().execute(all);
   }
 
   @Command(

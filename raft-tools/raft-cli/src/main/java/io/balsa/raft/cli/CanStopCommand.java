@@ -3,6 +3,7 @@ package io.balsa.raft.cli;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -119,19 +122,33 @@ final class CanStopCommand implements Callable<Integer> {
         unavailable.put(other.id(), "is not ready: " + other.ready().reason());
       }
     }
-    if (isAvailableWithout(id, cluster.configuration(), unavailable.keySet())) {
+    if (isAvailableWithout(id, cluster.configuration(), unavailable.keySet(), cluster::connects)) {
       return status.safeToStop();
     }
     List<String> reasons = new ArrayList<>();
     unavailable.forEach((other, reason) -> reasons.add(other + " " + reason));
+    if (isAvailableWithout(id, cluster.configuration(), unavailable.keySet(), (from, to) -> true)) {
+      reasons.add("the other voters do not reach each other. See balsa status");
+    }
     return new NodeStatus.Check(
         false,
         "the cluster would have no majority without this node: " + String.join("; ", reasons));
   }
 
+  /** Returns whether another voter can lead. A connection in one direction is enough for that. */
   static boolean isAvailableWithout(
-      NodeId stopped, Configuration members, Set<NodeId> unavailable) {
+      NodeId stopped,
+      Configuration members,
+      Set<NodeId> unavailable,
+      BiPredicate<NodeId, NodeId> connects) {
+    Predicate<NodeId> remains = id -> !id.equals(stopped) && !unavailable.contains(id);
+    BiPredicate<NodeId, NodeId> linked =
+        (a, b) -> a.equals(b) || connects.test(a, b) || connects.test(b, a);
     return !members.isVoter(stopped)
-        || members.hasQuorum(id -> !id.equals(stopped) && !unavailable.contains(id));
+        || members.voters().stream()
+            .map(Member::id)
+            .filter(remains)
+            .anyMatch(
+                leader -> members.hasQuorum(id -> remains.test(id) && linked.test(leader, id)));
   }
 }

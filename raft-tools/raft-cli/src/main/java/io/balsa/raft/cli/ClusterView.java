@@ -98,6 +98,12 @@ record ClusterView(
   }
 
   /** Returns false for a node that was removed, or that waits until it is added. */
+  /** Returns false if a node reports that it cannot connect to another one. */
+  boolean connects(NodeId from, NodeId to) {
+    NodeStatus node = nodes.get(from);
+    return node == null || node.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to));
+  }
+
   private boolean isMember(NodeStatus node) {
     return configuration.members().isEmpty() || configuration.member(node.id()) != null;
   }

@@ -116,6 +116,9 @@ final class Connection {
    * leader, so that its refusal is final.
    */
   <T> T request(Function<RaftAdmin, CompletableFuture<T>> request) {
+    if (nodes.size() > 1) {
+      ClusterReader.read(this); // refuses the addresses of different clusters
+    }
     return first(status -> status.leader() != null, (admin, status) -> request.apply(admin).join());
   }
 

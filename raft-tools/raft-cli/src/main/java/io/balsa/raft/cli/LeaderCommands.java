@@ -70,6 +70,7 @@ final class LeaderCommands implements Callable<Integer> {
       Thread.sleep(REPETITION_MILLIS);
       view = ClusterReader.read(cluster);
     }
-    return show(view, out);
+    int code = show(view, out);
+    return id == null || id.equals(view.leaderId()) ? code : ExitCode.NO;
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.RaftException;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -81,14 +82,20 @@ final class MemberCommands implements Runnable {
     return change(cluster, out, c -> c.without(id));
   }
 
-  @Command(name = "replace", description = "Replaces a member by a new node in one step.")
+  @Command(name = "replace", description = "Replaces a member by a new node with the same role.")
   int replace(
       @Mixin Connection cluster,
       @Mixin Output out,
       @Parameters(paramLabel = "OLD", description = "Id of the member to remove.") NodeId old,
       @Parameters(paramLabel = "ID=HOST:PORT", description = "Id and address of the new node.")
           Member member) {
-    return change(cluster, out, c -> c.without(old).withVoter(member));
+    return change(
+        cluster,
+        out,
+        c ->
+            c.isVoter(old) || c.isRejoining(old)
+                ? c.without(old).withVoter(member)
+                : c.without(old).withLearner(member));
   }
 
   @Command(name = "priority", description = "Sets the leadership priority of a member.")
@@ -106,7 +113,11 @@ final class MemberCommands implements Runnable {
   private static int change(
       Connection connection, Output output, UnaryOperator<Configuration> change) {
     connection.request(admin -> admin.changeConfiguration(change));
-    show(connection, output);
+    try {
+      show(connection, output);
+    } catch (RaftException e) { // for example, the removed node has stopped
+      output.print("the members are changed. " + e.getMessage(), Map.of("changed", true));
+    }
     return ExitCode.OK;
   }
 }

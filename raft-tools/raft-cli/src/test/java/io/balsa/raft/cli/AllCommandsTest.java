@@ -108,7 +108,9 @@ class AllCommandsTest {
 
     balsa("leader transfer", "n2"); // otherwise, a change could move the leader during the next one
     assertThat(balsa("members add", n4, "--learner")).containsPattern("n4 +learner");
-    assertThat(balsa("members remove", "n4")).doesNotContain("n4");
+    assertThat(balsa("members replace", "n4", "n5=n4" + DOMAIN + ":1"))
+        .containsPattern("n5 +learner");
+    assertThat(balsa("members remove", "n5")).doesNotContain("n5");
     assertThat(balsa("members replace", "n3", n4)).containsPattern("n4 +voter").doesNotContain(n3);
     assertThat(balsa("members replace", "n4", n3)).contains("n3").doesNotContain("n4");
     assertThat(balsa("members priority", "n2", "1")).containsPattern("n2 +voter +1");

@@ -109,6 +109,26 @@ class BalsaTest {
     assertThat(await(ExitCode.OK, "leader").out).contains("leads in term");
   }
 
+  /** Otherwise, the command would change the default group, perhaps of another cluster. */
+  @Test
+  void refusesOptionsBeforeTheSubcommand() {
+    Result result = balsa("members", "--group", "shop", "priority", "n3", "0");
+    assertThat(result.exitCode).isEqualTo(ExitCode.USAGE);
+    assertThat(result.err).contains("--group", "after priority");
+  }
+
+  @Test
+  void changesNothingIfTheAddressesBelongToTwoClusters(@TempDir Path other) throws IOException {
+    try (LocalCluster second = new LocalCluster(other)) {
+      await(ExitCode.OK, "leader");
+      String both = second.address("n1") + "," + cluster.address("n2");
+      Result result = balsa("members", "priority", "n3", "7", "--nodes", both);
+      assertThat(result.exitCode).as("%s", result).isEqualTo(ExitCode.USAGE);
+      assertThat(second.node("n1").status().configuration().members())
+          .allMatch(member -> member.priority() == 0);
+    }
+  }
+
   @Test
   void takesSnapshots() {
     Result snapshot = await(ExitCode.OK, "snapshot");

@@ -6,6 +6,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class CanStopCommandTest {
 
   private static boolean canStop(String node, String... unavailable) {
     Set<NodeId> ids = Stream.of(unavailable).map(NodeId::new).collect(Collectors.toSet());
-    return CanStopCommand.isAvailableWithout(new NodeId(node), MEMBERS, ids);
+    return CanStopCommand.isAvailableWithout(new NodeId(node), MEMBERS, ids, (from, to) -> true);
   }
 
   @Test
@@ -27,5 +28,16 @@ class CanStopCommandTest {
     assertThat(canStop("n1", "n1", "n4")).isTrue();
     assertThat(canStop("n1", "n3")).isFalse();
     assertThat(canStop("n4", "n3")).isTrue();
+  }
+
+  @Test
+  void otherVotersMustReachEachOther() {
+    NodeId n1 = new NodeId("n1");
+    NodeId n2 = new NodeId("n2");
+    BiPredicate<NodeId, NodeId> star = (from, to) -> from.equals(n1) || to.equals(n1);
+    assertThat(CanStopCommand.isAvailableWithout(n1, MEMBERS, Set.of(), star)).isFalse();
+    assertThat(CanStopCommand.isAvailableWithout(n2, MEMBERS, Set.of(), star)).isTrue();
+    BiPredicate<NodeId, NodeId> oneWay = (from, to) -> from.equals(n2);
+    assertThat(CanStopCommand.isAvailableWithout(n1, MEMBERS, Set.of(), oneWay)).isTrue();
   }
 }
