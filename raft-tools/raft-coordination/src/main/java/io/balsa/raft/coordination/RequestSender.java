@@ -137,12 +137,12 @@ final class RequestSender {
     CallbackGuard guard =
         new CallbackGuard(
             failure -> {
-              if (isClosed) {
+              if (!isRetryable.test(failure)) {
+                result.completeExceptionally(failure); // a command may have been executed
+              } else if (isClosed) {
                 result.completeExceptionally(Coordination.closedException());
-              } else if (isRetryable.test(failure)) {
-                access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               } else {
-                result.completeExceptionally(failure);
+                access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               }
             });
     guard.run(() -> guard.then(request.get(), result::complete));
@@ -157,8 +157,19 @@ final class RequestSender {
   CompletableFuture<CoordinationResult> write(Write write) {
     boolean endsWithProcess = write.changes().stream().anyMatch(c -> c.lifetime().isOfProcess());
     return endsWithProcess
-        ? compose(session(), open -> write(open, write))
+        ? compose(sessionInTime(), open -> write(open, write))
         : map(execute(write), result -> record(write, result));
+  }
+
+  /** Like {@link #session}, but fails after the session timeout. */
+  private CompletableFuture<GrantSession> sessionInTime() {
+    CompletableFuture<GrantSession> opened = map(session(), open -> open);
+    if (!opened.isDone()) {
+      String reason = "the cluster has opened no session for this process in time: try again";
+      access.schedule(
+          sessionTimeout, () -> opened.completeExceptionally(new NotExecutedException(reason)));
+    }
+    return opened;
   }
 
   private CompletableFuture<CoordinationResult> write(GrantSession open, Write write) {

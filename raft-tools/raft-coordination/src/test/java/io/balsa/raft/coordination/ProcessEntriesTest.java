@@ -1,13 +1,16 @@
 package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /** Entries with the lifetime of a process survive its sessions. */
@@ -55,7 +58,10 @@ class ProcessEntriesTest {
   private static final class FaultyAccess implements ClusterAccess {
     private final ClusterAccess cluster;
     private final List<Session> ended = new ArrayList<>();
+    private final List<Runnable> timers = new ArrayList<>();
     private boolean losesNextResponse;
+    private Runnable beforeLoss = () -> {};
+    private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
 
     FaultyAccess(ClusterAccess cluster) {
       this.cluster = cluster;
@@ -63,7 +69,13 @@ class ProcessEntriesTest {
 
     @Override
     public CompletableFuture<Session> openSession(Duration timeout) {
-      return cluster.openSession(timeout).thenApply(FaultySession::new);
+      return majority.thenCompose(m -> cluster.openSession(timeout)).thenApply(FaultySession::new);
+    }
+
+    @Override
+    public Future<?> schedule(Duration delay, Runnable task) {
+      timers.add(task);
+      return new CompletableFuture<>();
     }
 
     @Override
@@ -99,6 +111,7 @@ class ProcessEntriesTest {
         CompletableFuture<byte[]> result = session.propose(command);
         if (losesNextResponse) {
           losesNextResponse = false;
+          beforeLoss.run();
           return CompletableFuture.failedFuture(new OutcomeUnknownException("on purpose"));
         }
         return result;
@@ -138,5 +151,27 @@ class ProcessEntriesTest {
     assertThat(access.ended).hasSize(2);
     access.ended.forEach(Session::close);
     assertThat(value()).isEqualTo("ann");
+  }
+
+  @Test
+  void outcomeStaysUnknownWhenTheProcessCloses() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    access.losesNextResponse = true;
+    access.beforeLoss = process.sender()::close;
+    assertThatThrownBy(process.map("m").put("k", "ann", Lifetime.ofProcess())::join)
+        .hasCauseInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
+  void writeWithoutASessionEndsInTimeAndIsNotSentLater() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    access.majority = new CompletableFuture<>();
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    CompletableFuture<?> put = process.map("m").put("k", "ann", Lifetime.ofProcess());
+    List.copyOf(access.timers).forEach(Runnable::run);
+    assertThatThrownBy(() -> put.getNow(null)).hasCauseInstanceOf(NotExecutedException.class);
+    access.majority.complete(null);
+    assertThat(value()).isNull();
   }
 }

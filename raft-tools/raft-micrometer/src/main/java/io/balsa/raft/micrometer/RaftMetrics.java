@@ -59,7 +59,8 @@ public final class RaftMetrics implements MeterBinder {
    * Creates the metrics of a node, with further tags.
    *
    * @param node the node
-   * @param tags for example the group, if the process has nodes of several groups
+   * @param tags for example the group, if the process has nodes of several groups. Give all nodes
+   *     of a registry tags with the same keys: a node also replaces those with further tags
    */
   public RaftMetrics(RaftNode<?> node, Iterable<Tag> tags) {
     this.node = Objects.requireNonNull(node, "node");

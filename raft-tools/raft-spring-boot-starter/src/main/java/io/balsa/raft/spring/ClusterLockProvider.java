@@ -14,15 +14,24 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
-/** The locks of the cluster for scheduled tasks. */
-final class ClusterLockProvider implements LockProvider {
+/**
+ * The locks of the cluster for scheduled tasks. The shutdown waits for these tasks, because only
+ * some schedulers do that themselves.
+ */
+final class ClusterLockProvider implements LockProvider, SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLockProvider.class);
 
   /** An election of a leader takes less time. */
   private static final long LIMIT_SECONDS = 5;
 
   private final Coordination coordination;
+  private int tasks;
+
+  /** Runs when the last task has ended; null until the shutdown. */
+  private @Nullable Runnable stopped;
 
   ClusterLockProvider(Coordination coordination) {
     this.coordination = coordination;
@@ -30,10 +39,64 @@ final class ClusterLockProvider implements LockProvider {
 
   @Override
   public Optional<SimpleLock> lock(LockConfiguration task) {
+    if (!beginTask()) {
+      return Optional.empty();
+    }
+    Optional<SimpleLock> lock = Optional.empty();
+    try {
+      lock = tryLock(task);
+      return lock;
+    } finally {
+      if (lock.isEmpty()) {
+        endTask();
+      }
+    }
+  }
+
+  private synchronized boolean beginTask() {
+    tasks += isRunning() ? 1 : 0;
+    return isRunning();
+  }
+
+  private synchronized void endTask() {
+    if (--tasks == 0 && stopped != null) {
+      stopped.run();
+    }
+  }
+
+  @Override
+  public synchronized void start() {
+    stopped = null;
+  }
+
+  @Override
+  public void stop() {
+    stop(() -> {});
+  }
+
+  @Override
+  public synchronized void stop(Runnable callback) {
+    stopped = callback;
+    if (tasks == 0) {
+      callback.run();
+    }
+  }
+
+  @Override
+  public synchronized boolean isRunning() {
+    return stopped == null;
+  }
+
+  @Override
+  public int getPhase() {
+    return ExecutorConfigurationSupport.DEFAULT_PHASE;
+  }
+
+  private Optional<SimpleLock> tryLock(LockConfiguration task) {
     Grant grant = acquire(task.getName());
     try {
       return grant != null && grant.limit(task.getLockAtMostFor())
-          ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant)))
+          ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant), this::endTask))
           : Optional.empty();
     } catch (RuntimeException | Error e) { // for example, the time limit is out of range
       grant.close();

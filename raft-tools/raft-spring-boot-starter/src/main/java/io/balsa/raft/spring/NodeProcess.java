@@ -71,6 +71,13 @@ final class NodeProcess implements DisposableBean {
               + " in a temporary directory.",
           null);
     }
+    if (properties.tls() != null) {
+      throw new InvalidPropertyException(
+          "balsa.tls is set, but balsa.members is missing.",
+          "Set balsa.members to host:port of all nodes; or remove balsa.tls, to run a single node"
+              + " in a temporary directory.",
+          null);
+    }
     if (properties.id() != null) {
       throw new InvalidPropertyException(
           "balsa.id is %s, but balsa.members is missing.".formatted(properties.id()),

@@ -12,6 +12,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 final class TaskLock extends AbstractSimpleLock {
   private final Grant grant;
   private final TaskInterrupter interrupter;
+  private final Runnable onEnd;
 
   /**
    * The lock stays taken for some time from now on. Without a leader, all replicas get their turn
@@ -19,10 +20,11 @@ final class TaskLock extends AbstractSimpleLock {
    */
   private final long startedAt = System.nanoTime();
 
-  TaskLock(LockConfiguration task, Grant grant, TaskInterrupter interrupter) {
+  TaskLock(LockConfiguration task, Grant grant, TaskInterrupter interrupter, Runnable onEnd) {
     super(task);
     this.grant = grant;
     this.interrupter = interrupter;
+    this.onEnd = onEnd;
   }
 
   @Override
@@ -34,12 +36,13 @@ final class TaskLock extends AbstractSimpleLock {
     } else {
       grant.close();
     }
+    onEnd.run();
   }
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
     return grant.limit(extended.getLockAtMostFor())
-        ? Optional.of(new TaskLock(extended, grant, interrupter))
+        ? Optional.of(new TaskLock(extended, grant, interrupter, onEnd))
         : Optional.empty();
   }
 }

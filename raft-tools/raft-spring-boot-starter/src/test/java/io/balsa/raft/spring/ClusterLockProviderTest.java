@@ -6,6 +6,7 @@ import io.balsa.raft.coordination.LocalCoordination;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -42,5 +43,26 @@ class ClusterLockProviderTest {
     }
     cluster.advance(MINUTE);
     assertThat(new ClusterLockProvider(cluster.connect()).lock(task)).isPresent();
+  }
+
+  /** With virtual threads, the scheduler of Spring does not wait for its tasks. */
+  @Test
+  void shutdownWaitsForRunningTasksAndBeginsNoOthers() {
+    ClusterLockProvider provider = new ClusterLockProvider(cluster.connect());
+    SimpleLock lock = provider.lock(task("invoices")).orElseThrow();
+    assertThat(provider.lock(task("invoices"))).isEmpty();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    provider.stop(() -> stopped.complete(null));
+    assertThat(provider.lock(task("reports"))).isEmpty();
+    lock = lock.extend(MINUTE, Duration.ZERO).orElseThrow();
+    assertThat(stopped).isNotDone();
+    lock.unlock();
+    assertThat(stopped).isDone();
+    provider.start();
+    assertThat(provider.lock(task("reports"))).isPresent();
+  }
+
+  private static LockConfiguration task(String name) {
+    return new LockConfiguration(Instant.now(), name, MINUTE, Duration.ZERO);
   }
 }

@@ -280,6 +280,8 @@ class ReplicasTest {
         "balsa.tls.certificate=/missing.pem");
     assertExplained(
         "balsa.data is /data, but balsa.members is missing.", "balsa.data=/data", "balsa.members=");
+    assertExplained(
+        "balsa.tls is set, but balsa.members is missing.", "balsa.tls.cluster=x", "balsa.members=");
     assertExplained("balsa.id is n3, but balsa.members is missing.", "balsa.members=");
   }
 
