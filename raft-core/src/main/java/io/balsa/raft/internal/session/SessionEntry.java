@@ -7,6 +7,7 @@ import io.balsa.raft.spi.ClientRequest.KeepAlive;
 import io.balsa.raft.spi.ClientRequest.OpenSession;
 import io.balsa.raft.spi.ClientRequest.Propose;
 import io.balsa.raft.spi.ClientRequest.SessionRequest;
+import io.balsa.raft.spi.Limits;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +86,8 @@ public final class SessionEntry {
 
   /** Returns the limit for all incomplete commands from the entry of a part. */
   static int room(byte[] data) {
-    return ByteBuffer.wrap(data).getInt(ROOM_OFFSET);
+    // A faulty node could otherwise stop all replicas for ever, by a size that no array can have.
+    return Math.min(ByteBuffer.wrap(data).getInt(ROOM_OFFSET), Limits.MAX_COMMAND_BYTES);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Limits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -348,5 +349,12 @@ class SessionTableTest {
       }
     }
     assertThat(journal.executed).isEmpty();
+  }
+
+  @Test
+  void entryOfAFaultyNodeReservesLimitedMemory() {
+    var request = ClientRequest.Propose.next(open(TIMEOUT), 1, 1, new byte[2], 0, 1);
+    assertThat(SessionEntry.room(SessionEntry.of(request, Integer.MAX_VALUE)))
+        .isEqualTo(Limits.MAX_COMMAND_BYTES);
   }
 }

@@ -13,9 +13,15 @@ import java.util.Set;
  */
 @FunctionalInterface
 public interface Authorizer {
-  /** A kind of access. */
+  /**
+   * A kind of access. To connect, each client needs {@link #CLIENT_READ} or {@link #CLIENT_WRITE}.
+   */
   enum Action {
-    /** Exchange Raft messages, as a node. */
+    /**
+     * Exchange Raft messages, as a node, which includes all other actions. Checked only when a
+     * connection opens. Between hosts, the group {@link io.balsa.raft.RaftHost#HOSTS} stands for
+     * all groups.
+     */
     PEER,
     /** Read from a state machine. */
     CLIENT_READ,
@@ -27,7 +33,10 @@ public interface Authorizer {
     MEMBERSHIP,
     /** Transfer the leadership. */
     TRANSFER,
-    /** Read the complete status of nodes, and activate versions of the state machine. */
+    /**
+     * Read the complete status of nodes, hold and activate versions of the state machine, limit the
+     * rate of snapshots, and end the sessions of other clients.
+     */
     ADMIN
   }
 

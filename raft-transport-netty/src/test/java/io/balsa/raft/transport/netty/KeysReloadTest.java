@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -117,6 +119,29 @@ class KeysReloadTest {
     security.reload();
     assertThat(checks).hasSize(2);
     security.close();
+  }
+
+  /** The cluster may need a peer whose certificate has expired, and which could not reconnect. */
+  @Test
+  void checksConnectionsOnlyAfterAnAuthorityWasRemoved() throws IOException {
+    Security security = Security.tls(keys1.tls(), log.logger());
+    security.start(Runnable::run, periodic -> {});
+    EmbeddedChannel unverified = new EmbeddedChannel();
+    security.protect(unverified, false);
+    keys1.trusting(old, fresh).own(fresh.issue(KeyDirectory.node("n1")));
+    assertThat(security.reload()).isTrue();
+    assertThat(log).noneMatch(line -> line.contains("closed the connection"));
+    keys1.trusting(fresh);
+    security.reload();
+    assertThat(log).anyMatch(line -> line.contains("closed the connection"));
+    security.close();
+  }
+
+  @Test
+  void chainExpiresWithItsFirstCertificate() throws IOException {
+    Files.writeString(keys1.file("own.pem"), old.certificate(), StandardOpenOption.APPEND);
+    assertThat(security1.reload()).isTrue();
+    assertThat(security1.certificateExpiry()).isBefore(Instant.now().plus(2, ChronoUnit.DAYS));
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -37,14 +39,19 @@ final class Credentials {
   private final SSLContext context;
   private final CertificateValidator trust;
   private final Principal self;
-  private final X509Certificate own;
+
+  /** The certificate of the own chain that expires first. */
+  private final X509Certificate firstToExpire;
+
+  private final Instant begin;
 
   private Credentials(
-      SSLContext context, CertificateValidator trust, Principal self, X509Certificate own) {
+      SSLContext context, CertificateValidator trust, Principal self, List<X509Certificate> chain) {
     this.context = context;
     this.trust = trust;
     this.self = self;
-    this.own = own;
+    begin = chain.get(0).getNotBefore().toInstant();
+    firstToExpire = Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
   }
 
   static Credentials of(Tls tls, KeyFiles files) throws IOException {
@@ -63,7 +70,7 @@ final class Credentials {
       checkTrusted(chain, trust, files);
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(keyManagers(key, chain), new TrustManager[] {trust}, null);
-      return new Credentials(context, trust, self, own);
+      return new Credentials(context, trust, self, chain);
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "cannot use the key files %s, %s and %s: %s"
@@ -170,12 +177,12 @@ final class Credentials {
 
   /** Returns the time from which on the own certificate is valid. */
   Instant begin() {
-    return own.getNotBefore().toInstant();
+    return begin;
   }
 
-  /** Returns the time at which the own certificate expires. */
+  /** Returns the time at which the own certificate or one of its issuers expires. */
   Instant end() {
-    return own.getNotAfter().toInstant();
+    return firstToExpire.getNotAfter().toInstant();
   }
 
   /**
@@ -183,7 +190,8 @@ final class Credentials {
    * certificate after half to nine tenths of its lifetime.
    */
   Instant renewalDue() {
-    Duration lastTenth = Duration.between(begin(), end()).dividedBy(10);
+    Duration lastTenth =
+        Duration.between(firstToExpire.getNotBefore().toInstant(), end()).dividedBy(10);
     return end().minus(lastTenth.compareTo(MAX_NOTICE) < 0 ? lastTenth : MAX_NOTICE);
   }
 
@@ -194,6 +202,12 @@ final class Credentials {
     engine.setNeedClientAuth(!outbound);
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;
+  }
+
+  /** Returns whether these credentials trust each authority that others trust. */
+  boolean trustsAllOf(Credentials others) {
+    return List.of(trust.getAcceptedIssuers())
+        .containsAll(List.of(others.trust.getAcceptedIssuers()));
   }
 
   /** Throws if a peer with these certificates is not trusted now. */

@@ -205,8 +205,9 @@ final class TlsSecurity implements Security {
 
   private void closeUntrusted() {
     Credentials now = keys.current();
+    boolean isRenewal = now.trustsAllOf(checked); // keeps peers whose certificates have expired
     for (Channel channel : List.copyOf(channels)) {
-      String reason = distrustReason(channel, now);
+      String reason = isRenewal ? null : distrustReason(channel, now);
       if (reason != null) {
         log.warn(
             "closed the connection to {}, because the new key files of this node do not trust it: {}",
