@@ -21,7 +21,8 @@ import java.util.Set;
  *   <li>A leader whose group is quiet for some election timeouts asks its followers to rest, and
  *       rests itself. A follower that is not quiet wakes the leader.
  *   <li>A leader that rests has a quorum of connected voters, each with all entries. A member whose
- *       host is down does not keep the group awake. The leader wakes when that host returns.
+ *       host is down does not keep the group awake. The leader wakes when that host fails or
+ *       returns.
  *   <li>Each event wakes a node, except late responses to the last heartbeats. A node that wakes
  *       also wakes the others, because the leader may fail before its next heartbeat.
  *   <li>Votes follow the same rules as ever. If a message is lost, a follower asks for a pre-vote,
@@ -53,6 +54,9 @@ final class GroupRest {
   private long restsSince;
   private long restNanos;
 
+  /** Whether this node has woken a leader since its log was open. */
+  private boolean hasObjected;
+
   GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health) {
     this.context = context;
     this.clock = clock;
@@ -77,6 +81,8 @@ final class GroupRest {
     if (!context.link().reportsSilence() || !(log instanceof OpenLog open)) {
       return;
     }
+    hasObjected = false;
+    context.sessions().closeSharedIfIdle();
     if (open.leads()) {
       restIfQuiet(open, now);
     } else if (open.leader() == null && now >= wakeOthersAt) {
@@ -127,11 +133,6 @@ final class GroupRest {
     return unreachable;
   }
 
-  private boolean hasQuorum(Raft raft) {
-    Set<NodeId> unreachable = unreachable();
-    return raft.configuration().hasQuorum(voter -> !unreachable.contains(voter));
-  }
-
   private boolean followersAreReady(Raft raft) {
     Set<NodeId> unreachable = unreachable();
     for (FollowerProgress follower : raft.followers()) {
@@ -139,7 +140,7 @@ final class GroupRest {
         return false;
       }
     }
-    return hasQuorum(raft);
+    return raft.configuration().hasQuorum(voter -> !unreachable.contains(voter));
   }
 
   private void tellOthers(LogState log, Packet.Rest rest) {
@@ -148,7 +149,12 @@ final class GroupRest {
 
   /** The leader asks this follower to rest. A question to wake has woken this node already. */
   void receive(NodeId from, Packet.Rest m, LogState log) {
-    if (m.begins() && log instanceof OpenLog open && !open.leads() && from.equals(open.leader())) {
+    if (!(log instanceof OpenLog open)) {
+      if (m.begins() && !hasObjected) {
+        hasObjected = true; // once is enough: the leader then notices the silence of this node
+        context.link().send(from, new Packet.Rest(false));
+      }
+    } else if (m.begins() && !open.leads() && from.equals(open.leader())) {
       if (context.link().reportsSilence() && isQuiet(open)) {
         begin(LONGEST_NANOS);
       } else {
@@ -197,6 +203,8 @@ final class GroupRest {
     }
     return event instanceof LoopEvent.Disconnected m
         && log instanceof OpenLog open
-        && (open.leads() ? hasQuorum(open.raft) : !m.peer().equals(open.leader()));
+        && (open.leads()
+            ? open.configuration().member(m.peer()) == null
+            : !m.peer().equals(open.leader()));
   }
 }

@@ -44,6 +44,8 @@ public final class ProcessSessions {
   private final List<ProcessSession> sessions = new CopyOnWriteArrayList<>();
 
   private ProcessSession shared;
+  private boolean isSharedUsed;
+  private long sharedUsedAt;
 
   /** The reason why the process sends no more requests, or null. */
   private volatile RaftException ended;
@@ -126,12 +128,31 @@ public final class ProcessSessions {
   private synchronized ProcessSession shared() {
     if (shared == null || !shared.acceptsCommands()) {
       if (shared != null) {
-        shared.close(
-            new NotExecutedException("the shared session was replaced: propose the command again"));
+        closeShared();
       }
       shared = create(sharedTimeout);
     }
+    isSharedUsed = true;
     return shared;
+  }
+
+  /**
+   * Closes the shared session if it had no command for its timeout, so that a group can rest.
+   * Called periodically.
+   */
+  public synchronized void closeSharedIfIdle() {
+    if (isSharedUsed) {
+      isSharedUsed = false;
+      sharedUsedAt = clock.now();
+    } else if (shared != null && clock.now() - sharedUsedAt >= sharedTimeout.toNanos()) {
+      closeShared();
+    }
+  }
+
+  private void closeShared() {
+    shared.close(
+        new NotExecutedException("the shared session was replaced: propose the command again"));
+    shared = null;
   }
 
   /** Returns whether the session was in use, and needs no more ticks. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stores all groups of a host in one directory, with one log for all of them. Groups that write at
@@ -37,8 +38,10 @@ public final class FileHostStorage implements HostStorage {
   /** Whether the directory is refused as a whole if its only group is corrupt. */
   private final boolean isOfNode;
 
-  /** The names of the groups whose stores are open. */
-  private final Set<String> open = new HashSet<>();
+  /**
+   * The names of the groups whose stores are open. Its monitor is never held during a disk access.
+   */
+  private final Set<String> open = ConcurrentHashMap.newKeySet();
 
   /** The latest failure of a group to open the log again; null after a success. */
   private StorageException failure;
@@ -50,7 +53,7 @@ public final class FileHostStorage implements HostStorage {
   private SharedLog log;
 
   /** Whether no group has used the log lately. The next one reads and checks all data again. */
-  private boolean isUnused;
+  private volatile boolean isUnused;
 
   private Owner owner;
   private boolean closed;
@@ -200,12 +203,16 @@ public final class FileHostStorage implements HostStorage {
   private synchronized void beginUse(String group) throws StorageException {
     checkOpen();
     checkIsClosed(group);
-    open.add(group);
+    synchronized (open) {
+      open.add(group);
+    }
   }
 
-  private synchronized void endUse(String group) {
-    open.remove(group);
-    isUnused = open.isEmpty();
+  private void endUse(String group) {
+    synchronized (open) {
+      open.remove(group);
+      isUnused = open.isEmpty();
+    }
   }
 
   /**

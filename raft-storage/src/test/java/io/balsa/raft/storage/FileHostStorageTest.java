@@ -21,11 +21,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,25 @@ class FileHostStorageTest {
       assertThat(host.groups()).containsExactly("..", "orders");
       assertThat(write(host, "orders", 0)).isEqualTo(3);
       assertThat(write(host, "..", 0)).isEqualTo(5);
+    }
+  }
+
+  /** The monitor is held while the log is opened again, and the disk can hang meanwhile. */
+  @Test
+  void groupClosesWhileAnotherWaitsForTheDisk() throws IOException {
+    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
+      Storage storage = host.group("orders");
+      storage.open("orders", StorageFixture.IDENTITY, QUIET);
+      FutureTask<Void> closing =
+          new FutureTask<>(
+              () -> {
+                storage.close();
+                return null;
+              });
+      synchronized (host) {
+        new Thread(closing).start();
+        assertThat(closing).succeedsWithin(Duration.ofSeconds(30));
+      }
     }
   }
 

@@ -419,4 +419,14 @@ class RestingGroupTest {
     runFor(10);
     assertThat(node.isResting()).isTrue();
   }
+
+  @Test
+  void restsSomeMinutesAfterTheLastCommandOfTheSharedSession() {
+    for (int i = 0; i < 2; i++) {
+      CompletableFuture<byte[]> result = node.proposeOnce(new byte[0]);
+      runFor(70);
+      assertThat(result).isCompleted();
+      turns.runUntil(node::isResting);
+    }
+  }
 }

@@ -22,7 +22,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -70,6 +69,9 @@ public final class HostLink implements Transport.Receiver {
   /** The ticks without a heartbeat after which a host counts as disconnected. */
   private static final int SILENT_TICKS = 2 * TICKS;
 
+  /** The ticks for which a host tries one address of another host. */
+  static final int ADDRESS_TICKS = 5 * TICKS;
+
   /** The sender and the receiver of the packets on a channel. */
   private record Channel(NodeId from, SharedLink to) {}
 
@@ -93,6 +95,7 @@ public final class HostLink implements Transport.Receiver {
   private final Map<NodeId, UUID> processes = new TreeMap<>();
 
   private final Map<NodeId, Member> hosts = new TreeMap<>();
+  private int addressTicks;
 
   /** Carries the packets of all groups. Null until the first group has joined. */
   volatile Transport.Link link;
@@ -149,6 +152,10 @@ public final class HostLink implements Transport.Receiver {
     List<NodeId> receivers;
     synchronized (this) {
       receivers = List.copyOf(hosts.keySet());
+      if (!receivers.isEmpty() && ++addressTicks >= ADDRESS_TICKS) {
+        addressTicks = 0;
+        tryOtherAddresses();
+      }
       silentTicks.replaceAll((host, silent) -> silent + 1);
       List.copyOf(silentTicks.keySet()).stream()
           .filter(host -> silentTicks.get(host) > SILENT_TICKS)
@@ -202,7 +209,7 @@ public final class HostLink implements Transport.Receiver {
     return environment.nanoTime();
   }
 
-  /** Called under the lock. The latest change determines the address of a host. */
+  /** Called under the lock. A host first tries the address of the latest change. */
   void onPeersChanged(SharedLink group) {
     changed.add(group);
     boolean isNew = false;
@@ -210,27 +217,39 @@ public final class HostLink implements Transport.Receiver {
       Member known = hosts.get(peer.id());
       if (known == null || !known.address().equals(peer.address())) {
         hosts.put(peer.id(), peer.withIncarnation(null));
+        addressTicks = 0;
         isNew = true;
       }
     }
     boolean isOld = hosts.keySet().removeIf(host -> members(host).findAny().isEmpty());
-    if (restoreAddresses() || isNew || isOld) {
+    if (isNew || isOld) {
       link.setPeers(List.copyOf(hosts.values()));
     }
   }
 
-  /** Replaces each address that no group has any more, for example a mistaken one. */
-  private boolean restoreAddresses() {
+  /**
+   * Tries the next address of each host that is not reached. Groups disagree about the address
+   * after a mistake, or if the host has moved and only some groups were changed.
+   */
+  private void tryOtherAddresses() {
+    Set<NodeId> missing = new TreeSet<>(hosts.keySet());
+    missing.removeAll(silentTicks.keySet());
+    link.unreachablePeers().forEach(peer -> missing.add(peer.id()));
+    missing.retainAll(hosts.keySet());
     boolean isChanged = false;
-    for (Map.Entry<NodeId, Member> host : hosts.entrySet()) {
-      String address = host.getValue().address();
-      if (members(host.getKey()).noneMatch(member -> member.address().equals(address))) {
-        Optional<Member> other = members(host.getKey()).findFirst();
-        other.ifPresent(member -> host.setValue(member.withIncarnation(null)));
-        isChanged |= other.isPresent();
+    for (NodeId host : missing) {
+      TreeSet<String> addresses = new TreeSet<>(members(host).map(Member::address).toList());
+      String tried = hosts.get(host).address();
+      addresses.remove(tried);
+      if (!addresses.isEmpty()) {
+        String next = Objects.requireNonNullElse(addresses.higher(tried), addresses.first());
+        hosts.put(host, new Member(host, next));
+        isChanged = true;
       }
     }
-    return isChanged;
+    if (isChanged) {
+      link.setPeers(List.copyOf(hosts.values()));
+    }
   }
 
   private Stream<Member> members(NodeId host) {
@@ -246,9 +265,6 @@ public final class HostLink implements Transport.Receiver {
   void onClosed(SharedLink group) {
     groups.remove(group.group(), group);
     changed.remove(group);
-    if (restoreAddresses()) {
-      link.setPeers(List.copyOf(hosts.values()));
-    }
   }
 
   /** Opens the channels between a node of this host and a node of another host. */

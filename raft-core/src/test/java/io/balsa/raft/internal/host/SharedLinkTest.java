@@ -309,13 +309,33 @@ class SharedLinkTest {
   }
 
   @Test
-  void forgetsAnAddressThatNoGroupHasAnyMore() throws IOException {
+  void triesEachAddressOfAHostThatIsNotReached() throws IOException {
+    new Node("b", 3); // has no groups, so it is silent
     Transport.Link mistaken = a.join("mistaken", new UUID(2, 2));
-    for (Runnable end : List.<Runnable>of(() -> mistaken.setPeers(List.of()), mistaken::close)) {
-      mistaken.setPeers(List.of(new Member(b.id, "b:9", null)));
-      assertThat(latestPeers).extracting(Member::address).containsExactly("b:9");
-      end.run();
-      assertThat(latestPeers).extracting(Member::address).containsExactly("b:1");
+    mistaken.setPeers(List.of(new Member(b.id, "b:9", null)));
+    assertThat(latestPeers).extracting(Member::address).containsExactly("b:9");
+    assertThat(nextAddress()).isEqualTo("b:1");
+    assertThat(nextAddress()).isEqualTo("b:9");
+    mistaken.close();
+    assertThat(nextAddress()).isEqualTo("b:1");
+    assertThat(nextAddress()).isEqualTo("b:1");
+  }
+
+  @Test
+  void keepsTheAddressOfAConnectedHost() throws IOException {
+    a.join("moved", new UUID(2, 2)).setPeers(List.of(new Member(b.id, "b:9", null)));
+    for (int i = 0; i < HostLink.ADDRESS_TICKS; i++) {
+      b.host.tick(now += TICK);
+      a.host.tick(now);
     }
+    assertThat(latestPeers).extracting(Member::address).containsExactly("b:9");
+  }
+
+  /** Lets time pass in which b is silent. */
+  private String nextAddress() {
+    for (int i = 0; i < HostLink.ADDRESS_TICKS; i++) {
+      a.host.tick(now += TICK);
+    }
+    return latestPeers.iterator().next().address();
   }
 }
