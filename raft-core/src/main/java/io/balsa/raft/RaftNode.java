@@ -104,7 +104,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *
    * @return a future that completes when requests succeed. The future fails with a {@link
    *     ClosedException} if the node is closed or has failed, and with a {@link
-   *     NotExecutedException} if the state of the node has diverged.
+   *     NotExecutedException} if the state of the node has diverged, or if the node is outdated.
    */
   public CompletableFuture<Void> ready() {
     return forService(runtime.loop.ready);
@@ -443,8 +443,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *
    * @param version at most the version of the leader
    * @return a future that completes when the version is active. The future fails with a {@link
-   *     NotExecutedException} (a connected member has an earlier version; the message names the
-   *     member), an {@link OutcomeUnknownException} or a {@link ClosedException}.
+   *     NotExecutedException} (a connected member has an earlier version, or a later version is
+   *     active or would become active at once), an {@link OutcomeUnknownException} or a {@link
+   *     ClosedException}.
    * @throws IllegalArgumentException if the version is not positive
    */
   public CompletableFuture<Void> activateVersion(int version) {
@@ -522,7 +523,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /**
    * Returns the resources that this node uses now. The values for the disk can be some election
-   * timeouts old.
+   * timeouts old, and ten minutes in a group at rest.
    *
    * @return the current values
    */
@@ -623,6 +624,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Sets the members that bootstrap the cluster. Use the same list on all members. A new cluster
      * starts as soon as all its members are running. After the bootstrap, the log contains the
      * members, and the node ignores this list.
+     *
+     * <p>If all members of the list have empty directories, they start a new cluster, although
+     * nodes that were added later may run the old one. So if a single node gets further members,
+     * start it with {@link #joinExistingCluster} from then on.
      *
      * @param members each {@code id=host:port}, with the address at which the other nodes reach the
      *     member

@@ -113,6 +113,9 @@ public interface StateMachine {
    * quick: copy the state, or share parts that do not change any more. The node calls the returned
    * writer later, while it applies further commands.
    *
+   * <p>Nodes with the previous release may restore the snapshot until the new version is active.
+   * Write a new format only after a command with that {@link CommandContext#version}.
+   *
    * @return a writer for the captured state
    * @throws RuntimeException abandons this snapshot. The log is kept, and the node tries again
    *     later.

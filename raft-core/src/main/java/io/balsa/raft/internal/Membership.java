@@ -77,6 +77,7 @@ final class Membership {
   private Configuration logged = Configuration.NONE;
   private ClusterBootstrap bootstrap;
   private String loggedCondition = "";
+  private boolean startsAlone;
   private boolean removed;
   private boolean hasUnknownRoles;
 
@@ -94,6 +95,7 @@ final class Membership {
     address = settings.address();
     retentionTicks = (long) FORMER_MEMBERS * settings.raftOptions().electionTicks();
     boolean joining = settings.joins();
+    startsAlone = !joining && settings.members().members().size() == 1;
     self = identity(store, joining, settings.clusterId());
     hasClusterLog = hasClusterLog(store, joining);
     cluster = hasClusterLog ? self.clusterId() : null;
@@ -239,6 +241,7 @@ final class Membership {
     setCluster(inForce.clusterId() == null ? self.clusterId() : inForce.clusterId());
     if (inForce.isSimple() && inForce != followed) {
       checkAddress(inForce.member(self.nodeId()));
+      checkGrowth(inForce);
     }
     follow(inForce, now);
   }
@@ -269,6 +272,17 @@ final class Membership {
               + ". Restart it at "
               + own.address()
               + ", or change the address in the configuration through another node");
+    }
+  }
+
+  private void checkGrowth(Configuration inForce) {
+    if (startsAlone && inForce.voters().size() > 1) {
+      startsAlone = false; // one warning is enough
+      events.warn(
+          Kind.MEMBERS,
+          "members(...) names only this node, but the cluster has grown. After a loss of its"
+              + " directory, this node would start a second cluster: use joinExistingCluster(...)"
+              + " from its next start on");
     }
   }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.core.Effects;
@@ -526,6 +527,8 @@ public final class NodeLoop {
     boolean hasWaited = now - leaderKnownAt >= options.electionTicks();
     if (status.ready().ok() && (isActive || hasWaited)) {
       ready.complete(null);
+    } else if (status.health().state() == NodeStatus.State.OUTDATED) {
+      ready.completeExceptionally(new NotExecutedException(status.health().problem()));
     }
   }
 

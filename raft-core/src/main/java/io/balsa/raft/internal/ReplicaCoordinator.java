@@ -164,6 +164,12 @@ final class ReplicaCoordinator {
 
   // ---- versions
 
+  /** Returns whether a member has reported a version before the active one. */
+  boolean isOutdated(NodeId member) {
+    Packet.ReplicaReport report = reports.get(member);
+    return report != null && report.version() < state.version();
+  }
+
   private void logVersion() {
     if (state.version() != loggedVersion) {
       loggedVersion = state.version();
@@ -225,6 +231,17 @@ final class ReplicaCoordinator {
                     .formatted(e.getKey(), e.getValue().version())));
         return;
       }
+    }
+    int supported = reports.values().stream().mapToInt(r -> r.version()).min().orElse(0);
+    int next = Math.max(supported, state.version());
+    if (operation.version() > 0 && operation.version() < next) {
+      String reason =
+          operation.version() < state.version()
+              ? "version %d is active already, and cannot be taken back".formatted(state.version())
+              : "the members have version %d, which would become active at once: activate that version, or downgrade the members first"
+                  .formatted(next);
+      request.failed(new NotExecutedException(reason));
+      return;
     }
     int version = Math.max(operation.version(), state.version());
     byte[] data = ReplicatedStateMachine.version(version, operation.held());

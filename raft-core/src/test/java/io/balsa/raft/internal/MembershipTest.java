@@ -120,6 +120,16 @@ class MembershipTest {
         .contains("connect to this node at n1:2, but it was started with the address n1:1");
   }
 
+  @Test
+  void warnsIfTheNodeWouldStartASecondClusterAfterALostDisk() {
+    EventRecorder events = TestSettings.events();
+    Configuration alone = Configuration.of(List.of(new Member(SELF, "n1:1")));
+    List<Entry> log = List.of(new Entry(1, 1, EntryType.CONFIGURATION, MEMBERS.toBytes()));
+    new Membership(TestSettings.of(alone), events, new Store(), new KeptPackets())
+        .update(raft(MEMBERS, log, 0), 0);
+    assertThat(events.latest().toString()).contains("would start a second cluster");
+  }
+
   /** Otherwise, a node that can never lead would look healthy. */
   @Test
   void reportsRolesOfLaterRelease() {

@@ -38,7 +38,7 @@ class StopAdvisorTest {
         accept(N3, matchOfThird);
       }
       raft.takeEffects();
-      advisor.tick(raft, diverged, now);
+      advisor.tick(raft, diverged, id -> false, now);
     }
     return advisor.advice();
   }
@@ -96,7 +96,7 @@ class StopAdvisorTest {
   @Test
   void newLeaderDoesNotKnowTheOthersYet() {
     assertThat(adviceAfter(2 * TIMEOUT, true).ok()).isTrue();
-    advisor.tick(ReadinessTest.follower(), diverged, ++now);
+    advisor.tick(ReadinessTest.follower(), diverged, id -> false, ++now);
     assertUnsafe(adviceAfter(TIMEOUT / 2, true), "not known to be up to date yet");
     assertThat(adviceAfter(TIMEOUT, true).ok()).isTrue();
   }
@@ -105,9 +105,9 @@ class StopAdvisorTest {
   void adviceExpiresWithoutNewAdvice() {
     Raft follower = ReadinessTest.follower();
     advisor.onAdvice(new Packet.StopAdvice(true, "safe"), 0);
-    advisor.tick(follower, diverged, TIMEOUT);
+    advisor.tick(follower, diverged, id -> false, TIMEOUT);
     assertThat(advisor.advice().ok()).isTrue();
-    advisor.tick(follower, diverged, 3L * TIMEOUT);
+    advisor.tick(follower, diverged, id -> false, 3L * TIMEOUT);
     assertUnsafe(advisor.advice(), "not heard from a leader");
   }
 }

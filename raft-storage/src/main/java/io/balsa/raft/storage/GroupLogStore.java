@@ -26,6 +26,8 @@ import java.util.List;
  * snapshot affects its group only.
  */
 final class GroupLogStore implements LogStore {
+  static final String DIVERGED = "diverged";
+
   final SharedLog log;
   private final GroupLog group;
 
@@ -53,7 +55,7 @@ final class GroupLogStore implements LogStore {
       throws IOException {
     this.log = log;
     this.group = group;
-    this.diverged = directory.resolve("diverged");
+    this.diverged = directory.resolve(DIVERGED);
     this.snapshots = snapshots;
     this.identity = identity;
     this.onClose = onClose;
@@ -120,7 +122,7 @@ final class GroupLogStore implements LogStore {
   @Override
   public void markDiverged(String problem) throws IOException {
     FileIo.createDurably(diverged.getParent());
-    Path temporary = diverged.resolveSibling("diverged" + FileIo.TEMPORARY);
+    Path temporary = diverged.resolveSibling(DIVERGED + FileIo.TEMPORARY);
     try (FileChannel channel = FileIo.create(temporary)) {
       FileIo.write(channel, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)), 0);
       channel.force(true);

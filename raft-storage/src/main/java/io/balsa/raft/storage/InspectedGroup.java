@@ -14,6 +14,8 @@ import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -105,6 +107,16 @@ public final class InspectedGroup {
    */
   public @Nullable StorageException problem() {
     return problem;
+  }
+
+  /**
+   * Returns the file that keeps a diverged node out of service, and contains the reason.
+   *
+   * @return the file, null if the state has not diverged
+   */
+  public @Nullable Path divergence() {
+    Path marker = directory.group(log.number()).resolve(GroupLogStore.DIVERGED);
+    return Files.exists(marker) ? marker : null;
   }
 
   /**

@@ -133,6 +133,13 @@ class RollingUpgradeTest {
           () -> downgraded.status().health().state() == NodeStatus.State.OUTDATED);
       assertThatThrownBy(() -> downgraded.read(machine -> 1).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(NotExecutedException.class);
+      assertThat(failureOf(downgraded.ready())).contains("version");
+      Await.until(
+          "n1 must not stop",
+          () -> cluster.node("n1").status().safeToStop().reason().contains("n2 is outdated"));
+      Await.until(
+          "there is no way back",
+          () -> failureOf(cluster.node("n1").activateVersion(1)).contains("active already"));
       upgrade(cluster, "n2", 2);
       assertThat(cluster.node("n2").read(machine -> 1).get(2, TimeUnit.MINUTES)).isEqualTo(1);
     }
@@ -166,6 +173,9 @@ class RollingUpgradeTest {
       for (String id : new String[] {"n1", "n2", "n3"}) {
         upgrade(cluster, id, 2);
       }
+      Await.until(
+          "the hold stays",
+          () -> failureOf(cluster.node("n1").activateVersion(1)).contains("active at once"));
       upgrade(cluster, "n3", 1); // possible as long as the version is held
       assertThat(propose(cluster.node("n3"), TestCluster.bytes(1))).isEqualTo(1);
       Await.until(

@@ -11,6 +11,7 @@ import io.balsa.raft.spi.Transport;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -65,13 +66,13 @@ public final class StopAdvisor {
     expiresAt = now + VALIDITY * period;
   }
 
-  public void tick(Raft raft, Set<NodeId> diverged, long now) {
+  public void tick(Raft raft, Set<NodeId> diverged, Predicate<NodeId> isOutdated, long now) {
     boolean leads = raft.self().equals(raft.leader());
     if (leads && now >= nextAt) {
       committedBefore = committed;
       committed = raft.leadershipTerm() == 0 ? Long.MAX_VALUE : raft.commitIndex();
       nextAt = now + period;
-      advise(raft, diverged, now);
+      advise(raft, diverged, unavailable(raft, isOutdated, now), now);
     } else if (!leads) {
       committed = Long.MAX_VALUE; // a new leader does not know the other members yet
       disconnected.clear();
@@ -79,8 +80,7 @@ public final class StopAdvisor {
     }
   }
 
-  private void advise(Raft raft, Set<NodeId> diverged, long now) {
-    Map<NodeId, String> unavailable = unavailable(raft, now);
+  private void advise(Raft raft, Set<NodeId> diverged, Map<NodeId, String> unavailable, long now) {
     for (Member member : raft.configuration().members()) {
       Packet.StopAdvice next =
           diverged.isEmpty()
@@ -102,7 +102,7 @@ public final class StopAdvisor {
   }
 
   /** Returns the members that are no replacement for another one, with the reason. */
-  private Map<NodeId, String> unavailable(Raft raft, long now) {
+  private Map<NodeId, String> unavailable(Raft raft, Predicate<NodeId> isOutdated, long now) {
     disconnected.keySet().removeIf(peer -> raft.configuration().member(peer) == null);
     Map<NodeId, String> reasons = new TreeMap<>();
     for (FollowerProgress follower : raft.followers()) {
@@ -112,6 +112,8 @@ public final class StopAdvisor {
       if (disconnected.containsKey(follower.id())
           || follower.silentTicks() >= raft.electionTicks()) {
         reasons.put(follower.id(), "does not respond");
+      } else if (isOutdated.test(follower.id())) {
+        reasons.put(follower.id(), "is outdated");
       } else if (committedBefore == Long.MAX_VALUE) {
         reasons.put(follower.id(), "is not known to be up to date yet");
       } else if (missing > 0) {

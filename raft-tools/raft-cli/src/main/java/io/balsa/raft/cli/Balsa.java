@@ -133,7 +133,7 @@ public final class Balsa {
       @Mixin Output output,
       @Parameters(
               paramLabel = "CLIENT",
-              description = "Name or address of the client, or id of the node.")
+              description = "The owner as balsa status names it, for example \"node n1\".")
           String client) {
     cluster.request(admin -> admin.endSessions(client));
     output.print("all sessions of " + client + " have ended", Map.of("client", client));

@@ -198,7 +198,8 @@ final class ClusterRecovery {
             + (". It ends at " + best.end() + ".")
             + " Nothing was changed. To recover the cluster from this node, use these options:");
     String address = best.address() == null ? "HOST:PORT" : best.address();
-    text.println("  --take " + best.directory() + " --address " + address);
+    String ofGroup = group == null ? "" : " --group " + group;
+    text.println("  --take " + best.directory() + " --address " + address + ofGroup);
     if (facts.json()) {
       facts.print("best", "path", best.directory().toString());
     }
@@ -232,7 +233,8 @@ final class ClusterRecovery {
     taken.group().replaceMembers(address, context.cluster, report(taken));
     text.println(
         ("Done. Start " + taken.node() + " with its usual command. It is the only voter of the")
-            + " new cluster");
+            + " new cluster"
+            + (group == null ? "" : ". Recover each other group of the directory separately"));
     if (facts.json()) {
       String cluster = context.cluster.toString();
       facts.print(

@@ -39,6 +39,12 @@ record Survivor(Path directory, InspectedGroup group) {
                 + " has an empty log, from which no cluster can be recovered. Use the directory of"
                 + " another node");
       }
+      if (found.get(0).divergence() != null) {
+        throw new StorageException(
+            ("the state in %s has diverged, so its snapshot may be wrong. Use another directory or a"
+                    + " backup. If this is the last copy, delete %s and run the command again")
+                .formatted(directory, found.get(0).divergence()));
+      }
       return new Survivor(directory, found.get(0));
     }
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.NodeStatus;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +17,11 @@ final class VersionCommands implements Runnable {
 
   @Override
   public void run() {
-    int version = connection.status().version();
+    int version = // an outdated node has not applied the activation
+        ClusterReader.read(connection).nodes().values().stream()
+            .mapToInt(NodeStatus::version)
+            .max()
+            .orElseThrow();
     output.print(
         "version " + version + " of the state machine is active", Map.of("version", version));
   }

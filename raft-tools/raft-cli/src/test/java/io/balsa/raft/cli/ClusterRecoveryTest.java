@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Identity;
+import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.InspectedGroup;
 import io.balsa.raft.storage.Inspection;
 import java.io.ByteArrayInputStream;
@@ -115,6 +119,19 @@ class ClusterRecoveryTest {
     assertThat(recovery(false, directory, better).compare()).isEqualTo(ClusterRecovery.REFUSED);
     assertThat(err.toString(UTF_8))
         .contains("different clusters", better.toString(), "it is complete: start this node");
+  }
+
+  /** The node would not start, and would ask for an empty directory. */
+  @Test
+  void refusesDivergedDirectoryUntilItsMarkIsDeleted() throws IOException {
+    try (FileStorage storage = FileStorage.open(directory)) {
+      Identity identity =
+          new Identity(StoppedNode.CLUSTER, new NodeId("n1"), StoppedNode.INCARNATION);
+      storage.open("orders", identity, Environment.system()).markDiverged("on purpose");
+    }
+    assertThat(take(directory)).isEqualTo(ClusterRecovery.UNUSABLE);
+    Files.delete(Path.of(err.toString(UTF_8).replaceAll("(?s).*delete (.*) and run.*", "$1")));
+    assertThat(take(directory)).isEqualTo(ClusterRecovery.SUCCESS);
   }
 
   @Test
