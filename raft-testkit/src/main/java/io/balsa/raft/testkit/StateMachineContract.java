@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TimeZone;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -49,8 +51,9 @@ import org.junit.jupiter.api.parallel.Resources;
  * <p>The tests check these rules:
  *
  * <ul>
- *   <li>Equal commands lead to equal responses and states. Clocks, random numbers, locales, time
- *       zones, identity hash codes and static fields have no influence on the responses and states.
+ *   <li>Equal commands lead to equal responses, timers and states. Clocks, random numbers, locales,
+ *       time zones, identity hash codes and static fields have no influence on the responses and
+ *       states.
  *   <li>A snapshot contains the whole state at the time of {@link StateMachine#snapshot()}, and
  *       {@link StateMachine#restore} replaces the whole state.
  *   <li>The state machine does not modify the arrays of commands and responses.
@@ -58,7 +61,8 @@ import org.junit.jupiter.api.parallel.Resources;
  * </ul>
  *
  * <p>The tests cannot find differences between processes, such as two versions of a library,
- * because all tests run in one process.
+ * because all tests run in one process. They also miss clocks that are coarser than a second, and
+ * mistakes in {@link StateMachine#sessionsEnded} or in versions after 1.
  *
  * @param <M> the type of the state machine under test
  */
@@ -150,7 +154,26 @@ public abstract class StateMachineContract<M extends StateMachine> {
   }
 
   private static String response(StateMachine machine, Step step) {
-    return text(machine.apply(step.context, step.command.clone()));
+    CommandContext context = step.context;
+    RecordedTimers timers = new RecordedTimers(new TreeMap<>());
+    CommandContext recording =
+        new CommandContext(
+            context.index(), context.time(), context.session(), 1, timers, topic -> {});
+    String response = text(machine.apply(recording, step.command.clone()));
+    return timers.changes.isEmpty() ? response : response + " and the timers " + timers.changes;
+  }
+
+  /** The last change of each timer in one command. */
+  private record RecordedTimers(Map<String, String> changes) implements Timers {
+    @Override
+    public void schedule(String name, Instant time, byte[] command) {
+      changes.put(name, text(command) + " at " + time);
+    }
+
+    @Override
+    public void cancel(String name) {
+      changes.put(name, "cancelled");
+    }
   }
 
   private static String text(byte[] response) {
@@ -159,6 +182,13 @@ public abstract class StateMachineContract<M extends StateMachine> {
 
   private static List<String> responses(StateMachine machine, List<Step> steps) {
     return steps.stream().map(step -> response(machine, step)).toList();
+  }
+
+  /** After a restore, a state machine may schedule a timer again that exists already. */
+  private static List<String> responsesWithoutTimers(StateMachine machine, List<Step> steps) {
+    return steps.stream()
+        .map(step -> text(machine.apply(step.context, step.command.clone())))
+        .toList();
   }
 
   private void assertSameState(String situation, M expected, M actual) {
@@ -214,6 +244,8 @@ public abstract class StateMachineContract<M extends StateMachine> {
       changeEnvironment(Locale.ROOT, "UTC");
       M first = stateMachine();
       List<String> expected = responses(first, steps);
+      long began = Instant.now().getEpochSecond();
+      Await.until("the next second begins", () -> Instant.now().getEpochSecond() != began);
       for (String place : List.of("tr-TR Pacific/Niue", "ar-EG-u-nu-arab Pacific/Kiritimati")) {
         String[] words = place.split(" ");
         changeEnvironment(Locale.forLanguageTag(words[0]), words[1]);
@@ -229,13 +261,11 @@ public abstract class StateMachineContract<M extends StateMachine> {
     }
   }
 
-  /** Changes the defaults, the time, and the addresses of objects. */
+  /** Changes the defaults and the addresses of objects. */
   private static void changeEnvironment(Locale locale, String zone) {
     Locale.setDefault(locale);
     TimeZone.setDefault(TimeZone.getTimeZone(zone));
     System.gc();
-    long before = System.currentTimeMillis();
-    Await.until("the clock advances", () -> System.currentTimeMillis() > before + 1);
   }
 
   @Test
@@ -283,7 +313,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
       responses(captured, steps.subList(0, COMMANDS / 2));
       responses(expected, steps.subList(0, COMMANDS / 2));
       SnapshotWriter snapshot = captured.snapshot();
-      List<String> responses = responses(captured, rest);
+      List<String> responses = responsesWithoutTimers(captured, rest);
       ByteArrayOutputStream image = new ByteArrayOutputStream();
       snapshot.writeTo(image);
       for (M restored : List.of(stateMachine(), captured)) {
@@ -292,7 +322,9 @@ public abstract class StateMachineContract<M extends StateMachine> {
             "after restore() by a %s state machine, seed %d"
                 .formatted(restored == captured ? "used" : "new", seed);
         assertSameState(situation, expected, restored);
-        assertThat(responses(restored, rest)).as("responses %s", situation).isEqualTo(responses);
+        assertThat(responsesWithoutTimers(restored, rest))
+            .as("responses %s", situation)
+            .isEqualTo(responses);
       }
     }
   }

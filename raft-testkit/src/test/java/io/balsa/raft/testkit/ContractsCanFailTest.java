@@ -14,6 +14,7 @@ import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -131,9 +132,22 @@ class ContractsCanFailTest {
   void detectsClocks() {
     assertThat(red(() -> (context, command) -> bytes(System.nanoTime())))
         .contains("steps", "replay", "environment", "invalid");
-    assertThat(red(() -> (context, command) -> bytes(System.currentTimeMillis())))
+    assertThat(red(() -> (context, command) -> bytes(System.currentTimeMillis() / 1000)))
         .contains("environment");
     assertThat(red(() -> (context, command) -> bytes(LocalDate.now()))).contains("environment");
+  }
+
+  /** The log time begins in 1970, so such a timer would fire after decades. */
+  @Test
+  void detectsATimerFromTheTimeOfDay() {
+    assertThat(
+            red(
+                () ->
+                    (context, command) -> {
+                      context.timers().schedule("lease", Instant.now().plusSeconds(10), command);
+                      return null;
+                    }))
+        .contains("environment");
   }
 
   @Test

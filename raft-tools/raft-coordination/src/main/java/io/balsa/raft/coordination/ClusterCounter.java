@@ -20,7 +20,7 @@ public final class ClusterCounter {
   }
 
   /**
-   * Adds a number to the counter exactly once.
+   * Adds a number to the counter exactly once. The value overflows like a {@code long}.
    *
    * @param delta the number, which may be negative
    * @return the new value
