@@ -232,7 +232,12 @@ final class ReplicaCoordinator {
         return;
       }
     }
-    int supported = reports.values().stream().mapToInt(r -> r.version()).min().orElse(0);
+    int supported =
+        log.raft.configuration().members().stream()
+            .map(member -> reports.get(member.id()))
+            .mapToInt(report -> report == null ? 0 : report.version())
+            .min()
+            .orElse(0);
     int next = Math.max(supported, state.version());
     if (operation.version() > 0 && operation.version() < next) {
       String reason =

@@ -184,6 +184,9 @@ class RollingUpgradeTest {
       cluster.stop("n3");
       String leader = cluster.leader();
       assertThat(cluster.node(leader).version()).isEqualTo(1);
+      Await.until(
+          "version 1 stays while n3 is missing",
+          () -> failureOf(cluster.node("n1").activateVersion(1)).isEmpty());
       cluster.node("n1").changeConfiguration(c -> c.without("n3")).get(2, TimeUnit.MINUTES);
       Await.until("it activates", () -> failureOf(cluster.node("n1").activateVersion(2)).isEmpty());
       awaitVersion(cluster, 2, "n1", "n2");

@@ -209,13 +209,18 @@ public final class HostLink implements Transport.Receiver {
     return environment.nanoTime();
   }
 
-  /** Called under the lock. A host first tries the address of the latest change. */
-  void onPeersChanged(SharedLink group) {
+  /**
+   * Called under the lock. A host first tries the address of the latest change.
+   *
+   * @param before the former peers of the group
+   */
+  void onPeersChanged(SharedLink group, Map<NodeId, Member> before) {
     changed.add(group);
     boolean isNew = false;
     for (Member peer : group.peers()) {
       Member known = hosts.get(peer.id());
-      if (known == null || !known.address().equals(peer.address())) {
+      boolean hasMoved = !before.getOrDefault(peer.id(), peer).address().equals(peer.address());
+      if (known == null || hasMoved && !known.address().equals(peer.address())) {
         hosts.put(peer.id(), peer.withIncarnation(null));
         addressTicks = 0;
         isNew = true;

@@ -99,6 +99,7 @@ final class SharedLink implements Transport.Link {
       Map<NodeId, Member> next = new TreeMap<>();
       members.stream().filter(m -> !m.id().equals(id())).forEach(m -> next.put(m.id(), m));
       next.keySet().forEach(this::remote);
+      Map<NodeId, Member> before = peers;
       peers = next;
       forgetFormerPeers();
       for (RemoteNode remote : remotes.values()) {
@@ -106,7 +107,7 @@ final class SharedLink implements Transport.Link {
           decide(remote);
         }
       }
-      host.onPeersChanged(this);
+      host.onPeersChanged(this, before);
     }
   }
 

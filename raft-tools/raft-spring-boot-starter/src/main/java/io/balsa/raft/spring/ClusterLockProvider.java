@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -58,6 +59,19 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
     return isRunning();
   }
 
+  /** Returns an action that ends a task once. ShedLock may never unlock a lock that is lost. */
+  private Runnable endOfTask(Grant grant) {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    Runnable end =
+        () -> {
+          if (!hasEnded.getAndSet(true)) {
+            endTask();
+          }
+        };
+    grant.onLost(end);
+    return end;
+  }
+
   private synchronized void endTask() {
     if (--tasks == 0 && stopped != null) {
       stopped.run();
@@ -96,7 +110,7 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
     Grant grant = acquire(task.getName());
     try {
       return grant != null && grant.limit(task.getLockAtMostFor())
-          ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant), this::endTask))
+          ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant), endOfTask(grant)))
           : Optional.empty();
     } catch (RuntimeException | Error e) { // for example, the time limit is out of range
       grant.close();

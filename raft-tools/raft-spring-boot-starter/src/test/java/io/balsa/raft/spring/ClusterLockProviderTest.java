@@ -62,6 +62,17 @@ class ClusterLockProviderTest {
     assertThat(provider.lock(task("reports"))).isPresent();
   }
 
+  @Test
+  void shutdownWaitsForNoLockThatHasExpired() {
+    ClusterLockProvider provider = new ClusterLockProvider(cluster.connect());
+    provider.lock(task("invoices")).orElseThrow();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
+    provider.stop(() -> stopped.complete(null));
+    cluster.advance(MINUTE.multipliedBy(2));
+    Thread.interrupted();
+    assertThat(stopped).isDone();
+  }
+
   private static LockConfiguration task(String name) {
     return new LockConfiguration(Instant.now(), name, MINUTE, Duration.ZERO);
   }
