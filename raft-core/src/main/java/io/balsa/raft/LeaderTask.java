@@ -37,6 +37,10 @@ public final class LeaderTask implements TaskListener {
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> INTERRUPT = InterruptedException.class;
 
+  /** Loaded in advance: after one failure to load a class, the JVM never tries again. */
+  @SuppressWarnings("unused")
+  private static final Class<?> RUN = Run.class;
+
   /** The task that the leader runs. */
   @FunctionalInterface
   public interface Task {
@@ -69,7 +73,7 @@ public final class LeaderTask implements TaskListener {
   }
 
   private static Thread newThread(Runnable work) {
-    return new Thread(work, "balsa-leader-task");
+    return new Thread(null, work, "balsa-leader-task", 0, false);
   }
 
   @Override

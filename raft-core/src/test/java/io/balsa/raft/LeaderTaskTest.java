@@ -3,6 +3,7 @@ package io.balsa.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -96,5 +97,16 @@ class LeaderTaskTest {
       assertThat(next()).isEqualTo("begin " + term);
       listener.leadershipLost(term);
     }
+  }
+
+  /** The thread of the listener has also run callbacks of the service. */
+  @Test
+  void taskInheritsNoThreadLocals() {
+    ThreadLocal<String> local = new InheritableThreadLocal<>();
+    CompletableFuture<String> seen = new CompletableFuture<>();
+    local.set("of a callback");
+    new LeaderTask(term -> seen.complete(local.get())).leadershipGained(1);
+    local.remove();
+    assertThat(seen.join()).isNull();
   }
 }

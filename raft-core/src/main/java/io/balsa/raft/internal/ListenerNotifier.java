@@ -32,8 +32,11 @@ public final class ListenerNotifier {
       Configuration configuration,
       NodeStatus.Health health) {}
 
-  private static final String NO_MEMORY =
-      "a listener has no memory or thread, so a LeaderTask does not run; the node calls the"
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
+
+  private static final String FAILED =
+      "a listener has failed, for example without memory or threads, so a LeaderTask does not run; the node calls the"
           + " listener again until it succeeds";
 
   private static final String STILL_RUNS =
@@ -105,7 +108,7 @@ public final class ListenerNotifier {
     boolean isStopping = false;
     List<String> problems = new ArrayList<>(0);
     for (Recipient recipient : recipients) {
-      String problem = recipient.hasFailed ? NO_MEMORY : recipient.taskProblem();
+      String problem = recipient.hasFailed ? FAILED : recipient.taskProblem();
       if (!problem.isEmpty() && !problems.contains(problem)) {
         problems.add(problem);
       }
@@ -149,7 +152,7 @@ public final class ListenerNotifier {
     private Configuration configuration;
     private NodeStatus.Health health;
 
-    /** Whether the latest call had no memory. */
+    /** Whether the latest call has failed, and is repeated. */
     private volatile boolean hasFailed;
 
     Recipient(RaftListener listener) {
@@ -185,7 +188,7 @@ public final class ListenerNotifier {
         }
         known = state;
         hasFailed = false;
-      } catch (OutOfMemoryError e) { // the listener may have had no thread
+      } catch (Throwable e) { // the listener may have had no thread
         if (!hasFailed) {
           warn(e);
         }
@@ -221,12 +224,14 @@ public final class ListenerNotifier {
       return true;
     }
 
+    /** Throws if the call must be repeated. */
     private void call(Runnable method) {
       try {
         method.run();
-      } catch (OutOfMemoryError e) {
-        throw e;
       } catch (Throwable e) {
+        if (task != null || NO_MEMORY.isInstance(e)) {
+          throw e;
+        }
         warn(e);
       }
     }

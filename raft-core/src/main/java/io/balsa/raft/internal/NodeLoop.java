@@ -207,6 +207,7 @@ public final class NodeLoop {
   private static String describe(Throwable unexpected) {
     boolean isShortage =
         unexpected instanceof OutOfMemoryError
+            || unexpected.getCause() instanceof OutOfMemoryError // at the first use of a lambda
             || unexpected instanceof LinkageError
             || unexpected instanceof RejectedExecutionException; // an error has ended the transport
     return isShortage

@@ -21,6 +21,8 @@ final class Proposal implements Completion, LoopEvent.Request {
   /** The memory of a proposal without its command, in bytes. */
   private static final int OVERHEAD = 128;
 
+  private static final int LARGE = 4096;
+
   /** COMMAND, SESSION for a {@link SessionEntry}, or a type of the runtime. */
   final EntryType type;
 
@@ -94,15 +96,19 @@ final class Proposal implements Completion, LoopEvent.Request {
 
   /**
    * The command was committed and applied. A node that is closing waits until the budget is unused,
-   * so the budget is released last.
+   * so a part of the budget is released last.
    */
   @Override
   public void executed(long index, byte[] response) {
     if (isFirst()) {
+      int early = command.length < LARGE ? 0 : command.length;
       try {
+        if (early > 0) {
+          budget.release(early); // the caller's next command may need the room
+        }
         completion.executed(index, response);
       } finally {
-        budget.release(bytes(command));
+        budget.release(bytes(command) - early);
       }
     }
   }

@@ -11,6 +11,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.TaskListener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,5 +214,31 @@ class ListenerNotifierTest {
     } finally {
       callbacks.shutdownNow();
     }
+  }
+
+  /** For example, a class could not be loaded because there was no file descriptor. */
+  @Test
+  void taskThatCannotStartIsAProblemUntilItStarts() {
+    AtomicLong attempts = new AtomicLong();
+    ListenerNotifier direct = new ListenerNotifier(events, Runnable::run);
+    direct.update(1, status(N1, NodeStatus.State.OK));
+    direct.add(
+        new TaskListener() {
+          @Override
+          public void leadershipGained(long term) {
+            if (attempts.incrementAndGet() == 1) {
+              throw new NoClassDefFoundError("test");
+            }
+          }
+
+          @Override
+          public boolean isStopping() {
+            return false;
+          }
+        });
+    assertThat(direct.tick(1, 10)).contains("LeaderTask does not run");
+    direct.repeat();
+    assertThat(attempts).hasValue(2);
+    assertThat(direct.tick(1, 10)).isEmpty();
   }
 }

@@ -15,11 +15,15 @@ import org.junit.jupiter.api.Test;
 class ProposalTest {
   private static final byte[] COMMAND = new byte[10];
 
-  private final ByteBudget budget = new ByteBudget(1000);
+  private final ByteBudget budget = new ByteBudget(100_000);
   private long takenAtResponse;
 
   private Proposal proposal() {
-    assertThat(Proposal.fits(EntryType.COMMAND, COMMAND, budget)).isTrue();
+    return proposal(COMMAND);
+  }
+
+  private Proposal proposal(byte[] command) {
+    assertThat(Proposal.fits(EntryType.COMMAND, command, budget)).isTrue();
     Completion completion =
         new Completion() {
           @Override
@@ -32,7 +36,15 @@ class ProposalTest {
             takenAtResponse = budget.taken();
           }
         };
-    return new Proposal(EntryType.COMMAND, COMMAND, completion, budget, 0);
+    return new Proposal(EntryType.COMMAND, command, completion, budget, 0);
+  }
+
+  /** Otherwise, the next command of the same caller could be refused as an overload. */
+  @Test
+  void releasesLargeCommandBeforeResponse() {
+    proposal(new byte[60_000]).executed(1, COMMAND);
+    assertThat(takenAtResponse).isBetween(1L, 1000L);
+    assertThat(budget.taken()).isZero();
   }
 
   /** Otherwise, a node that is closing would not send the response. */

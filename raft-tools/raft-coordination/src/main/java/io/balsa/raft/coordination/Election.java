@@ -91,6 +91,8 @@ public final class Election {
       LOG.info("this process has lost the election {}, and becomes a candidate again", name);
     } catch (Throwable e) {
       LOG.error("this process could not take part in the election {}; trying again", name, e);
+      String problem = "this process cannot take part in the election " + name + "; see the log";
+      coordination.sender().access().report(problem);
     }
   }
 }

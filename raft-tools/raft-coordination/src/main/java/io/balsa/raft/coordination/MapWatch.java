@@ -149,6 +149,7 @@ public final class MapWatch implements AutoCloseable {
         canContinue ? "gets no changes; trying again in a minute" : "has ended",
         cause.toString());
     if (canContinue) {
+      sender.access().report("the watch of the map " + map + " gets no changes; see the log");
       sender.access().schedule(REFUSED_DELAY, this::start);
     } else {
       listed.completeExceptionally(cause);

@@ -69,6 +69,7 @@ final class ProcessEntries {
   private @Nullable Void failed(Throwable failure) {
     if (!sender.isClosed()) {
       LOG.warn("an entry of this process is missing in a map: {}", failure.toString());
+      sender.access().report("an entry of this process is missing in a map; see the log");
     }
     return null;
   }

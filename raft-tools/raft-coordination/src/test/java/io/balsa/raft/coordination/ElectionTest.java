@@ -3,6 +3,8 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ClosedException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,30 @@ class ElectionTest {
                 throw new ClosedException("node n1 of another group is closed", null);
               });
       assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
+    }
+  }
+
+  @Test
+  void candidateThatCannotTakePartIsAProblem() {
+    CompletableFuture<String> problem = new CompletableFuture<>();
+    ClusterAccess broken =
+        new MapWatchTest.UnusedAccess() {
+          @Override
+          public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public void report(String text) {
+            problem.complete(text);
+          }
+        };
+    try (Coordination coordination = new Coordination(broken, Duration.ofMinutes(1))) {
+      coordination.election("leader").whenElected(grant -> {});
+      assertThat(problem)
+          .succeedsWithin(Duration.ofSeconds(30))
+          .asString()
+          .contains("election leader");
     }
   }
 }

@@ -128,7 +128,7 @@ class MapWatchTest {
   }
 
   /** The access of a process that only watches. */
-  private abstract static class UnusedAccess implements ClusterAccess {
+  abstract static class UnusedAccess implements ClusterAccess {
     @Override
     public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
       throw new UnsupportedOperationException();
@@ -177,6 +177,12 @@ class MapWatchTest {
                     new MapChanges(
                         2, false, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 2, 0, 0))))),
                 new CompletableFuture<>()));
+    private String problem = "";
+
+    @Override
+    public void report(String text) {
+      problem = text;
+    }
 
     @Override
     @SuppressWarnings("unchecked")
@@ -194,8 +200,10 @@ class MapWatchTest {
   /** The service that the {@code Authorizer} asks can be out of order for some time. */
   @Test
   void watchContinuesAfterARefusal() {
-    Coordination process = new Coordination(new RefusingAccess(), Duration.ofMinutes(1));
+    RefusingAccess access = new RefusingAccess();
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
     assertThat(process.map("m").localCopy()).isCompletedWithValue(Map.of("a", "1"));
+    assertThat(access.problem).contains("gets no changes");
   }
 
   /** A node has room for a limited number of waiting queries. */
