@@ -50,6 +50,9 @@ import java.util.concurrent.RejectedExecutionException;
  * </ul>
  */
 public final class NodeLoop {
+  /** A constant, because its first use follows a fault, in which a class may not load. */
+  private static final LoopEvent WAKE = new LoopEvent.Wake();
+
   private static final Event TICK = new Event.Tick();
 
   /** The time without a poll after which the event loop counts as blocked, in election timeouts. */
@@ -186,7 +189,7 @@ public final class NodeLoop {
       return failedStatus(thrown);
     }
     if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
-      mailbox.put(new LoopEvent.Wake()); // the periodic check needs a clock and a free thread
+      mailbox.put(WAKE); // the periodic check needs a clock and a free thread
     }
     return isSilent() ? statusWith(SILENT) : status;
   }
@@ -253,7 +256,7 @@ public final class NodeLoop {
   /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */
   public void addListener(RaftListener listener) {
     listeners.add(listener);
-    mailbox.put(new LoopEvent.Wake());
+    mailbox.put(WAKE);
   }
 
   /** A node at rest has no ticks, so it would not notice these problems. */
@@ -262,7 +265,7 @@ public final class NodeLoop {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
     } else if (hasMissedProblem()) {
-      mailbox.put(new LoopEvent.Wake());
+      mailbox.put(WAKE);
     }
   }
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * like those of {@link io.balsa.raft.RaftNode}.
  */
 interface ClusterAccess {
+  /** A problem that is {@linkplain #report reported} this often stays in the status. */
+  Duration REPORT_PERIOD = Duration.ofSeconds(4);
+
   CompletableFuture<Session> openSession(Duration timeout);
 
   /** Executes a command exactly once, independently of the sessions of the caller. */

@@ -91,6 +91,7 @@ public final class ClusterMap {
                 copy.put(key, entry.value());
               }
             });
+    new CallbackGuard(failure -> watch.close()).then(watch.listed(), listed -> {});
     return map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
   }
 

@@ -4,13 +4,13 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
 import io.balsa.raft.coordination.MapTable.Entry;
 import io.balsa.raft.spi.BackgroundLogger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,6 @@ public final class MapWatch implements AutoCloseable {
   // all of them any more, the watch lists the map in parts, and finds the removed entries itself.
 
   private static final BackgroundLogger LOG = new BackgroundLogger(MapWatch.class);
-  private static final Duration REFUSED_DELAY = Duration.ofMinutes(1);
 
   /** The listener may have processed only a part of the latest change. */
   private static final Long UNKNOWN_VERSION = 0L;
@@ -51,6 +50,9 @@ public final class MapWatch implements AutoCloseable {
   private final CallbackGuard guard = new CallbackGuard(this::onError);
   private volatile boolean isListed;
 
+  /** The changes that the listener gets at the moment. */
+  private volatile @Nullable MapChanges reporting;
+
   /** Whether an error has ended the latest attempt. */
   private volatile boolean isRepeating;
 
@@ -79,7 +81,9 @@ public final class MapWatch implements AutoCloseable {
 
   /** Starts the watch, or continues it after a failure. */
   void start() {
-    guard.run(this::awaitChange);
+    if (!isClosed) {
+      guard.run(this::awaitChange);
+    }
   }
 
   private void awaitChange() {
@@ -100,7 +104,7 @@ public final class MapWatch implements AutoCloseable {
             onFailed(failure);
           } else {
             if (!restartInOtherCluster()) {
-              report(changes);
+              reportInTime(changes);
             }
             isRepeating = false;
             awaitChange();
@@ -142,18 +146,49 @@ public final class MapWatch implements AutoCloseable {
 
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */
   private void onFailed(Throwable cause) {
-    boolean canContinue = isListed && !(cause instanceof ClosedException);
-    LOG.error(
-        "the watch of the map {} {}: {}",
-        map,
-        canContinue ? "gets no changes; trying again in a minute" : "has ended",
-        cause.toString());
-    if (canContinue) {
-      sender.access().report("the watch of the map " + map + " gets no changes; see the log");
-      sender.access().schedule(REFUSED_DELAY, this::start);
-    } else {
+    if (!isListed) {
       listed.completeExceptionally(cause);
     }
+    if (isClosed || cause instanceof ClosedException) {
+      LOG.error("the watch of the map {} has ended: {}", map, cause.toString());
+      return;
+    }
+    if (!isRepeating) {
+      LOG.error("the watch of the map {} gets no changes; trying again: {}", map, cause.toString());
+    }
+    isRepeating = true;
+    sender.access().report("the watch of the map " + map + " gets no changes; see the log");
+    sender.access().schedule(ClusterAccess.REPORT_PERIOD, this::start);
+  }
+
+  private void reportInTime(MapChanges changes) {
+    reporting = changes;
+    Future<?> timer = checkLater(changes, true);
+    try {
+      report(changes);
+    } finally {
+      reporting = null;
+      timer.cancel(false);
+    }
+  }
+
+  /** The node itself does not notice a listener that blocks an executor of the service. */
+  private Future<?> checkLater(MapChanges changes, boolean isFirst) {
+    Runnable check =
+        () -> {
+          if (reporting == changes && !isClosed && !sender.isClosed()) {
+            String problem =
+                "the listener of the map "
+                    + map
+                    + " has not returned for seconds, so it gets no changes";
+            if (isFirst) {
+              LOG.warn("{}", problem);
+            }
+            sender.access().report(problem);
+            checkLater(changes, false);
+          }
+        };
+    return sender.access().schedule(ClusterAccess.REPORT_PERIOD, check);
   }
 
   private void report(MapChanges changes) {

@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import static io.balsa.raft.coordination.CallbackGuard.compose;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
@@ -57,19 +58,27 @@ final class ProcessEntries {
     return new Change(change.key(), change.value(), version, change.lifetime());
   }
 
-  synchronized void restore() {
-    for (List<String> entry : entries.keySet()) {
-      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-      CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(failure)));
-      guard.then(restoring, before -> guard.then(restore(entry, MapTable.ABSENT), done::complete));
-      restoring = done;
-    }
+  void restore() {
+    entries.keySet().forEach(entry -> restoreInTurn(entry, true));
   }
 
-  private @Nullable Void failed(Throwable failure) {
-    if (!sender.isClosed()) {
-      LOG.warn("an entry of this process is missing in a map: {}", failure.toString());
+  private synchronized void restoreInTurn(List<String> entry, boolean isFirst) {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    CallbackGuard guard =
+        new CallbackGuard(failure -> done.complete(failed(entry, failure, isFirst)));
+    guard.then(restoring, before -> guard.then(restore(entry, MapTable.ABSENT), done::complete));
+    restoring = done;
+  }
+
+  /** For example, the maps are full for some time. */
+  private @Nullable Void failed(List<String> entry, Throwable failure, boolean isFirst) {
+    if (!sender.isClosed() && !(failure instanceof ClosedException)) {
+      if (isFirst) {
+        LOG.warn(
+            "an entry of this process is missing in a map; trying again: {}", failure.toString());
+      }
       sender.access().report("an entry of this process is missing in a map; see the log");
+      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(entry, false));
     }
     return null;
   }

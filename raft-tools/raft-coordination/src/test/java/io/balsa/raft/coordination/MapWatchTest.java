@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -166,7 +167,7 @@ class MapWatchTest {
     }
   }
 
-  /** Refuses the second query. All delays are short. */
+  /** Refuses the second query. The test runs the timers. */
   private static final class RefusingAccess extends UnusedAccess {
     private final Deque<CompletableFuture<MapChanges>> answers =
         new ArrayDeque<>(
@@ -177,7 +178,14 @@ class MapWatchTest {
                     new MapChanges(
                         2, false, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 2, 0, 0))))),
                 new CompletableFuture<>()));
+    private final Queue<Runnable> timers = new ArrayDeque<>();
     private String problem = "";
+
+    void passTime() {
+      for (int due = timers.size(); due > 0; due--) {
+        timers.remove().run();
+      }
+    }
 
     @Override
     public void report(String text) {
@@ -192,7 +200,7 @@ class MapWatchTest {
 
     @Override
     public CompletableFuture<?> schedule(Duration delay, Runnable task) {
-      task.run();
+      timers.add(task);
       return new CompletableFuture<>();
     }
   }
@@ -202,8 +210,53 @@ class MapWatchTest {
   void watchContinuesAfterARefusal() {
     RefusingAccess access = new RefusingAccess();
     Coordination process = new Coordination(access, Duration.ofMinutes(1));
-    assertThat(process.map("m").localCopy()).isCompletedWithValue(Map.of("a", "1"));
+    CompletableFuture<Map<String, String>> copy = process.map("m").localCopy();
     assertThat(access.problem).contains("gets no changes");
+    access.passTime();
+    assertThat(copy).isCompletedWithValue(Map.of("a", "1"));
+  }
+
+  /** The caller of watch has no future that could tell it about the failure. */
+  @Test
+  void watchContinuesAfterAFailedFirstQuery() {
+    RefusingAccess access = new RefusingAccess();
+    access.answers.remove();
+    List<String> keys = new ArrayList<>();
+    new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> keys.add(key));
+    access.passTime();
+    assertThat(keys).containsExactly("a");
+  }
+
+  @Test
+  void failedCopyLeavesNoWatch() {
+    RefusingAccess access = new RefusingAccess();
+    access.answers.remove();
+    assertThat(new Coordination(access, Duration.ofMinutes(1)).map("m").localCopy())
+        .isCompletedExceptionally();
+    access.passTime();
+    assertThat(access.answers).hasSize(2);
+  }
+
+  /** On an executor of the service, the node does not notice a callback that blocks. */
+  @Test
+  void listenerThatDoesNotReturnIsAProblem() {
+    RefusingAccess access = new RefusingAccess();
+    access.answers.remove();
+    access.answers.remove();
+    List<String> problems = new ArrayList<>();
+    new Coordination(access, Duration.ofMinutes(1))
+        .map("m")
+        .watch(
+            (key, entry) -> {
+              for (int i = 0; i < 2; i++) {
+                access.passTime();
+                problems.add(access.problem);
+                access.problem = "";
+              }
+            });
+    access.passTime();
+    assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("has not returned"));
+    assertThat(access.problem).isEmpty();
   }
 
   /** A node has room for a limited number of waiting queries. */

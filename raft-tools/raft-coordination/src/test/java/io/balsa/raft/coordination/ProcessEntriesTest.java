@@ -60,6 +60,7 @@ class ProcessEntriesTest {
     private final List<Session> ended = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private boolean losesNextResponse;
+    private boolean isBroken;
     private Runnable beforeLoss = () -> {};
     private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
 
@@ -108,6 +109,9 @@ class ProcessEntriesTest {
 
       @Override
       public CompletableFuture<byte[]> propose(byte[] command) {
+        if (isBroken) {
+          throw new IllegalStateException("on purpose");
+        }
         CompletableFuture<byte[]> result = session.propose(command);
         if (losesNextResponse) {
           losesNextResponse = false;
@@ -173,5 +177,19 @@ class ProcessEntriesTest {
     assertThatThrownBy(() -> put.getNow(null)).hasCauseInstanceOf(NotExecutedException.class);
     access.majority.complete(null);
     assertThat(value()).isNull();
+  }
+
+  @Test
+  void returnAfterAFailedAttempt() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    access.isBroken = true;
+    process.sender().session().join().close();
+    access.ended.forEach(Session::close);
+    assertThat(value()).isNull();
+    access.isBroken = false;
+    List.copyOf(access.timers).forEach(Runnable::run);
+    assertThat(value()).isEqualTo("ann");
   }
 }
