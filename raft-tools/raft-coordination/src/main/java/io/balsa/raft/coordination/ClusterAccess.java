@@ -44,6 +44,11 @@ interface ClusterAccess {
   /** Lets the status of the local node name a problem for some seconds. */
   default void report(String problem) {}
 
+  /** Runs a task soon on another thread, which may block. */
+  default void runElsewhere(Runnable task) {
+    schedule(Duration.ZERO, task);
+  }
+
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
     return System.nanoTime();

@@ -17,7 +17,7 @@ final class CommandQueue {
 
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int inFlight;
-  private boolean isSending;
+  private @Nullable Thread sending;
 
   /** Runs a task that sends a command, now or later. Call {@link #completed} after its result. */
   void add(Runnable command) {
@@ -39,6 +39,11 @@ final class CommandQueue {
     return inFlight == 0 && waiting.isEmpty();
   }
 
+  /** Returns whether all further commands wait for the current thread. */
+  synchronized boolean isSendingThread() {
+    return sending == Thread.currentThread();
+  }
+
   /** One caller sends the commands of all, also of those that complete at once. */
   private void send() {
     Runnable next = next();
@@ -47,7 +52,7 @@ final class CommandQueue {
         next.run();
       } finally {
         synchronized (this) {
-          isSending = false;
+          sending = null;
         }
       }
       next = next();
@@ -55,11 +60,11 @@ final class CommandQueue {
   }
 
   private synchronized @Nullable Runnable next() {
-    if (isSending || inFlight >= LIMIT || waiting.isEmpty()) {
+    if (sending != null || inFlight >= LIMIT || waiting.isEmpty()) {
       return null;
     }
     Runnable next = waiting.remove(); // first, because the call can overflow the stack
-    isSending = true;
+    sending = Thread.currentThread();
     inFlight++;
     return next;
   }

@@ -144,10 +144,14 @@ final class GrantSession {
             close();
           }
           commands.completed();
-          if (failure == null) {
-            result.complete(response);
+          Runnable finish =
+              failure == null
+                  ? () -> result.complete(response)
+                  : () -> result.completeExceptionally(failure);
+          if (commands.isSendingThread()) { // a callback of the service would block all commands
+            access().runElsewhere(() -> guard.run(finish));
           } else {
-            result.completeExceptionally(failure);
+            finish.run();
           }
         });
   }

@@ -222,6 +222,12 @@ public final class LocalCoordination {
       return time().toNanos();
     }
 
+    /** All results are complete when a call returns. */
+    @Override
+    public void runElsewhere(Runnable task) {
+      task.run();
+    }
+
     @Override
     public CompletableFuture<?> schedule(Duration delay, Runnable task) {
       CompletableFuture<@Nullable Void> timer = new CompletableFuture<>();

@@ -66,7 +66,9 @@ final class ProcessEntries {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     CallbackGuard guard =
         new CallbackGuard(failure -> done.complete(failed(entry, failure, isFirst)));
-    guard.then(restoring, before -> guard.then(restore(entry, MapTable.ABSENT), done::complete));
+    Runnable step = () -> guard.then(restore(entry, MapTable.ABSENT), done::complete);
+    // A series of steps that end at once would overflow the stack.
+    guard.then(restoring, before -> sender.access().runElsewhere(() -> guard.run(step)));
     restoring = done;
   }
 

@@ -7,10 +7,14 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Entries with the lifetime of a process survive its sessions. */
@@ -61,6 +65,8 @@ class ProcessEntriesTest {
     private final List<Runnable> timers = new ArrayList<>();
     private boolean losesNextResponse;
     private boolean isBroken;
+    private Runnable duringCommand = () -> {};
+    private Executor elsewhere = Runnable::run;
     private Runnable beforeLoss = () -> {};
     private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
 
@@ -71,6 +77,11 @@ class ProcessEntriesTest {
     @Override
     public CompletableFuture<Session> openSession(Duration timeout) {
       return majority.thenCompose(m -> cluster.openSession(timeout)).thenApply(FaultySession::new);
+    }
+
+    @Override
+    public void runElsewhere(Runnable task) {
+      elsewhere.execute(task);
     }
 
     @Override
@@ -109,6 +120,7 @@ class ProcessEntriesTest {
 
       @Override
       public CompletableFuture<byte[]> propose(byte[] command) {
+        duringCommand.run();
         if (isBroken) {
           throw new IllegalStateException("on purpose");
         }
@@ -191,5 +203,58 @@ class ProcessEntriesTest {
     access.isBroken = false;
     List.copyOf(access.timers).forEach(Runnable::run);
     assertThat(value()).isEqualTo("ann");
+  }
+
+  private static void runAll(Queue<Runnable> tasks) {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+  }
+
+  @Test
+  void returnAfterManyOthersWereRemovedMeanwhile() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    ClusterMap map = process.map("m");
+    List<String> keys = IntStream.range(0, 5000).mapToObj(Integer::toString).toList();
+    keys.forEach(key -> map.put(key, "", Lifetime.ofProcess()).join());
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    access.elsewhere = tasks::add;
+    access.majority = new CompletableFuture<>();
+    process.sender().session().join().close();
+    access.ended.forEach(Session::close);
+    runAll(tasks);
+    keys.forEach(key -> map.remove(key).join());
+    access.majority.complete(null);
+    map.put("k", "ann", Lifetime.ofProcess());
+    runAll(tasks);
+
+    process.sender().session().join().close();
+    access.ended.forEach(Session::close);
+    runAll(tasks);
+    assertThat(value()).isEqualTo("ann");
+  }
+
+  /** The response can arrive while one thread sends the commands of all. */
+  @Test
+  void callbackCanWaitForAnotherCommand() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterMap map = new Coordination(access, Duration.ofMinutes(1)).map("m");
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    access.elsewhere = tasks::add;
+    List<String> seen = new ArrayList<>();
+    Runnable callback =
+        () -> {
+          map.put("k", "ann", Lifetime.ofProcess());
+          seen.add(value());
+        };
+    access.duringCommand =
+        () -> {
+          access.duringCommand = () -> {};
+          map.put("second", "", Lifetime.ofProcess()).thenRun(callback);
+        };
+    map.put("first", "", Lifetime.ofProcess());
+    runAll(tasks);
+    assertThat(seen).containsExactly("ann");
   }
 }
