@@ -793,7 +793,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      *     the calling thread, runs on one of the node's threads for callbacks. The executor must
      *     not discard tasks. If a task has not begun after two election timeouts, the status of the
      *     node says so. The node does not watch a task that has begun, so it does not report a
-     *     callback or the listener of a map that blocks there.
+     *     callback that blocks there.
      * @return this
      */
     public Builder<M> callbackExecutor(Executor executor) {

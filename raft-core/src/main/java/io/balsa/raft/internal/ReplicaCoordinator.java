@@ -243,7 +243,8 @@ final class ReplicaCoordinator {
       String reason =
           operation.version() < state.version()
               ? "version %d is active already, and cannot be taken back".formatted(state.version())
-              : "the members have version %d, which would become active at once: activate that version, or downgrade the members first"
+              : ("the members have version %d, which would become active at once: activate that"
+                      + " version, or downgrade the members first")
                   .formatted(next);
       request.failed(new NotExecutedException(reason));
       return;

@@ -174,6 +174,9 @@ class RollingUpgradeTest {
         upgrade(cluster, id, 2);
       }
       Await.until(
+          "the leader knows all versions",
+          () -> cluster.node(cluster.leader()).events().toString().contains("has prevented"));
+      Await.until(
           "the hold stays",
           () -> failureOf(cluster.node("n1").activateVersion(1)).contains("active at once"));
       upgrade(cluster, "n3", 1); // possible as long as the version is held
@@ -187,6 +190,7 @@ class RollingUpgradeTest {
       Await.until(
           "version 1 stays while n3 is missing",
           () -> failureOf(cluster.node("n1").activateVersion(1)).isEmpty());
+      Await.until("it is held again", () -> failureOf(cluster.node("n1").holdVersion()).isEmpty());
       cluster.node("n1").changeConfiguration(c -> c.without("n3")).get(2, TimeUnit.MINUTES);
       Await.until("it activates", () -> failureOf(cluster.node("n1").activateVersion(2)).isEmpty());
       awaitVersion(cluster, 2, "n1", "n2");

@@ -84,8 +84,9 @@ final class Acquisition {
 
   private void claim(GrantSession session) {
     claimedIn = session;
+    CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
     guard.whenComplete(
-        session.execute(command),
+        executed,
         (response, failure) -> {
           if (failure != null) {
             retry(failure);
@@ -100,6 +101,7 @@ final class Acquisition {
                 result.completeExceptionally(response.limitException(sender.access()::report));
           }
         });
+    session.execute(command, executed);
   }
 
   /** After the end of a session, all its claims end. */

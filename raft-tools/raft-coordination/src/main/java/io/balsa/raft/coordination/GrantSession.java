@@ -120,6 +120,15 @@ final class GrantSession {
   /** Executes a command exactly once. The future fails only if the session has ended. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
     CompletableFuture<CoordinationResult> result = new CompletableFuture<>();
+    execute(command, result);
+    return result;
+  }
+
+  /**
+   * Completes a future that has its callbacks already. So they never run on the thread of the
+   * caller, for which other requests may wait.
+   */
+  void execute(CoordinationCommand command, CompletableFuture<CoordinationResult> result) {
     CallbackGuard guard =
         new CallbackGuard(
             error -> {
@@ -129,7 +138,6 @@ final class GrantSession {
     Runnable send = () -> send(command, result, guard);
     Runnable guarded = () -> guard.run(send);
     guard.run(() -> commands.add(guarded)); // an error can lose the command of any caller
-    return result;
   }
 
   private void send(

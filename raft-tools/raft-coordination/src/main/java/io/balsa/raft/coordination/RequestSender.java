@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import static io.balsa.raft.coordination.CallbackGuard.compose;
 import static io.balsa.raft.coordination.CallbackGuard.map;
 
 import io.balsa.raft.NotExecutedException;
@@ -156,9 +155,12 @@ final class RequestSender {
   /** Executes the changes of a map. */
   CompletableFuture<CoordinationResult> write(Write write) {
     boolean endsWithProcess = write.changes().stream().anyMatch(c -> c.lifetime().isOfProcess());
-    return endsWithProcess
-        ? compose(sessionInTime(), open -> write(open, write))
-        : map(execute(write), result -> record(write, result));
+    if (!endsWithProcess) {
+      return map(execute(write), result -> record(write, result));
+    }
+    CompletableFuture<CoordinationResult> written = new CompletableFuture<>();
+    CallbackGuard.of(written).then(sessionInTime(), open -> write(open, write, written));
+    return written;
   }
 
   /** Like {@link #session}, but fails after the session timeout. */
@@ -172,16 +174,20 @@ final class RequestSender {
     return opened;
   }
 
-  private CompletableFuture<CoordinationResult> write(GrantSession open, Write write) {
-    return map(
-        open.execute(write),
-        result -> {
-          record(write, result.checkLimit(access::report));
-          if (!open.isOpen()) { // perhaps before the entry was recorded
-            sessionEnded();
-          }
-          return result;
-        });
+  private void write(
+      GrantSession open, Write write, CompletableFuture<CoordinationResult> written) {
+    CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
+    CallbackGuard.of(written)
+        .then(
+            executed,
+            result -> {
+              record(write, result.checkLimit(access::report));
+              if (!open.isOpen()) { // perhaps before the entry was recorded
+                sessionEnded();
+              }
+              written.complete(result);
+            });
+    open.execute(write, executed);
   }
 
   private CoordinationResult record(Write write, CoordinationResult result) {

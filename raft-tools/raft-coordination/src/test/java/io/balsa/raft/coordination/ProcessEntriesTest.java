@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -256,5 +257,21 @@ class ProcessEntriesTest {
     map.put("first", "", Lifetime.ofProcess());
     runAll(tasks);
     assertThat(seen).containsExactly("ann");
+  }
+
+  /** All requests wait for that thread, even if their responses arrive at once. */
+  @Test
+  void threadThatOpensTheSessionRunsNoCallback() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    access.majority = new CompletableFuture<>();
+    access.elsewhere =
+        task -> CompletableFuture.runAsync(task, other -> new Thread(other).start()).join();
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    Runnable callback = () -> threads.add(Thread.currentThread());
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).thenRun(callback);
+    process.lock("l").acquireAsync().thenRun(callback);
+    access.majority.complete(null);
+    assertThat(threads).hasSize(2).doesNotContain(Thread.currentThread());
   }
 }
