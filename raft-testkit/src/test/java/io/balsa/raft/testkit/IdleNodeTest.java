@@ -63,7 +63,7 @@ class IdleNodeTest {
       calls.set(0);
       runFor(10);
       assertThat(calls.get()).as("once in each step of the clock").isBetween(900, 1100);
-      assertThat(node.status().health().problem()).contains("a listener has no memory or thread");
+      assertThat(node.status().health().problem()).contains("without memory or threads");
       calls.set(10_000);
       runFor(1);
       assertThat(node.status().health().problem()).isEmpty();
