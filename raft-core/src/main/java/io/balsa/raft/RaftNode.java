@@ -787,7 +787,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Sets the executor that completes the futures of this node and runs their callbacks. By
      * default, the node uses its own threads, and a callback that blocks delays other callbacks for
      * at most 1/25 of an election timeout, and no response to a client or to another node.
-     * Listeners and {@link Session#onEnd} always run on threads of the node.
+     * Listeners and {@link Session#onEnd} always run on threads of the node. Locks and elections
+     * use futures, so a process with a busy executor can have a lock without knowing it, while
+     * other processes wait.
      *
      * @param executor runs one task for each request. A task that the executor refuses, or runs on
      *     the calling thread, runs on one of the node's threads for callbacks. The executor must

@@ -36,6 +36,7 @@ final class CallbackExecutor implements Executor {
   private static final int MAX_REPLACEMENTS = 64;
 
   private static final int MAX_UNBEGUN = 1 << 16;
+  private static final Runnable NOTHING = () -> {};
 
   private static final String BACKLOG =
       "callbacks take more time than one thread has, so futures of this node complete more than two"
@@ -53,7 +54,7 @@ final class CallbackExecutor implements Executor {
   /** The ends of a leadership or a session, which must not wait for other callbacks. */
   private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
 
-  private Runnable check = () -> {};
+  private Runnable check = NOTHING;
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
   private volatile Worker current;
   private volatile boolean stopped;
@@ -337,6 +338,7 @@ final class CallbackExecutor implements Executor {
         if (current == this) {
           check.run();
         }
+        asOwn.accept(NOTHING); // a thread needs memory for its first call, which must lose no task
         while (hasTasks()) {
           if (isCheckDue && current == this) {
             isCheckDue = false;

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock or a semaphore for all processes of the cluster. Callers get the lock in the order of
- * their requests. A lock is not reentrant: a caller that has the lock waits if it acquires it
- * again.
+ * A lock or a semaphore for all processes of the cluster. Callers get the lock in the order in
+ * which their requests reach the cluster. A lock is not reentrant: a caller that has the lock waits
+ * if it acquires it again.
  *
  * <p>Thread-safe. A free lock needs no memory, so its name can contain the id of an order or a
  * user.

@@ -91,8 +91,10 @@ public final class ClusterMap {
                 copy.put(key, entry.value());
               }
             });
-    new CallbackGuard(failure -> watch.close()).then(watch.listed(), listed -> {});
-    return map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
+    CompletableFuture<Map<String, String>> result =
+        map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
+    new CallbackGuard(failure -> watch.close()).then(result, listed -> {});
+    return result;
   }
 
   /**

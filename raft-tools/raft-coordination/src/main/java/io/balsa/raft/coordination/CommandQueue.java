@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import java.util.ArrayDeque;
+import java.util.LinkedList;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,9 @@ final class CommandQueue {
    */
   static final int LIMIT = 128;
 
-  private final Queue<Runnable> waiting = new ArrayDeque<>();
+  /** An {@link ArrayDeque} loses its content if it has no memory to grow. */
+  private final Queue<Runnable> waiting = new LinkedList<>();
+
   private int inFlight;
   private @Nullable Thread sending;
 

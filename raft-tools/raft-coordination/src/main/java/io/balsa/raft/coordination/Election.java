@@ -18,11 +18,13 @@ public final class Election {
   private final Coordination coordination;
   private final ClusterLock lock;
   private final String name;
+  private final FailureReporter failures;
 
   Election(Coordination coordination, ClusterLock lock, String name) {
     this.coordination = coordination;
     this.lock = lock;
     this.name = name;
+    failures = new FailureReporter(coordination.sender().access());
   }
 
   /**
@@ -33,7 +35,8 @@ public final class Election {
    *   <li>If the process loses the election, the thread is interrupted. If the task still runs 5
    *       seconds later, a warning is logged, and the status of the local node names the problem.
    *   <li>If the task returns or throws an exception, another candidate is elected. The exception
-   *       is logged, and the status of the local node names the problem for 5 seconds.
+   *       is logged, at most once a minute, and the status of the local node names the problem for
+   *       5 seconds.
    *   <li>1 second after the end of the task, this process is a candidate again.
    * </ul>
    *
@@ -73,9 +76,8 @@ public final class Election {
       task.run(grant);
     } catch (Throwable e) {
       if ((grant.isValid() || grant.isClosed()) && !coordination.isClosed()) {
-        LOG.error("the task of the election {} failed; another candidate is elected", name, e);
-        String problem = "the task of the election " + name + " threw an exception; see the log";
-        coordination.sender().access().report(problem);
+        String problem = "the task of the election " + name + " threw an exception";
+        failures.report(problem, "another candidate is elected", e);
       } else {
         LOG.debug("the task of the election {} has ended after its loss", name, e);
       }
@@ -90,9 +92,7 @@ public final class Election {
     } catch (GrantLostException e) {
       LOG.info("this process has lost the election {}, and becomes a candidate again", name);
     } catch (Throwable e) {
-      LOG.error("this process could not take part in the election {}; trying again", name, e);
-      String problem = "this process cannot take part in the election " + name + "; see the log";
-      coordination.sender().access().report(problem);
+      failures.report("this process cannot take part in the election " + name, "trying again", e);
     }
   }
 }

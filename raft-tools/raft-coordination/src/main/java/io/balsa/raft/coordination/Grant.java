@@ -150,16 +150,17 @@ public final class Grant implements AutoCloseable {
     run(action);
   }
 
-  /** Returns false if the grant has ended before. */
-  boolean lose() {
-    boolean isLost = end(State.LOST);
-    if (isLost) {
-      session.lockLost();
-      for (int i = 0; i < lossActions.size(); i++) { // needs no memory, unlike an iterator
-        run(lossActions.get(i));
-      }
+  private void lose() {
+    if (end(State.LOST)) {
+      runLossActions();
     }
-    return isLost;
+  }
+
+  private void runLossActions() {
+    session.lockLost();
+    for (int i = 0; i < lossActions.size(); i++) { // needs no memory, unlike an iterator
+      run(lossActions.get(i));
+    }
   }
 
   /** An exception must not prevent the actions of other grants. */
@@ -201,36 +202,44 @@ public final class Grant implements AutoCloseable {
       if (state != State.HELD) {
         return false;
       }
-      if (endTimer != null) {
-        endTimer.cancel(false);
+      long next = access().nanoTime() + time.toNanos();
+      Future<?> before = endTimer;
+      endTimer = access().schedule(time, this::checkLimit); // first, because it needs memory
+      end = next;
+      if (before != null) {
+        before.cancel(false);
       }
-      end = session.access().nanoTime() + time.toNanos();
-      endTimer = session.access().schedule(time, this::loseAtLimit);
       return true;
+    }
+  }
+
+  private void checkLimit() {
+    try {
+      access().setLate(this, true); // the status names an action that does not return
+      loseAtLimit();
+    } finally {
+      access().setLate(this, false);
     }
   }
 
   /** The grant is not valid any more when the cluster gets the release. */
   private void loseAtLimit() {
+    Future<?> late;
     synchronized (this) {
-      if (nanosLeft() > 0) { // extended at the same time
+      if (state != State.HELD || nanosLeft() > 0) { // closed or extended at the same time
         return;
       }
+      // The actions come before the release, but must not prevent it if they block.
+      late = access().schedule(RequestSender.RETRY_DELAY, this::releaseAtLimit);
+      end(State.LOST);
     }
-    // The actions come before the release, but must not prevent it if they block.
-    Future<?> late = session.access().schedule(RequestSender.RETRY_DELAY, this::releaseAtLimit);
-    boolean isLost = lose();
-    if (late.cancel(false) && isLost) {
+    runLossActions();
+    if (late.cancel(false)) {
       releaseAtLimit();
     }
   }
 
   private void releaseAtLimit() {
-    synchronized (this) {
-      if (state != State.LOST) { // closed at the same time
-        return;
-      }
-    }
     release(Duration.ZERO);
     LOG.warn("this process has lost {}, because the time limit of the grant is over", this);
   }

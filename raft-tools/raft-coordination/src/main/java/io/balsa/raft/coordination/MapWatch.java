@@ -25,6 +25,7 @@ public final class MapWatch implements AutoCloseable {
   private static final Long UNKNOWN_VERSION = 0L;
 
   private final RequestSender sender;
+  private final FailureReporter listenerFailures;
   private final String map;
   private final BiConsumer<String, @Nullable MapEntry> listener;
 
@@ -60,6 +61,7 @@ public final class MapWatch implements AutoCloseable {
 
   MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
     this.sender = sender;
+    listenerFailures = new FailureReporter(sender.access());
     this.map = map;
     this.listener = listener;
   }
@@ -228,8 +230,8 @@ public final class MapWatch implements AutoCloseable {
     } catch (OutOfMemoryError e) {
       throw e; // else a local copy would lack the change for ever
     } catch (Throwable e) {
-      LOG.error("the listener of the map {} failed for the key {}", map, key, e);
-      sender.access().report("the listener of the map " + map + " threw an exception; see the log");
+      String problem = "the listener of the map " + map + " threw an exception";
+      listenerFailures.report(problem, "the key was " + key, e);
     }
     if (entry == null) {
       reported.remove(key);

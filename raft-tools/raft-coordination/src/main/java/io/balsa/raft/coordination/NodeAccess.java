@@ -53,7 +53,8 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   public void setLate(Object task, boolean isLate) {
     if (!isLate) {
       lateTasks.remove(task);
-    } else if (lateTasks.add(task)) {
+    } else {
+      lateTasks.add(task);
       listen();
     }
   }

@@ -7,7 +7,6 @@ import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
 import io.balsa.raft.coordination.CoordinationResult.Status;
-import io.balsa.raft.spi.BackgroundLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * unless another process has an entry with the same key by then.
  */
 final class ProcessEntries {
-  private static final BackgroundLogger LOG = new BackgroundLogger(ProcessEntries.class);
 
   private final RequestSender sender;
+  private final FailureReporter failures;
 
   /** The changes that restore the entries, by map and key. They expect the latest version. */
   private final Map<List<String>, Change> entries = new ConcurrentHashMap<>();
@@ -39,6 +38,7 @@ final class ProcessEntries {
 
   ProcessEntries(RequestSender sender) {
     this.sender = sender;
+    failures = new FailureReporter(sender.access());
   }
 
   /** Records the changes of this process. */
@@ -59,13 +59,12 @@ final class ProcessEntries {
   }
 
   void restore() {
-    entries.keySet().forEach(entry -> restoreInTurn(entry, true));
+    entries.keySet().forEach(this::restoreInTurn);
   }
 
-  private synchronized void restoreInTurn(List<String> entry, boolean isFirst) {
+  private synchronized void restoreInTurn(List<String> entry) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    CallbackGuard guard =
-        new CallbackGuard(failure -> done.complete(failed(entry, failure, isFirst)));
+    CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(entry, failure)));
     Runnable step = () -> guard.then(restore(entry, MapTable.ABSENT), done::complete);
     // A series of steps that end at once would overflow the stack.
     guard.then(restoring, before -> sender.access().runElsewhere(() -> guard.run(step)));
@@ -73,14 +72,10 @@ final class ProcessEntries {
   }
 
   /** For example, the maps are full for some time. */
-  private @Nullable Void failed(List<String> entry, Throwable failure, boolean isFirst) {
+  private @Nullable Void failed(List<String> entry, Throwable failure) {
     if (!sender.isClosed() && !(failure instanceof ClosedException)) {
-      if (isFirst) {
-        LOG.warn(
-            "an entry of this process is missing in a map; trying again: {}", failure.toString());
-      }
-      sender.access().report("an entry of this process is missing in a map; see the log");
-      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(entry, false));
+      failures.report("an entry of this process is missing in a map", "trying again", failure);
+      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(entry));
     }
     return null;
   }
@@ -104,7 +99,7 @@ final class ProcessEntries {
             return resolve(entry, change, sessions);
           }
           attempts.remove(entry);
-          restored(entry, change, result.value());
+          restored(entry, change, result.value(), open);
           return CompletableFuture.completedFuture(null);
         });
   }
@@ -129,11 +124,11 @@ final class ProcessEntries {
         });
   }
 
-  private void restored(List<String> entry, Change change, long version) {
+  private void restored(List<String> entry, Change change, long version, GrantSession open) {
     if (!entries.replace(entry, change, expecting(change, version))) {
       // This process has removed or replaced the entry meanwhile.
       Change removal = new Change(change.key(), null, version, Lifetime.UNLIMITED);
-      sender.execute(new Write(entry.get(0), List.of(removal)));
+      open.execute(new Write(entry.get(0), List.of(removal))); // or the entry ends with the session
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.balsa.raft.coordination;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -13,9 +13,9 @@ final class ReentrantAdapter implements Lock {
 
   /** The locks of all threads. All adapters of a {@link Coordination} share them. */
   static final class Owners {
-    private record Key(String lock, Thread thread) {}
-
-    private final Map<Key, Ownership> ownerships = new ConcurrentHashMap<>();
+    /** By name. A look-up needs no memory, so that {@code unlock} works without any. */
+    private final ThreadLocal<Map<String, Ownership>> ofThread =
+        ThreadLocal.withInitial(HashMap::new);
   }
 
   /** A lock that a thread has. Only this thread uses the object. */
@@ -38,14 +38,14 @@ final class ReentrantAdapter implements Lock {
     this.owners = owners;
   }
 
-  private Owners.Key key() {
-    return new Owners.Key(name, Thread.currentThread());
+  private Map<String, Ownership> ownerships() {
+    return owners.ofThread.get();
   }
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
       try {
-        owners.ownerships.put(key(), new Ownership(grant));
+        ownerships().put(name, new Ownership(grant));
       } catch (Error e) { // the caller will not unlock
         grant.close();
         throw e;
@@ -56,7 +56,7 @@ final class ReentrantAdapter implements Lock {
 
   /** Returns false if this thread does not have the lock. */
   private boolean reenter() {
-    Ownership ownership = owners.ownerships.get(key());
+    Ownership ownership = ownerships().get(name);
     if (ownership == null) {
       return false;
     }
@@ -106,29 +106,30 @@ final class ReentrantAdapter implements Lock {
   }
 
   private boolean hasOwnership() {
-    return owners.ownerships.containsKey(key());
+    return ownerships().containsKey(name);
   }
 
   /** Ends a lost ownership, so that the owner learns of the loss before it competes again. */
   private boolean reenterOrEnd() {
-    Ownership ownership = owners.ownerships.get(key());
+    Ownership ownership = ownerships().get(name);
     if (ownership.grant.isValid()) {
       ownership.depth++;
       return true;
     }
-    owners.ownerships.remove(key());
+    ownerships().remove(name);
     return false;
   }
 
   @Override
   public void unlock() {
-    Ownership ownership = owners.ownerships.get(key());
+    Ownership ownership = ownerships().get(name);
     if (ownership == null) {
-      throw new IllegalMonitorStateException("this thread does not have " + name);
+      throw new IllegalMonitorStateException(
+          "this thread does not have " + name + ", or has lost it, as tryLock has reported");
     }
     boolean isValid = ownership.grant.isValid();
     if (--ownership.depth == 0) {
-      owners.ownerships.remove(key());
+      ownerships().remove(name);
       ownership.grant.close();
     }
     if (!isValid) {

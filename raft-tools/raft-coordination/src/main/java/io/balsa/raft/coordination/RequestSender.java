@@ -24,7 +24,7 @@ final class RequestSender {
   private final Duration sessionTimeout;
   private @Nullable CompletableFuture<GrantSession> session;
 
-  private final ProcessEntries processEntries = new ProcessEntries(this);
+  private final ProcessEntries processEntries;
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosed;
@@ -32,6 +32,7 @@ final class RequestSender {
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
     this.sessionTimeout = sessionTimeout;
+    processEntries = new ProcessEntries(this);
   }
 
   ClusterAccess access() {

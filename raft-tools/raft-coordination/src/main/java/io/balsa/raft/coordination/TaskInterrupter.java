@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Interrupts a task when its grant is lost, but not the work of the thread after the task. For
@@ -16,6 +17,9 @@ public final class TaskInterrupter {
 
   /** The time that a task gets to return after its interrupt. */
   private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+  private static final Consumer<TaskInterrupter> SCHEDULE_REPORT =
+      task -> task.grant.access().schedule(STOP_TIME, task::reportIfRunning);
 
   private final Grant grant;
   private final Thread thread = Thread.currentThread();
@@ -37,23 +41,28 @@ public final class TaskInterrupter {
     try {
       task.run(grant);
     } catch (Exception | Error e) {
-      if (end()) {
+      if (endsAfterLoss()) {
         GrantLostException lost = grant.lostException();
         lost.addSuppressed(e);
         throw lost;
       }
       throw e;
     }
-    if (end()) {
+    if (endsAfterLoss()) {
       throw grant.lostException();
     }
+  }
+
+  /** After a pause of the process, the task can end before its interrupt. */
+  private boolean endsAfterLoss() {
+    return end() || !grant.isValid() && !grant.isClosed();
   }
 
   private synchronized void interrupt() {
     if (isRunning) {
       isInterrupted = true;
       thread.interrupt();
-      grant.access().schedule(STOP_TIME, this::reportIfRunning);
+      CallbackGuard.untilDone(SCHEDULE_REPORT, this);
     }
   }
 

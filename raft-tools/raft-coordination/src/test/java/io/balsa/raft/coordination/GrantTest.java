@@ -2,16 +2,21 @@ package io.balsa.raft.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The rules for grants, without a cluster. */
@@ -77,24 +82,113 @@ class GrantTest {
 
   @Test
   void taskThatIgnoresItsInterruptIsLogged() {
+    Grant.Task obeys = grant -> cluster.loseSession(ann);
+    Grant.Task ignores =
+        grant -> {
+          cluster.loseSession(ann);
+          cluster.advance(MINUTE);
+        };
+
+    String log =
+        logOf(
+            () -> {
+              assertThatThrownBy(() -> ann.lock("obeys").run(obeys))
+                  .isInstanceOf(GrantLostException.class);
+              assertThatThrownBy(() -> ann.lock("ignores").run(ignores))
+                  .isInstanceOf(GrantLostException.class);
+            });
+
+    assertThat(log).containsOnlyOnce("still runs").contains("ignores with token");
+  }
+
+  private static String logOf(Runnable scenario) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     PrintStream before = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));
     try {
-      assertThatThrownBy(() -> ann.lock("obeys").run(grant -> cluster.loseSession(ann)))
-          .isInstanceOf(GrantLostException.class);
-      Grant.Task ignores =
-          grant -> {
-            cluster.loseSession(ann);
-            cluster.advance(MINUTE);
-          };
-      assertThatThrownBy(() -> ann.lock("ignores").run(ignores))
-          .isInstanceOf(GrantLostException.class);
+      scenario.run();
       BackgroundLogger.flush(MINUTE.toMillis());
     } finally {
       System.setErr(before);
     }
-    assertThat(log.toString(UTF_8)).containsOnlyOnce("still runs").contains("ignores with token");
+    return log.toString(UTF_8);
+  }
+
+  /** After a pause of the process, the task can end before any timer has run. */
+  @Test
+  void taskThatEndsBeforeItsInterruptHasLostTheLock() {
+    AtomicLong pause = new AtomicLong();
+    Coordination paused = connect("nanoTime", arguments -> pause.get());
+    Grant.Task task =
+        grant -> {
+          grant.limit(MINUTE);
+          pause.set(MINUTE.toNanos());
+        };
+
+    assertThatThrownBy(() -> paused.lock("a").run(task)).isInstanceOf(GrantLostException.class);
+    assertThatNoException().isThrownBy(() -> paused.lock("a").run(Grant::close));
+  }
+
+  /** Replaces a method of the access, where the replacement has a result. */
+  private Coordination connect(String name, Function<Object[], Object> replacement) {
+    ClusterAccess access = cluster.connect().sender().access();
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Object result = method.getName().equals(name) ? replacement.apply(arguments) : null;
+          return result == null ? method.invoke(access, arguments) : result;
+        };
+    Class<?>[] type = {ClusterAccess.class};
+    return new Coordination(
+        (ClusterAccess) Proxy.newProxyInstance(type[0].getClassLoader(), type, handler), MINUTE);
+  }
+
+  @Test
+  void grantKeepsItsLimitIfTheExtensionHasNoMemory() throws Exception {
+    Function<Object[], Object> schedule =
+        arguments -> {
+          if (arguments[0].equals(MILLISECOND)) {
+            throw new OutOfMemoryError("on purpose");
+          }
+          return null;
+        };
+    Grant grant = acquire(connect("schedule", schedule));
+    grant.limit(MINUTE);
+    assertThatThrownBy(() -> grant.limit(MILLISECOND)).hasMessage("on purpose");
+
+    cluster.advance(MINUTE);
+
+    assertThat(losses).hasSize(1);
+    assertThat(acquire(bob)).isNotNull();
+  }
+
+  @Test
+  void actionAtTheLimitIsLateUntilItReturns() throws Exception {
+    List<Object> calls = new ArrayList<>();
+    Grant grant = acquire(connect("setLate", arguments -> calls.add(arguments[1])));
+    grant.onLost(() -> calls.add("action"));
+    grant.limit(MINUTE);
+
+    cluster.advance(MINUTE);
+
+    assertThat(calls).containsExactly(true, "action", false);
+  }
+
+  @Test
+  void repeatedFailureIsLoggedOnceAMinute() {
+    FailureReporter failures = new FailureReporter(ann.sender().access());
+    String log =
+        logOf(
+            () -> {
+              for (int half = 0; half < 3; half++) {
+                failures.report("broken", "half " + half, new IllegalStateException("on purpose"));
+                cluster.advance(MINUTE.dividedBy(2));
+              }
+              failures.report("another problem", "", new IllegalStateException("on purpose"));
+            });
+
+    assertThat(log)
+        .contains("half 0", "half 2", "another problem", "IllegalStateException: on purpose")
+        .doesNotContain("half 1");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.balsa.raft.spring;
 
-import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -131,9 +131,9 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
       throw e;
     } catch (CompletionException e) {
       String reason =
-          e.getCause() instanceof RaftException failure
-              ? failure.getMessage()
-              : "the cluster did not respond within %d s".formatted(LIMIT_SECONDS);
+          e.getCause() instanceof TimeoutException
+              ? "the cluster did not respond within %d s".formatted(LIMIT_SECONDS)
+              : e.getMessage();
       LOG.warn("the scheduled task {} does not run now: {}", name, reason);
       return null;
     }

@@ -1,0 +1,36 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.spi.BackgroundLogger;
+import java.time.Duration;
+
+/**
+ * Reports the failures of an action that is repeated. The status of the local node names each of
+ * them, and the log repeats a problem once a minute. Thread-safe.
+ */
+final class FailureReporter {
+  private static final BackgroundLogger LOG = new BackgroundLogger(FailureReporter.class);
+  private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final ClusterAccess access;
+  private String logged = "";
+  private long loggedAt;
+
+  FailureReporter(ClusterAccess access) {
+    this.access = access;
+  }
+
+  /**
+   * Reports a failure.
+   *
+   * @param details only for the log; a change of them is no new problem
+   */
+  synchronized void report(String problem, String details, Throwable cause) {
+    long now = access.nanoTime();
+    if (!problem.equals(logged) || now - loggedAt >= QUIET_NANOS) {
+      LOG.error("{}; {}", problem, details, cause);
+      logged = problem;
+      loggedAt = now;
+    }
+    access.report(problem + "; see the log");
+  }
+}
