@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the state machine, without a cluster. */
@@ -197,6 +198,23 @@ class CoordinationStateTest {
   }
 
   @Test
+  void limitOfMapsIncludesTheirNames() {
+    String name = "m".repeat(CoordinationCommand.MAX_NAME);
+    long written = 0;
+    while (execute(ann, new Write(name, smallChanges(written))).status() == Status.DONE) {
+      written += CoordinationCommand.MAX_CHANGES;
+    }
+
+    assertThat(written * name.length()).isBetween(40L << 20, (long) Limit.MAP_BYTES.max());
+  }
+
+  private static List<Change> smallChanges(long first) {
+    return LongStream.range(first, first + CoordinationCommand.MAX_CHANGES)
+        .mapToObj(key -> new Change("k" + key, "v", ANY, Lifetime.of(MINUTE)))
+        .toList();
+  }
+
+  @Test
   void countsBeyondOneCommand() {
     execute(ann, new Add("c", 1_000));
     assertThat(execute(bob, new Add("c", -1)).value()).isEqualTo(999);
@@ -234,5 +252,8 @@ class CoordinationStateTest {
     assertThatThrownBy(() -> Lifetime.of(Duration.ZERO)).hasMessageContaining("PT0S");
     assertThatThrownBy(() -> new Write("m", List.of()))
         .hasMessageContaining("1 to 1000 changes: 0");
+    assertThatThrownBy(() -> new Acquire("x".repeat(1_000) + "/a", 1, true))
+        .hasMessageContaining("1002");
+    assertThatThrownBy(() -> new Release("a", 1, Long.MAX_VALUE)).hasMessageContaining("365 days");
   }
 }

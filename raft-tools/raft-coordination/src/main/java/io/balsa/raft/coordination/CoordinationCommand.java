@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface CoordinationCommand {
   int MAX_NAME = 1_000;
+  int MAX_PREFIX = 16;
   int MAX_VALUE = 65_535;
   int MAX_CHANGES = 1_000;
 
@@ -64,6 +66,9 @@ sealed interface CoordinationCommand {
   record Release(String lock, long claim, long keepMillis) implements CoordinationCommand {
     public Release {
       checkLock(lock);
+      if (keepMillis != 0) {
+        Lifetime.check("delay of a release", Duration.ofMillis(keepMillis));
+      }
     }
   }
 
@@ -124,7 +129,8 @@ sealed interface CoordinationCommand {
 
   /** Checks a name behind its prefix, such as "lock/". */
   private static void checkLock(String lock) {
-    checkName(lock.substring(lock.indexOf('/') + 1));
+    int prefix = lock.indexOf('/') + 1;
+    checkName(prefix > MAX_PREFIX ? lock : lock.substring(prefix));
   }
 
   /** Returns the number of bytes that {@link DataOutputStream#writeUTF} writes for a text. */
@@ -200,7 +206,7 @@ sealed interface CoordinationCommand {
 
   private static List<Change> readChanges(DataInputStream in) throws IOException {
     List<Change> changes = new ArrayList<>();
-    for (int left = in.readInt(); left > 0; left--) {
+    for (int left = in.readInt(); left > 0 && changes.size() <= MAX_CHANGES; left--) {
       String key = in.readUTF();
       long expected = in.readLong();
       Lifetime lifetime = new Lifetime(in.readLong());

@@ -95,13 +95,18 @@ final class MapTable {
       if (!change.accepts(version)) {
         return new CoordinationResult(Status.CONFLICT, version);
       }
-      needed += change.value() == null ? 0 : memory(change.key(), change.value());
+      needed += change.value() == null ? 0 : memory(write.map(), change.key(), change.value());
     }
     if (needed > 0 && bytes + needed > Limit.MAP_BYTES.max()) {
       return CoordinationResult.full(Limit.MAP_BYTES);
     }
     write.changes().forEach(change -> execute(context, write.map(), change));
     return CoordinationResult.done(context.index());
+  }
+
+  /** An entry with a lifetime, or the only one of its map, has a copy of the name of the map. */
+  private static long memory(String map, String key, String value) {
+    return map.length() + memory(key, value);
   }
 
   private static long memory(String key, String value) {
@@ -128,7 +133,7 @@ final class MapTable {
       return;
     }
     if (before != null) {
-      bytes -= memory(key, before.value);
+      bytes -= memory(map, key, before.value);
       digest -= hash(map, key, before);
       bySession.remove(new Ending<>(before.session, map, key));
       byExpiry.remove(new Ending<>(before.expiry, map, key));
@@ -146,7 +151,7 @@ final class MapTable {
   }
 
   private void index(String map, String key, Entry entry) {
-    bytes += memory(key, entry.value);
+    bytes += memory(map, key, entry.value);
     digest += hash(map, key, entry);
     if (entry.session != 0) {
       bySession.add(new Ending<>(entry.session, map, key));
