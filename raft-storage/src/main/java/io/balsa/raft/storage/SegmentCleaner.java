@@ -9,16 +9,18 @@ import java.util.List;
  * Removes the oldest segments of the log when no group needs them. Runs on the background thread.
  *
  * <ul>
- *   <li>A group that is idle for long may need the oldest segment for a few entries. They are
- *       copied to the end of the log if the log is more than twice as large as the entries that the
- *       groups need.
+ *   <li>A quiet group may need each old segment for a few entries. They are copied to the end of
+ *       the log, one segment after the other, while the log is more than twice as large as the
+ *       entries that the groups need.
+ *   <li>A pass copies each entry at most once. The next pass begins only if the log is more than
+ *       twice as large as the result of that pass, because copies cannot shrink every log.
  *   <li>Before a segment is removed, each group has a state record after it.
  *   <li>Each step copies at most {@link #STEP} bytes, except for a larger entry, and groups can
  *       write between two steps.
  * </ul>
  */
 final class SegmentCleaner {
-  /** A log with this many more segments than after the latest removal can be too large. */
+  /** A pass begins only if the log has this many more segments than twice the latest result. */
   static final int SMALL = 4;
 
   private static final long STEP = 256 << 10;
@@ -45,8 +47,11 @@ final class SegmentCleaner {
    */
   private long filled;
 
-  /** The number of segments after the latest removal. */
-  private long kept;
+  /** The number of the segment that was the present one at the begin of the latest pass. */
+  private long passEnd;
+
+  /** The number of segments that removals have filled since then, at most that of the log. */
+  private long passResult;
 
   /** Whether the log has changed since the latest plan, which looks at each group. */
   private boolean hasChanged = true;
@@ -57,9 +62,12 @@ final class SegmentCleaner {
     this.appender = appender;
   }
 
-  /** Removes segments if that is due. */
-  void run() throws IOException {
+  /**
+   * Removes segments if that is due. Returns whether it has removed some, so that more can be due.
+   */
+  boolean run() throws IOException {
     log.exclusively("find out which segments are needed", this::plan);
+    long oldest = appender.oldest(); // only this thread changes it
     while (last > 0) {
       log.exclusively("copy entries to the end of the log", () -> done = moveForward());
       log.syncs().await();
@@ -67,6 +75,7 @@ final class SegmentCleaner {
         log.exclusively("remove the oldest segments of the log", this::remove);
       }
     }
+    return appender.oldest() > oldest;
   }
 
   /** A record was written, or entries were discarded. Called under the lock of the log. */
@@ -83,9 +92,13 @@ final class SegmentCleaner {
   private void remove() throws IOException {
     appender.removeUpTo(last);
     filled = Math.max(appender.segment() - begin, (last + 2 - appender.oldest()) / 2);
+    passResult = Math.min(passResult + appender.segment() - begin, appender.segments());
+    if (appender.oldest() <= last) { // further copies would only fill the disk
+      passEnd = 0;
+      passResult = appender.segments();
+    }
     last = 0;
     hasChanged = true;
-    kept = appender.segments();
   }
 
   /**
@@ -102,8 +115,17 @@ final class SegmentCleaner {
     if (oldest - appender.oldest() > 2 * filled) {
       return oldest - 1;
     }
-    boolean large = appender.segments() > SMALL + 2 * kept && appender.bytes() > 2 * needed;
-    return large ? oldest : 0;
+    if (appender.segments() <= SMALL || appender.bytes() <= 2 * needed) {
+      return 0;
+    }
+    if (oldest >= passEnd) {
+      if (appender.segments() <= SMALL + 2 * passResult) {
+        return 0;
+      }
+      passEnd = appender.segment();
+      passResult = 0;
+    }
+    return oldest;
   }
 
   /** Returns whether all groups are independent of the segments. */

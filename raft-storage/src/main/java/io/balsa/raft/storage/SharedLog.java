@@ -473,7 +473,7 @@ final class SharedLog implements Closeable {
    * and prepares the file of the next one.
    */
   void idle() {
-    boolean isPreparing = true;
+    boolean hasWork = true;
     stepAt = environment.nanoTime();
     isWorking = true;
     try {
@@ -481,10 +481,10 @@ final class SharedLog implements Closeable {
         listIfDue();
         checkFileIfDue();
       }
-      while (isPreparing && isUsable()) {
+      while (hasWork && isUsable()) {
         exclusively("write to the log", appender::markIfIdle);
-        cleaner.run();
-        isPreparing = preallocator.fill();
+        boolean hasRemoved = cleaner.run();
+        hasWork = preallocator.fill() || hasRemoved;
         stepAt = environment.nanoTime();
       }
     } catch (IOException e) {
