@@ -25,6 +25,7 @@ final class RequestSender {
   private @Nullable CompletableFuture<GrantSession> session;
 
   private final ProcessEntries processEntries;
+  private final FailureReporter failures;
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosed;
@@ -32,6 +33,7 @@ final class RequestSender {
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
     this.sessionTimeout = sessionTimeout;
+    failures = new FailureReporter(access);
     processEntries = new ProcessEntries(this);
   }
 
@@ -142,6 +144,12 @@ final class RequestSender {
               } else if (isClosed) {
                 result.completeExceptionally(Coordination.closedException());
               } else {
+                if (failure instanceof VirtualMachineError) {
+                  failures.report(
+                      "a watch or a waiting lock has no memory for its answer",
+                      "trying again",
+                      failure);
+                }
                 access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               }
             });

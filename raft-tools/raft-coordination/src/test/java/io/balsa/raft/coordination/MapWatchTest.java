@@ -270,7 +270,13 @@ class MapWatchTest {
 
   /** Has no memory for the first query. */
   private static final class SmallHeap extends UnusedAccess {
+    private final List<String> problems = new CopyOnWriteArrayList<>();
     private int queries;
+
+    @Override
+    public void report(String problem) {
+      problems.add(problem);
+    }
 
     @Override
     public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
@@ -283,8 +289,10 @@ class MapWatchTest {
 
   @Test
   void queryIsRepeatedAfterLackOfMemory() {
-    RequestSender sender = new RequestSender(new SmallHeap(), Duration.ofMinutes(1));
+    SmallHeap access = new SmallHeap();
+    RequestSender sender = new RequestSender(access, Duration.ofMinutes(1));
     assertThat(sender.await("map/m", new CoordinationQuery.GetCounter("c")).join()).isZero();
+    assertThat(access.problems).singleElement().asString().contains("has no memory");
   }
 
   /** Has no memory for the first part of a listing behind a key. */
