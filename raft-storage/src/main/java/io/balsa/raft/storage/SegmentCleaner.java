@@ -12,11 +12,12 @@ import java.util.List;
  *   <li>A quiet group may need each old segment for a few entries. They are copied to the end of
  *       the log, one segment after the other, while the log is more than twice as large as the
  *       entries that the groups need.
- *   <li>A pass copies each entry at most once. The next pass begins only if the log is more than
- *       twice as large as the result of that pass, because copies cannot shrink every log.
+ *   <li>A pass copies each entry at most once. Copies cannot shrink every log, so the next pass
+ *       waits until the log is twice as large as the result, or the groups need half as much.
  *   <li>Before a segment is removed, each group has a state record after it.
- *   <li>Each step copies at most {@link #STEP} bytes, except for a larger entry, and groups can
- *       write between two steps.
+ *   <li>Groups can write between two steps. A step copies twice as much as they have written since
+ *       the step before, so that the log shrinks, but about {@link #STEP} to {@link #MAX_STEP}
+ *       bytes.
  * </ul>
  */
 final class SegmentCleaner {
@@ -24,6 +25,10 @@ final class SegmentCleaner {
   static final int SMALL = 4;
 
   private static final long STEP = 256 << 10;
+  private static final long MAX_STEP = 8 << 20;
+
+  /** A read counts as at least so many bytes, so that a step with scattered entries is short. */
+  private static final long READ = 4 << 10;
 
   /** The usual size of a group's state record and of its part in two lists. */
   private static final long STATE = 256;
@@ -53,6 +58,12 @@ final class SegmentCleaner {
   /** The number of segments that removals have filled since then, at most that of the log. */
   private long passResult;
 
+  /** The bytes that the groups needed at the begin of the latest pass. */
+  private long neededInPass;
+
+  /** The size of the log after the latest step. */
+  private long bytesAfterStep;
+
   /** Whether the log has changed since the latest plan, which looks at each group. */
   private boolean hasChanged = true;
 
@@ -69,7 +80,7 @@ final class SegmentCleaner {
     log.exclusively("find out which segments are needed", this::plan);
     long oldest = appender.oldest(); // only this thread changes it
     while (last > 0) {
-      log.exclusively("copy entries to the end of the log", () -> done = moveForward());
+      log.exclusively("copy entries to the end of the log", this::step);
       log.syncs().await();
       if (done) {
         log.exclusively("remove the oldest segments of the log", this::remove);
@@ -87,6 +98,13 @@ final class SegmentCleaner {
     last = hasChanged ? due() : 0;
     hasChanged = false;
     begin = appender.segment();
+    bytesAfterStep = appender.bytes();
+  }
+
+  private void step() throws IOException {
+    long written = appender.bytes() - bytesAfterStep;
+    done = moveForward(Math.max(STEP, Math.min(2 * written, MAX_STEP)));
+    bytesAfterStep = appender.bytes();
   }
 
   private void remove() throws IOException {
@@ -119,18 +137,19 @@ final class SegmentCleaner {
       return 0;
     }
     if (oldest >= passEnd) {
-      if (appender.segments() <= SMALL + 2 * passResult) {
+      if (appender.segments() <= SMALL + 2 * passResult && needed > neededInPass / 2) {
         return 0;
       }
       passEnd = appender.segment();
       passResult = 0;
+      neededInPass = needed;
     }
     return oldest;
   }
 
   /** Returns whether all groups are independent of the segments. */
-  private boolean moveForward() throws IOException {
-    long left = STEP;
+  private boolean moveForward(long bytes) throws IOException {
+    long left = bytes;
     for (GroupLog group : List.copyOf(groups.all())) {
       while (!group.isIndependentOf(last)) {
         if (left <= 0) {
@@ -155,6 +174,6 @@ final class SegmentCleaner {
       entries.addAll(log.read(group, run.first(), run.last(), Long.MAX_VALUE));
     }
     log.putEntries(GroupRecord.COPY, group, entries, 0);
-    return runs.stream().mapToLong(GroupIndex.Run::bytes).sum();
+    return runs.stream().mapToLong(run -> Math.max(run.bytes(), READ)).sum();
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,27 @@ class SegmentCleanerTest {
     long needed = 1 + Entry.size(quietEntries) / SEGMENT;
     assertThat(mostSegments).isLessThan(SegmentCleaner.SMALL + 3 * (int) needed + 3);
     assertThat(lastSegment()).as("with the copies").isLessThan(3 * ROUNDS);
+  }
+
+  @Test
+  void deletionOfALargeGroupShrinksTheLog() throws IOException {
+    try (HostStorage host = FileHostStorage.open(directory, QUIET);
+        Storage first = host.group("quiet");
+        Storage second = host.group("busy")) {
+      append(first.open("quiet", StorageFixture.IDENTITY, QUIET), 20);
+      LogStore busy = second.open("busy", StorageFixture.IDENTITY, QUIET);
+      try (Storage third = host.group("large")) {
+        append(third.open("large", StorageFixture.IDENTITY, QUIET), 0, 150);
+      }
+      for (int round = 0; round < 50; round++) {
+        writeAndDiscardSegment(busy, 5L * round);
+      }
+
+      host.delete("large");
+      ((GroupLogStore) busy).log.idle();
+
+      assertThat(new DataDirectory(directory).segments()).hasSizeLessThan(2 * SegmentCleaner.SMALL);
+    }
   }
 
   private long lastSegment() throws IOException {
@@ -79,12 +101,16 @@ class SegmentCleanerTest {
     quietEntries.add(entry);
   }
 
-  private static void writeAndDiscardSegment(LogStore log, long before) throws IOException {
-    long last = before + 5;
+  private static void append(LogStore log, long before, long last) throws IOException {
     for (long index = before + 1; index <= last; index++) {
       log.append(List.of(new Entry(0, index, EntryType.COMMAND, new byte[3_000])), index);
     }
     log.sync();
+  }
+
+  private static void writeAndDiscardSegment(LogStore log, long before) throws IOException {
+    long last = before + 5;
+    append(log, before, last);
     try (SnapshotStore.Writer image =
         log.snapshots().create(new UUID(1, last), new LogPosition(0, last), 0, MEMBERS)) {
       image.publish();
