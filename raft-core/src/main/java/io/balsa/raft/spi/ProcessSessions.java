@@ -126,14 +126,18 @@ public final class ProcessSessions {
   }
 
   private synchronized ProcessSession shared() {
-    if (shared == null || !shared.acceptsCommands()) {
-      if (shared != null) {
-        closeShared();
-      }
+    closeSharedIfLost();
+    if (shared == null) {
       shared = create(sharedTimeout);
     }
     isSharedUsed = true;
     return shared;
+  }
+
+  private synchronized void closeSharedIfLost() {
+    if (shared != null && !shared.acceptsCommands()) {
+      closeShared();
+    }
   }
 
   /**
@@ -174,6 +178,7 @@ public final class ProcessSessions {
     if (!sessions.isEmpty()) {
       long now = clock.now();
       sessions.forEach(session -> session.tick(now));
+      closeSharedIfLost(); // else its keep-alives would search for a deleted group for ever
     }
   }
 

@@ -746,6 +746,24 @@ class RequestDispatcherTest {
     assertThat(connector.connects).hasSize(2);
   }
 
+  /** Otherwise, a client would connect for ever to each deleted group that it has used. */
+  @Test
+  void givesUpASharedSessionThatItWouldNotUseAgain() {
+    openSessionAndPropose();
+    respond(new ClientResponse.Executed(1, new byte[0]));
+    connector.client.onDisconnected("test");
+    for (int i = 0; i < 30; i++) {
+      advance(Duration.ofSeconds(10));
+    }
+    connector.connects.clear();
+
+    for (int i = 0; i < 30; i++) {
+      advance(Duration.ofSeconds(10));
+    }
+
+    assertThat(connector.connects).isEmpty();
+  }
+
   /** The periodic tick is enough for keep-alives, also if the cluster is down for days. */
   @Test
   void waitingKeepAliveNeedsNoFurtherTicks() {
@@ -797,7 +815,9 @@ class RequestDispatcherTest {
   /** A session survives a time in which the cluster is overloaded or unreachable. */
   @Test
   void retriesFailedKeepAlive() {
-    openSessionAndPropose();
+    client.openSession(Duration.ofMinutes(1)).thenAccept(own -> own.propose(new byte[] {1}));
+    connect("a");
+    respond(new ClientResponse.Opened(7));
     respond(new ClientResponse.Executed(1, new byte[0]));
     for (int i = 0; i < 20; i++) {
       advance(Duration.ofSeconds(i == 0 ? 20 : 7));
