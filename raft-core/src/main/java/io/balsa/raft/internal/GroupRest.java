@@ -87,7 +87,9 @@ final class GroupRest {
       restIfQuiet(open, now);
     } else if (open.leader() == null && now >= wakeOthersAt) {
       wakeOthersAt = now + electionTicks;
-      if (!open.configuration().isVoter(context.settings().id())) {
+      NodeId self = context.settings().id();
+      // A removed node would keep the others awake for ever.
+      if (open.configuration().member(self) != null && !open.configuration().isVoter(self)) {
         tellOthers(open, new Packet.Rest(false));
       }
     }

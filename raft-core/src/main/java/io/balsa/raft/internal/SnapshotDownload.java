@@ -56,6 +56,10 @@ final class SnapshotDownload {
   private long received;
   private long progressedAt;
   private long requestedAt;
+
+  /** Whether the link has refused the latest request, for example because of other groups. */
+  private boolean isUnsent;
+
   private long timeout;
   private long retryAt;
 
@@ -118,7 +122,9 @@ final class SnapshotDownload {
   }
 
   private void repeatOverdueRequest(long now) {
-    if (nextOffset != UNKNOWN && now - requestedAt >= timeout) {
+    if (nextOffset != UNKNOWN && isUnsent) {
+      request(now);
+    } else if (nextOffset != UNKNOWN && now - requestedAt >= timeout) {
       // The piece may be delayed, and a repeated one queues behind it.
       setTimeout(2 * timeout);
       request(now);
@@ -173,7 +179,10 @@ final class SnapshotDownload {
   private void request(long now) {
     requestedAt = now;
     SnapshotMetadata snapshot = current.snapshot();
-    context.link().send(leader, new Packet.SnapshotRequest(snapshot.id(), nextOffset));
+    long bytes =
+        Math.min(snapshot.bytes() - nextOffset, context.settings().limits().snapshotPieceBytes());
+    Packet.SnapshotRequest request = new Packet.SnapshotRequest(snapshot.id(), nextOffset);
+    isUnsent = !context.link().requestPiece(leader, request, bytes);
   }
 
   void onPiece(NodeId from, Packet.SnapshotPiece piece) {
@@ -249,7 +258,9 @@ final class SnapshotDownload {
     return ("the download of a snapshot has not grown for " + STALL + " election timeouts: ")
         + (isDiskBusy()
             ? "this node still writes or verifies the file. Check its disk"
-            : "node " + sender + " sends no piece. See its status, and check the network");
+            : isUnsent
+                ? "other groups of this host download first, or the leader is not reached"
+                : "node " + sender + " sends no piece. See its status, and check the network");
   }
 
   /** Returns why this node lacks a snapshot that it needs, or an empty string. */

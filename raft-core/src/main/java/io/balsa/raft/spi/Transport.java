@@ -141,6 +141,19 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Sends a request for a piece of a snapshot, unless too many other pieces are on their way to
+     * this process. Never blocks.
+     *
+     * @param to the receiver
+     * @param request the request
+     * @param bytes the expected size of the piece
+     * @return false if the request was certainly not sent; the caller tries again soon
+     */
+    default boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
+      return send(to, request);
+    }
+
+    /**
      * Returns whether this link reports a peer as {@linkplain Receiver#disconnected disconnected}
      * soon after its process has stopped to respond, even if the group sends no packets. Only then
      * can an idle group do without heartbeats.

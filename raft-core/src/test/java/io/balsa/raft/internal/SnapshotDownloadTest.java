@@ -104,6 +104,18 @@ class SnapshotDownloadTest {
     assertThat(received).isGreaterThan(before);
   }
 
+  /** In a host, the link refuses requests while other groups download. */
+  @Test
+  void repeatsARefusedRequestAtOnce() {
+    packets.room = 0;
+    pass(20 * MIN_TIMEOUT, 1);
+
+    packets.room = 1;
+    pass(1, 1);
+
+    assertThat(requests).isOne();
+  }
+
   @Test
   void sn08_resetsTimeoutForNextSnapshot() {
     pass(35 * 10, 35);

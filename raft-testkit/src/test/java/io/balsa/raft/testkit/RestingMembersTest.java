@@ -96,6 +96,17 @@ class RestingMembersTest {
   }
 
   @Test
+  void removedNodeThatStillRunsDoesNotWakeTheOthers() {
+    leader.changeConfiguration(c -> c.without("h3"));
+    runFor(60_000);
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(leader.isResting()).isTrue();
+      runFor(250);
+    }
+  }
+
+  @Test
   void statusNamesALostHost() throws IOException {
     transports.get(2).close();
     runFor(10_000);

@@ -97,6 +97,8 @@ public final class HostLink implements Transport.Receiver {
   private final Map<NodeId, Member> hosts = new TreeMap<>();
   private int addressTicks;
 
+  final DownloadTurns downloads = new DownloadTurns();
+
   /** Carries the packets of all groups. Null until the first group has joined. */
   volatile Transport.Link link;
 
@@ -234,14 +236,18 @@ public final class HostLink implements Transport.Receiver {
 
   /**
    * Tries the next address of each host that is not reached. Groups disagree about the address
-   * after a mistake, or if the host has moved and only some groups were changed.
+   * after a mistake, or if the host has moved and only some groups were changed. Forgets such a
+   * host if its groups were closed.
    */
   private void tryOtherAddresses() {
     Set<NodeId> missing = new TreeSet<>(hosts.keySet());
     missing.removeAll(silentTicks.keySet());
     link.unreachablePeers().forEach(peer -> missing.add(peer.id()));
+    boolean isChanged =
+        hosts
+            .keySet()
+            .removeIf(host -> missing.contains(host) && members(host).findAny().isEmpty());
     missing.retainAll(hosts.keySet());
-    boolean isChanged = false;
     for (NodeId host : missing) {
       TreeSet<String> addresses = new TreeSet<>(members(host).map(Member::address).toList());
       String tried = hosts.get(host).address();
@@ -326,6 +332,9 @@ public final class HostLink implements Transport.Receiver {
   public void received(long channel, NodeId from, Packet packet) {
     Channel open = channels.get(channel);
     if (open != null && open.from.equals(from)) {
+      if (packet instanceof Packet.SnapshotPiece) {
+        downloads.end(open.to.group());
+      }
       open.to.receiver().received(from, packet);
     }
   }

@@ -134,6 +134,15 @@ final class SharedLink implements Transport.Link {
   }
 
   @Override
+  public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
+    RemoteNode remote = remotes.get(to);
+    return remote != null
+        && remote.outbound != 0
+        && host.downloads.tryBegin(group, bytes, host.nanoTime())
+        && send(to, request);
+  }
+
+  @Override
   public List<UnreachablePeer> unreachablePeers() {
     List<UnreachablePeer> unreachable = List.of();
     for (NodeId peer : peers.keySet()) {

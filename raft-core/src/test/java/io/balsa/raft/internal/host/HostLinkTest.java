@@ -22,6 +22,8 @@ class HostLinkTest {
 
   /** Its link waits until its thread has reported an event, like that of a real transport. */
   private static class BusyTransport implements Transport {
+    List<Member> peers = List.of();
+
     @Override
     public Link join(
         String group, Identity identity, String address, boolean hasLog, Receiver receiver) {
@@ -30,7 +32,9 @@ class HostLinkTest {
         public void introduce(Identity next, boolean nextHasLog) {}
 
         @Override
-        public void setPeers(Collection<Member> peers) {}
+        public void setPeers(Collection<Member> next) {
+          peers = List.copyOf(next);
+        }
 
         @Override
         public boolean send(NodeId to, Packet packet) {
@@ -52,12 +56,70 @@ class HostLinkTest {
     public void close() {}
   }
 
+  private static class IdleGroup implements Transport.Receiver {
+    @Override
+    public void received(NodeId from, Packet packet) {}
+
+    @Override
+    public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
+
+    @Override
+    public void disconnected(NodeId peer) {}
+  }
+
   @Test
   void closesWhileTheTransportReportsAnEvent() throws Exception {
     HostLink host = new HostLink(SELF, new BusyTransport(), Environment.system(), List::of);
     Identity node = new Identity(new UUID(1, 1), SELF, new UUID(2, 2));
     host.join("group", node, "h1:7000", true, host);
     host.close();
+  }
+
+  private static Transport.Link joinBesideOtherHost(HostLink host, String name) throws Exception {
+    UUID cluster = new UUID(1, 1);
+    Identity own = new Identity(cluster, SELF, new UUID(2, name.hashCode()));
+    Transport.Link group = host.join(name, own, "h1:7000", true, new IdleGroup());
+    group.setPeers(List.of(Member.parse("h2=h2:7000")));
+    var other = new Packet.HostedGroup(name, cluster, new UUID(3, 4), true, own.incarnation());
+    host.received(new NodeId("h2"), new Packet.HostedGroups(List.of(other)));
+    return group;
+  }
+
+  /** Otherwise, it would connect to a retired host for ever. */
+  @Test
+  void forgetsASilentHostAfterItsLastGroup() throws Exception {
+    BusyTransport transport = new BusyTransport();
+    HostLink host = new HostLink(SELF, transport, Environment.system(), List::of);
+    Transport.Link first = joinBesideOtherHost(host, "first");
+    Transport.Link second = joinBesideOtherHost(host, "second");
+
+    first.close();
+    passTime(host);
+    assertThat(transport.peers).hasSize(1);
+    second.close();
+    passTime(host);
+    assertThat(transport.peers).isEmpty();
+  }
+
+  private static void passTime(HostLink host) {
+    for (int i = 0; i < HostLink.ADDRESS_TICKS; i++) {
+      host.tick(0);
+    }
+  }
+
+  @Test
+  void fewGroupsDownloadAtOnceAndNoneStopsTheOthers() {
+    DownloadTurns turns = new DownloadTurns();
+    for (int i = 0; i < 100; i++) {
+      assertThat(turns.tryBegin("small" + i, 100, 0)).isTrue();
+    }
+    assertThat(turns.tryBegin("large", DownloadTurns.LIMIT, 0)).isTrue();
+
+    assertThat(turns.tryBegin("next", DownloadTurns.LIMIT, 0)).isFalse();
+    turns.end("large");
+    assertThat(turns.tryBegin("next", DownloadTurns.LIMIT, 0)).isTrue();
+    assertThat(turns.tryBegin("last", 1, DownloadTurns.TURN_NANOS - 1)).isFalse();
+    assertThat(turns.tryBegin("last", 1, DownloadTurns.TURN_NANOS)).isTrue();
   }
 
   /** The group can be started again at once, and the host must then close its new node. */
@@ -85,13 +147,7 @@ class HostLinkTest {
     NodeId other = new NodeId("h2");
     List<NodeId> reported = new ArrayList<>();
     Transport.Receiver group =
-        new Transport.Receiver() {
-          @Override
-          public void received(NodeId from, Packet packet) {}
-
-          @Override
-          public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
-
+        new IdleGroup() {
           @Override
           public void disconnected(NodeId peer) {
             reported.add(peer);
