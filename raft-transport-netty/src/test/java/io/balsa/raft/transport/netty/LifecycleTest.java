@@ -18,6 +18,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -301,7 +302,7 @@ class LifecycleTest {
   @Test
   void tr12_forgetsConnectionsWhoseEndAnErrorHasHidden() throws IOException {
     try (TestNode n1 = TestNode.named("n1")) {
-      n1.transport.listener.pipeline().addFirst(new HiddenEnds());
+      addToListener(n1, new HiddenEnds());
       try (TestNode n2 = TestNode.named("n2")) {
         TestNode.connect(n1, n2);
       }
@@ -309,6 +310,12 @@ class LifecycleTest {
         TestNode.connect(n1, next);
       }
     }
+  }
+
+  /** A handler that another thread adds can miss the next connection. */
+  private static void addToListener(TestNode node, ChannelHandler handler) {
+    Channel listener = node.transport.listener;
+    listener.eventLoop().submit(() -> listener.pipeline().addFirst(handler)).syncUninterruptibly();
   }
 
   /** Drops the last event of each accepted connection, as a lack of memory does. */
@@ -338,7 +345,7 @@ class LifecycleTest {
           }
         };
     try (TestNode n1 = TestNode.named("n1")) {
-      n1.transport.listener.pipeline().addFirst(new LostChunk());
+      addToListener(n1, new LostChunk());
       Identity identity = new Identity(TestNode.CLUSTER, n1.id(), new UUID(1, 1));
       n1.transport.join("served", identity, n1.address(), true, large);
       try (RawConnection client = RawConnection.with(n1)) {
