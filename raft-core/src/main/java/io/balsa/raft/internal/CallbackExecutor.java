@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +37,7 @@ final class CallbackExecutor implements Executor {
   private static final int MAX_REPLACEMENTS = 64;
 
   private static final int MAX_UNBEGUN = 1 << 16;
+  private static final long PAUSE_NANOS = 10_000_000;
   private static final Runnable NOTHING = () -> {};
 
   private static final String BACKLOG =
@@ -289,24 +291,40 @@ final class CallbackExecutor implements Executor {
 
   /** The executor of the user may block, or run the task at once on the thread of the worker. */
   private void dispatch(Executor chosen, Runnable completion) {
-    Long number = offered.incrementAndGet();
+    long number = offered.incrementAndGet();
     try {
       if (number - awaited < MAX_UNBEGUN) { // an executor may discard any number of tasks
         unbegun.add(number);
       }
       chosen.execute(
           () -> {
-            unbegun.remove(number);
-            ThreadState before = ThreadState.ofCurrentThread();
+            ThreadState before = begin(number);
             complete(completion);
             before.restore();
           });
     } catch (RuntimeException | Error e) {
-      unbegun.remove(number);
-      // Under load, this concerns each callback.
-      events.debug(
-          Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
-      completion.run();
+      try {
+        unbegun.remove(number);
+        // Under load, this concerns each callback.
+        events.debug(
+            Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
+      } finally {
+        completion.run();
+      }
+    }
+  }
+
+  /** Waits while memory is exhausted, because the executor of the service would drop the task. */
+  private ThreadState begin(long number) {
+    while (true) {
+      try {
+        asOwn.accept(NOTHING);
+        ThreadState before = ThreadState.ofCurrentThread();
+        unbegun.remove(number); // last, so that the status names a long wait
+        return before;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,6 +52,31 @@ class CallbackExecutorTest {
     assertThat(callbacks.tick(1, 1)).as("a blocked thread").contains("thread callbacks-");
     released.countDown();
     callbacks.stop();
+  }
+
+  @Test
+  void taskOnTheExecutorOfTheServiceOutlastsALackOfMemory() {
+    CompletableFuture<Runnable> offered = new CompletableFuture<>();
+    Thread ofService = Thread.currentThread();
+    AtomicInteger errors = new AtomicInteger(2);
+    CallbackExecutor executor =
+        new CallbackExecutor(
+            TestSettings.withExecutor(TestSettings.of(this::newRunner), offered::complete),
+            events,
+            task -> {
+              if (Thread.currentThread() == ofService && errors.getAndDecrement() > 0) {
+                throw new OutOfMemoryError("on purpose");
+              }
+              task.run();
+            });
+    AtomicInteger completions = new AtomicInteger();
+    executor.start(() -> {});
+    executor.execute(completions::incrementAndGet);
+
+    offered.join().run();
+
+    assertThat(completions).hasValue(1);
+    executor.stop();
   }
 
   /** The service may need the threads for something else. */

@@ -13,6 +13,7 @@ import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -56,6 +57,22 @@ final class TestSettings {
   static NodeSettings of(Supplier<Runner> runners) {
     return of(
         null, null, null, new TestEnvironment(Limits.forHeap(1 << 30), runners, System::nanoTime));
+  }
+
+  static NodeSettings withExecutor(NodeSettings other, Executor executor) {
+    return new NodeSettings(
+        other.id(),
+        other.group(),
+        other.members(),
+        other.address(),
+        other.electionTimeout(),
+        other.requestTimeout(),
+        other.stateMachine(),
+        other.version(),
+        other.storage(),
+        other.transport(),
+        executor,
+        other.environment());
   }
 
   static NodeSettings of(LongSupplier nanoTime) {

@@ -31,6 +31,8 @@ final class RestingState {
   /** Fields that hold state and not pending work. Each one has a bound. */
   private static final Set<String> RESIDENT =
       Set.of(
+          // expired turns without a piece, until the next download
+          "DownloadTurns.turns",
           // members and their known state
           "ConfigurationHistory.items",
           "EarlierAcknowledgements.latest",

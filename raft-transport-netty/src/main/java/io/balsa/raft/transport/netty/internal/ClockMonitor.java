@@ -30,6 +30,9 @@ final class ClockMonitor {
   private final LongSupplier millisOfDay;
   private long last;
 
+  /** The highest reading so far, for which timers may wait. Small steps back add up. */
+  private long highest;
+
   /** Whether the working clock has returned the same value twice. */
   private boolean isCoarse;
 
@@ -46,6 +49,7 @@ final class ClockMonitor {
     this.nanoTime = nanoTime;
     this.millisOfDay = millisOfDay;
     last = nanoTime.getAsLong();
+    highest = last;
     periodNanos = last;
     periodMillis = millisOfDay.getAsLong();
   }
@@ -58,8 +62,9 @@ final class ClockMonitor {
     if (last == before && isTestDue() && !advances()) {
       return "the monotonic clock of this machine stands still";
     }
-    return before - last > MAX_STEP_BACK
-        ? "the monotonic clock of this machine went back by " + (before - last) / 1_000_000 + " ms"
+    highest = last - highest > 0 ? last : highest;
+    return highest - last > MAX_STEP_BACK
+        ? "the monotonic clock of this machine went back by " + (highest - last) / 1_000_000 + " ms"
         : "";
   }
 

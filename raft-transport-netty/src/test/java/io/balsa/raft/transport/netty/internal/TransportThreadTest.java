@@ -58,6 +58,8 @@ class TransportThreadTest {
     assertThat(nanos).as("only the first check waits").hasValueLessThan(2000);
     nanos.addAndGet(-Duration.ofMillis(900).toNanos());
     assertThat(monitor.check()).isEmpty();
+    nanos.addAndGet(-Duration.ofMillis(900).toNanos());
+    assertThat(monitor.check()).as("steps add up").contains("went back");
   }
 
   @Test
