@@ -35,10 +35,33 @@ final class LogReader implements Closeable {
    */
   List<Entry> read(int group, GroupIndex.Run run, long from) throws IOException {
     SegmentReader reader = open(run.segment());
-    reader.goTo(run.offset(), run.offset() + run.length());
-    List<Entry> entries = new ArrayList<>();
-    long next = run.first();
-    while (next <= run.last() && reader.next()) {
+    List<Entry> entries = new ArrayList<>(); // from the first entry of the run on
+    long end = run.offset() + run.length();
+    reader.goTo(run.offset(), end);
+    collect(reader, group, run, entries);
+    long stop = reader.offset();
+    // A corrupt header of another group hides where the next record begins.
+    boolean isShared = run.bytes() < run.length();
+    for (long at = run.offset() + 8;
+        isShared && at < end && entries.size() < run.count();
+        at += 8) {
+      reader.goTo(at, end);
+      collect(reader, group, run, entries);
+    }
+    if (entries.size() < run.count()) {
+      throw new CorruptDataException(
+          reader.file().toString(),
+          stop,
+          run.first() + entries.size(),
+          "checksum mismatch in a record");
+    }
+    return entries.subList((int) Math.max(0, from - run.first()), entries.size());
+  }
+
+  /** Adds the next entries of a run, up to its end or to bytes that are not a valid record. */
+  private static void collect(
+      SegmentReader reader, int group, GroupIndex.Run run, List<Entry> entries) throws IOException {
+    while (entries.size() < run.count() && reader.next()) {
       RecordHeader header = reader.header();
       if (header.group() != group || !GroupRecord.hasEntries(header.type())) {
         reader.skip();
@@ -46,23 +69,15 @@ final class LogReader implements Closeable {
       }
       byte[] data = new byte[header.length()];
       if (!reader.verify(data)) {
-        break;
+        return;
       }
       GroupRecord record = new GroupRecord(group, header.type(), ByteBuffer.wrap(data));
       for (Entry entry : record.entries(null)) {
-        if (entry.index() == next && next <= run.last()) {
-          next++;
-          if (entry.index() >= from) {
-            entries.add(entry);
-          }
+        if (entry.index() == run.first() + entries.size() && entry.index() <= run.last()) {
+          entries.add(entry);
         }
       }
     }
-    if (next <= run.last()) {
-      throw new CorruptDataException(
-          reader.file().toString(), reader.offset(), next, "checksum mismatch in a record");
-    }
-    return entries;
   }
 
   private SegmentReader open(long number) throws IOException {

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +138,43 @@ class FileHostStorageTest {
             .hasMessageContaining("open");
       }
       assertThat(host.groups()).containsExactly("orders");
+    }
+  }
+
+  /** A reader skips the records of other groups by the lengths in their headers. */
+  @Test
+  void st02_readsPastARecordOfAnotherGroupThatBecomesCorrupt() throws IOException {
+    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"));
+        Storage first = host.group("orders");
+        Storage second = host.group("stock")) {
+      LogStore orders = first.open("orders", StorageFixture.IDENTITY, QUIET);
+      LogStore stock = second.open("stock", StorageFixture.IDENTITY, QUIET);
+      String marker = "of stock";
+      orders.append(StorageFixture.entries(1, 1, 0), 0);
+      stock.append(List.of(new Entry(0, 1, EntryType.COMMAND, marker.getBytes(ISO_8859_1))), 0);
+      orders.append(StorageFixture.entries(2, 2, 0), 0);
+      orders.sync();
+      Path file = parent.resolve("h1").resolve("wal").resolve(WalFormat.fileName(1));
+      byte[] good = Files.readAllBytes(file);
+      int header;
+      try (SegmentReader reader = new SegmentReader(file, 1, 0)) {
+        int data = new String(good, ISO_8859_1).indexOf(marker);
+        reader.goTo(WalFormat.SEGMENT_HEADER, good.length);
+        while (reader.next() && reader.nextOffset() <= data) {
+          reader.skip();
+        }
+        header = (int) reader.offset();
+      }
+      for (int bit = 0; bit < 8 * WalFormat.RECORD_HEADER; bit++) {
+        byte[] bad = Arrays.copyOf(good, header + WalFormat.RECORD_HEADER);
+        bad[header + bit / 8] ^= (byte) (1 << bit % 8);
+        Files.write(file, bad, StandardOpenOption.WRITE);
+        assertThat(orders.read(1, 2, Long.MAX_VALUE))
+            .extracting(Entry::index)
+            .containsExactly(1L, 2L);
+        assertThatThrownBy(() -> stock.read(1, 1, Long.MAX_VALUE))
+            .isInstanceOf(CorruptDataException.class);
+      }
     }
   }
 
