@@ -23,8 +23,8 @@ import java.util.Set;
  *   <li>A leader that rests has a quorum of connected voters, each with all entries. A member whose
  *       host is down does not keep the group awake. The leader wakes when that host fails or
  *       returns.
- *   <li>Each event wakes a node, except late responses to the last heartbeats. A node that wakes
- *       also wakes the others, because the leader may fail before its next heartbeat.
+ *   <li>Each event wakes a node, except late responses and pre-votes of removed nodes. A node that
+ *       wakes also wakes the others, because the leader may fail before its next heartbeat.
  *   <li>Votes follow the same rules as ever. If a message is lost, a follower asks for a pre-vote,
  *       which wakes the group. A learner without a leader asks the group to wake.
  * </ul>
@@ -201,7 +201,10 @@ final class GroupRest {
           || m.packet() instanceof Packet.StopAdvice
           || m.packet() instanceof Packet.Rest rest && rest.begins()
           || m.packet() instanceof Packet.Raft raft
-              && raft.message() instanceof Message.AppendEntriesAccepted;
+              && (raft.message() instanceof Message.AppendEntriesAccepted
+                  // A removed node campaigns after a restart, for ever if it has missed the commit.
+                  || raft.message() instanceof Message.PreVote
+                      && log.configuration().member(m.from()) == null);
     }
     return event instanceof LoopEvent.Disconnected m
         && log instanceof OpenLog open

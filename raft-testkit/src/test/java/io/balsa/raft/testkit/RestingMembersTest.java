@@ -17,9 +17,13 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader at rest has no ticks, so nothing that it knows about its followers grows old. */
 class RestingMembersTest {
+  private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
+
   private final TurnEnvironment turns = new TurnEnvironment();
   private final List<RaftHost> hosts = new ArrayList<>();
   private final List<Transport> transports = new ArrayList<>();
@@ -45,10 +49,7 @@ class RestingMembersTest {
               .start();
       transports.add(transport);
       hosts.add(host);
-      nodes.add(
-          host.group("g", new TestCluster.Counter())
-              .members("h1=h1:1", "h2=h2:1", "h3=h3:1")
-              .start());
+      nodes.add(host.group("g", new TestCluster.Counter()).members(MEMBERS).start());
     }
     neighbor = hosts.get(1).group("other", new TestCluster.Counter()).members("h2=h2:1").start();
     leader = nodes.get(0);
@@ -95,10 +96,17 @@ class RestingMembersTest {
     assertThat(leader.status().ready().ok()).isFalse();
   }
 
-  @Test
-  void removedNodeThatStillRunsDoesNotWakeTheOthers() {
+  /** After a restart, the node does not know that its removal is committed, and campaigns. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removedNodeThatStillRunsDoesNotWakeTheOthers(boolean restarts) throws IOException {
     leader.changeConfiguration(c -> c.without("h3"));
     runFor(60_000);
+    if (restarts) {
+      nodes.get(2).close();
+      hosts.get(2).group("g", new TestCluster.Counter()).members(MEMBERS).start();
+      runFor(60_000);
+    }
 
     for (int i = 0; i < 20; i++) {
       assertThat(leader.isResting()).isTrue();
