@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.Queue;
@@ -14,7 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class ChangeLog {
   static final int SIZE = 10_000;
 
-  private record Change(String map, long index, String key) implements Comparable<Change> {
+  /**
+   * A change of a key.
+   *
+   * @param previous the index of the change before in the same map, or 0 if the map was empty
+   */
+  record Change(String map, long index, String key, long previous) implements Comparable<Change> {
     private static final Comparator<Change> ORDER =
         Comparator.comparing(Change::map)
             .thenComparingLong(Change::index)
@@ -39,9 +45,8 @@ final class ChangeLog {
     return lastIndex;
   }
 
-  void add(String map, long index, String key) {
-    Change change = new Change(map, index, key);
-    lastIndex = index;
+  void add(Change change) {
+    lastIndex = change.index;
     if (byMap.add(change)) {
       byAge.add(change);
     }
@@ -52,15 +57,15 @@ final class ChangeLog {
     }
   }
 
-  /** Returns the keys of a map that have changed after an index, or null if some are forgotten. */
-  @Nullable NavigableSet<String> keysChangedAfter(String map, long index) {
-    if (index < forgottenIndex) {
-      return null;
-    }
-    NavigableSet<String> keys = new TreeSet<>();
-    Change first = new Change(map, index + 1, "");
-    byMap.subSet(first, new Change(map, Long.MAX_VALUE, "")).forEach(c -> keys.add(c.key));
-    return keys;
+  /** Returns the changes of a map after an index, oldest first, or null if some are forgotten. */
+  @Nullable Collection<Change> after(String map, long index) {
+    Collection<Change> later =
+        byMap.subSet(new Change(map, index + 1, "", 0), new Change(map, Long.MAX_VALUE, "", 0));
+    // The forgotten changes may all belong to other maps.
+    boolean isComplete =
+        index >= forgottenIndex
+            || later.stream().anyMatch(change -> change.previous != 0 && change.previous <= index);
+    return isComplete ? later : null;
   }
 
   /** Forgets all changes, after a snapshot with this latest change was restored. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a watch.
  *
- * @param index the log index of the latest change that the answer reflects
+ * @param index the log index of the latest change up to which the answer is complete
  * @param isListing whether the answer contains the entries behind a key, and not the changes since
  *     an index. The last part of a listing is empty.
  * @param entries the entries by key, or null for each removed entry

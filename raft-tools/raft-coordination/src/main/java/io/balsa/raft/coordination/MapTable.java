@@ -8,12 +8,12 @@ import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +31,9 @@ final class MapTable {
 
   /** The approximate limit for an answer to a watch, in bytes. */
   private static final int ANSWER_BYTES = 1 << 18;
+
+  /** The same limit for an answer that completes the changes of a command. */
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
 
   /**
    * An entry.
@@ -146,7 +149,7 @@ final class MapTable {
         entries.size() == 0
             ? maps.without(map)
             : maps.with(map, new Table(context.index(), entries));
-    changes.add(map, context.index(), key);
+    changes.add(new ChangeLog.Change(map, context.index(), key, table.changedAt));
     context.changed(topic(map));
   }
 
@@ -191,27 +194,28 @@ final class MapTable {
 
   /**
    * Returns the changes of a map since an index, or null if there are none. The result is a part of
-   * a listing if the caller already reads one, if the changes are large, or if the {@link
-   * ChangeLog} does not contain all of them. A caller with a higher index than the latest change
-   * has watched another cluster, which this one has replaced.
+   * a listing if the caller already reads one, if one command has changed very much, or if the
+   * {@link ChangeLog} does not contain all of them. A caller with a higher index than the latest
+   * change has watched another cluster, which this one has replaced.
    *
    * @param behind the last key of the previous part of the listing, or an empty string
    */
   @Nullable MapChanges awaitChanges(String map, long since, String behind) {
     Table table = find(map);
-    NavigableMap<String, @Nullable Entry> found = new TreeMap<>();
     if (behind.isEmpty() && since <= lastChange()) {
       if (table.changedAt != 0 && table.changedAt <= since) {
         return null;
       }
-      NavigableSet<String> keys = changes.keysChangedAfter(map, since);
-      if (keys != null && keys.isEmpty()) {
+      Collection<ChangeLog.Change> later = changes.after(map, since);
+      if (later != null && later.isEmpty()) {
         return null;
-      } else if (keys != null && addAll(keys, table.entries, found)) {
-        return new MapChanges(lastChange(), false, found);
       }
-      found.clear();
+      MapChanges first = later == null ? null : firstCommands(later, table.entries);
+      if (first != null) {
+        return first;
+      }
     }
+    NavigableMap<String, @Nullable Entry> found = new TreeMap<>();
     long size = 0;
     for (Map.Entry<String, Entry> entry : table.entries.above(behind)) {
       found.put(entry.getKey(), entry.getValue());
@@ -232,19 +236,31 @@ final class MapTable {
     return size >= ANSWER_BYTES;
   }
 
-  /** Returns false if the entries are too large for one answer. */
-  private static boolean addAll(
-      Set<String> keys, ImmutableTree<String, Entry> entries, Map<String, @Nullable Entry> found) {
+  /**
+   * Returns the present entries of the keys that the first commands have changed, or null if one
+   * command is too large. A watch that is behind needs no listing, during which it would fall
+   * behind again.
+   */
+  private @Nullable MapChanges firstCommands(
+      Collection<ChangeLog.Change> later, ImmutableTree<String, Entry> entries) {
+    NavigableMap<String, @Nullable Entry> found = new TreeMap<>();
     long size = 0;
-    for (String key : keys) {
-      Entry entry = entries.get(key);
-      found.put(key, entry);
-      size += memory(key, entry == null ? "" : entry.value);
-      if (size >= ANSWER_BYTES) {
-        return false;
+    long index = 0;
+    for (ChangeLog.Change change : later) {
+      if (change.index() != index && size >= ANSWER_BYTES) {
+        return new MapChanges(index, false, found);
+      }
+      index = change.index();
+      if (!found.containsKey(change.key())) {
+        Entry entry = entries.get(change.key());
+        found.put(change.key(), entry);
+        size += memory(change.key(), entry == null ? "" : entry.value);
+      }
+      if (size >= MAX_ANSWER_BYTES) {
+        return null;
       }
     }
-    return true;
+    return new MapChanges(lastChange(), false, found);
   }
 
   /** For tests. */
