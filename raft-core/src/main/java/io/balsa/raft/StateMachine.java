@@ -98,9 +98,10 @@ public interface StateMachine {
    * the results of commands. With the hash, they also detect different states that have not led to
    * different results yet.
    *
-   * <p>The node calls this method between two commands, at most about once in an election timeout.
-   * The method must return quickly. The hash must not depend on the iteration order of a {@code
-   * HashMap}.
+   * <p>The node calls this method between two commands, about twice in an election timeout while
+   * the cluster executes commands. It repeats these calls without a pause when it applies its log
+   * after a restart. The method must return quickly. The hash must not depend on the iteration
+   * order of a {@code HashMap}.
    *
    * @return the same value on all replicas with the same state; 0 if states are not compared
    */

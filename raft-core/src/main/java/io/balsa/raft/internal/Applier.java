@@ -61,6 +61,9 @@ final class Applier {
    */
   long bytesSinceSnapshot;
 
+  /** The time that the entries after the latest capture or restored snapshot have taken. */
+  private volatile long replayNanos;
+
   private long submittedIndex; // confined to the event loop
   private volatile boolean loopWaits;
 
@@ -128,6 +131,11 @@ final class Applier {
   /** Returns the size of the entries that wait for the state machine. */
   long bytesAhead() {
     return bytesAhead.get();
+  }
+
+  /** Returns the time in which a restart would apply the entries after the latest snapshot. */
+  long replayNanos() {
+    return replayNanos;
   }
 
   /** Returns the last index that was submitted; for the event loop. */
@@ -233,6 +241,7 @@ final class Applier {
     try {
       state.restore(snapshot, image);
       doneIndex = snapshot.index();
+      replayNanos = 0;
       readAgain(waitingQueries.takeAll());
     } catch (SuspendedException e) {
       suspendAndReport(e.health());
@@ -251,6 +260,7 @@ final class Applier {
     if (failure != null) {
       return;
     }
+    replayNanos = 0;
     userCode.begin("snapshot", appliedIndex());
     try {
       loop.put(new LoopEvent.Captured(log, appliedIndex(), state.capture(withImage)));
@@ -262,9 +272,11 @@ final class Applier {
   }
 
   private void applyAll(List<Entry> entries, Proposal[] waiting, long bytes) {
+    long start = measurements.now();
     for (int i = 0; i < entries.size(); i++) {
       apply(entries.get(i), waiting == null ? null : waiting[i]);
     }
+    replayNanos = replayNanos + Math.max(0, measurements.now() - start);
     bytesAhead.addAndGet(-bytes);
     if (loopWaits) {
       loopWaits = false;

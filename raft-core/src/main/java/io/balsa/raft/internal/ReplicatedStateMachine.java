@@ -148,7 +148,7 @@ final class ReplicatedStateMachine {
     } else if (entry.type() == EntryType.CHECKPOINT) {
       ByteBuffer data = ByteBuffer.wrap(entry.data());
       compare(data.getLong(), data.getLong());
-      results.checkpoint(entry.index(), machine.digest());
+      results.checkpoint(entry.index(), isKept ? 0 : machine.digest()); // kept: not compared
     }
     reportEndedSessions(entry.index());
     return response == null ? NOTHING : response;

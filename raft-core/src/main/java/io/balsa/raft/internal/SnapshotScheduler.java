@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
@@ -32,6 +33,8 @@ import java.util.random.RandomGenerator;
  *   <li>A snapshot is due when the log behind the latest one has {@code dueBytes}, and at least the
  *       size of the latest image. Therefore, a large state is not written for every small change
  *       (section 5.1.3), and a follower can load an image before the log is compacted again.
+ *   <li>For a state in memory, a snapshot is also due when a restart would need long to apply the
+ *       log again.
  *   <li>On a small disk, a snapshot is due earlier, so that the log does not fill the disk.
  *   <li>If the storage needs a snapshot to save memory, only the size of the image counts.
  * </ul>
@@ -63,6 +66,12 @@ final class SnapshotScheduler {
    */
   private static final int PART_OF_DISK = 8;
 
+  /** The time in which a restart should apply the log, unless the state is large. */
+  static final long REPLAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** A large state gets more time, so that slow commands cause at most 10 MB/s of snapshots. */
+  private static final long REPLAY_NANOS_PER_BYTE = 100;
+
   private final Raft raft;
   private final LogStore log;
   private final NodeContext context;
@@ -86,8 +95,11 @@ final class SnapshotScheduler {
   /** The latest snapshot that is known to contain an image. */
   private UUID withImage;
 
-  /** The size of the latest image that was written or received, or 0. */
+  /** The size of the latest snapshot; 0 for an image of a durable state that no follower needs. */
   private long imageBytes;
+
+  /** Whether a follower has asked for the next image. */
+  private boolean followerWaits;
 
   private boolean imageWanted;
 
@@ -190,9 +202,13 @@ final class SnapshotScheduler {
   /** Returns whether a follower can load a snapshot. A missing image is taken soon. */
   private boolean canServe(UUID id) {
     if (!state.isOnDisk() || id.equals(withImage)) {
+      imageBytes = Math.max(imageBytes, bytesOf(raft.snapshot()));
       return true;
     }
-    imageWanted |= raft.snapshot() != null && id.equals(raft.snapshot().id());
+    if (raft.snapshot() != null && id.equals(raft.snapshot().id())) {
+      imageWanted = true;
+      followerWaits = true;
+    }
     return false;
   }
 
@@ -278,7 +294,7 @@ final class SnapshotScheduler {
   }
 
   private boolean isDue(long now) {
-    long image = Math.max(bytesOf(raft.snapshot()), imageBytes);
+    long image = state.isOnDisk() ? imageBytes : bytesOf(raft.snapshot());
     StorageUsage disk = context.disk().usage();
     long room =
         disk.freeBytes() > image // otherwise, a snapshot would fill the disk
@@ -287,7 +303,11 @@ final class SnapshotScheduler {
     boolean isNeeded = disk.needsSnapshot() && disk != usageBefore;
     long enough = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
     long bytes = applier.bytesSinceSnapshot;
-    return bytes >= enough && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
+    boolean isSlow =
+        !state.isOnDisk()
+            && (disk.freeBytes() < 0 || disk.freeBytes() > image)
+            && applier.replayNanos() >= Math.max(REPLAY_NANOS, image * REPLAY_NANOS_PER_BYTE);
+    return (bytes >= enough || isSlow) && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
   }
 
   void onCaptured(LoopEvent.Captured event) {
@@ -334,8 +354,10 @@ final class SnapshotScheduler {
     problem = "";
     applier.bytesSinceSnapshot -= capturedBytes;
     usageBefore = context.disk().usage();
+    imageBytes = capturesImage && !followerWaits ? 0 : snapshot.bytes();
     if (capturesImage) {
-      recordImage(snapshot);
+      withImage = snapshot.id();
+      followerWaits = false;
       // This image also satisfies followers that have asked meanwhile, but no later backup.
       imageWanted =
           state.isOnDisk() && requests.stream().anyMatch(LoopEvent.TakeSnapshot::withImage);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class ReplicatedStateMachineTest {
   private final List<Long> applied = new ArrayList<>();
+  private int digests;
 
   private ReplicatedStateMachine start(long appliedIndex) {
     StateMachine machine =
@@ -41,6 +42,11 @@ class ReplicatedStateMachineTest {
           }
 
           @Override
+          public long digest() {
+            return ++digests;
+          }
+
+          @Override
           public SnapshotWriter snapshot() {
             return out -> {};
           }
@@ -49,6 +55,17 @@ class ReplicatedStateMachineTest {
           public void restore(InputStream image) {}
         };
     return new ReplicatedStateMachine(machine, 1, 1 << 20, topic -> {});
+  }
+
+  /** The log of some days can have a million checkpoints. */
+  @Test
+  void restartComputesNoDigestForEntriesThatTheStateOnDiskContains() {
+    ReplicatedStateMachine onDisk = start(2);
+    for (int index = 1; index <= 3; index++) {
+      onDisk.apply(
+          new Entry(1, index, EntryType.CHECKPOINT, ReplicatedStateMachine.checkpoint(0, 0)));
+    }
+    assertThat(digests).isOne();
   }
 
   /** The snapshot is from a release of the service that kept its state in memory. */

@@ -11,6 +11,7 @@ import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -25,26 +26,30 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.StorageUsage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when the next snapshot is due, for a state machine with a durable state. */
+/** Tests when the next snapshot is due, mostly for a state machine with a durable state. */
 class SnapshotSchedulerTest {
-  private static final class Database implements StateMachine {
+  private final class Database implements StateMachine {
     private long last;
 
     @Override
     public long appliedIndex() {
-      return last;
+      return isInMemory ? IN_MEMORY : last;
     }
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
       last = context.index();
+      nanoTime += nanosPerCommand;
       return command;
     }
 
@@ -72,17 +77,14 @@ class SnapshotSchedulerTest {
   private final Mailbox<DiskReader.Task> reader = new Mailbox<>(new IdleRunner());
   private final Mailbox<SnapshotWorker.Task> disk = new Mailbox<>(new IdleRunner());
   private final NodeSettings settings = TestSettings.of(new Database(), limits());
-  private final Applier applier =
-      new Applier(
-          settings,
-          new Mailbox<>(new IdleRunner()),
-          loop,
-          new OutcomeBatcher(new KeptPackets(), settings.limits()),
-          TestSettings.measurements());
+  private Applier applier = applier();
   private final EventRecorder events = TestSettings.events();
   private final DiskMonitor diskMonitor = TestSettings.disk(() -> 0);
-  private final SnapshotScheduler snapshotScheduler = scheduler(MARK);
+  private SnapshotScheduler snapshotScheduler = scheduler(MARK);
 
+  private boolean isInMemory;
+  private long nanosPerCommand;
+  private long nanoTime;
   private long now;
   private SnapshotWorker.Task.Take take;
 
@@ -102,6 +104,15 @@ class SnapshotSchedulerTest {
         DUE,
         l.syncBytes(),
         l.segmentBytes());
+  }
+
+  private Applier applier() {
+    return new Applier(
+        settings,
+        new Mailbox<>(new IdleRunner()),
+        loop,
+        new OutcomeBatcher(new KeptPackets(), settings.limits()),
+        new Measurements(TestSettings.events(), Duration.ofSeconds(1), () -> nanoTime));
   }
 
   private SnapshotScheduler scheduler(SnapshotMetadata latest) {
@@ -184,6 +195,56 @@ class SnapshotSchedulerTest {
     snapshotScheduler.onTaken(snapshot(2, 40, LARGE));
     assertThat(isCapturedAfter(LARGE - 1)).isFalse();
     assertThat(isCapturedAfter(1)).isTrue();
+  }
+
+  @Test
+  void logIsShortAgainAfterTheSnapshotThatFollowsAnImage() {
+    snapshotScheduler.recordImage(snapshot(2, 30, LARGE));
+    assertThat(isCapturedAfter(LARGE)).isTrue();
+    snapshotScheduler.onTaken(snapshot(3, 40, 50));
+    assertThat(isCapturedAfter(DUE)).isTrue();
+  }
+
+  @Test
+  void backupDoesNotEnlargeTheLog() {
+    snapshotScheduler.takeSnapshot(new LoopEvent.TakeSnapshot(true, new CompletableFuture<>()));
+    assertThat(isCapturedAfter(0)).isTrue();
+    snapshotScheduler.onTaken(snapshot(2, 40, LARGE));
+    disk.take(); // keeps the snapshot for the client
+    assertThat(isCapturedAfter(DUE)).isTrue();
+  }
+
+  @Test
+  void sn07_keepsLogOfImageSizeIfAFollowerLoadsABackup() {
+    SnapshotMetadata backup = snapshot(2, 30, LARGE);
+    snapshotScheduler = scheduler(backup);
+    snapshotScheduler.takeSnapshot(new LoopEvent.TakeSnapshot(true, new CompletableFuture<>()));
+    assertThat(isCapturedAfter(0)).isTrue();
+    snapshotScheduler.onTaken(backup);
+    disk.take();
+    snapshotScheduler.serve(FOLLOWER, new Packet.SnapshotRequest(backup.id(), 0));
+    assertThat(isCapturedAfter(LARGE - 1)).isFalse();
+  }
+
+  /** A restart would apply the 40 commands again, unless the state is on disk. */
+  @ParameterizedTest
+  @CsvSource({
+    "true, 749, 50, false",
+    "true, 750, 50, true",
+    "false, 750, 50, false",
+    "true, 999, 400000000, false",
+    "true, 1000, 400000000, true"
+  })
+  void slowCommandsMakeASnapshotDue(boolean inMemory, long millis, long bytes, boolean isDue) {
+    isInMemory = inMemory;
+    nanosPerCommand = Duration.ofMillis(millis).toNanos();
+    ((Database) settings.stateMachine()).last = 0;
+    applier = applier();
+    snapshotScheduler = scheduler(snapshot(1, 20, bytes));
+    applyAll();
+    assertThat(isCapturedAfter(1)).isEqualTo(isDue);
+    snapshotScheduler.onTaken(snapshot(2, 40, bytes));
+    assertThat(isCapturedAfter(1)).as("once").isFalse();
   }
 
   @Test

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If the node is started again in the same process, bind the new node. Its meters replace those
- * of the closed node with the same id and tags.
+ * of the closed node with the same id and tags. Otherwise, the meters of a closed node stay in the
+ * registry, so use {@link HostMetrics} for groups that you create and delete at run time.
  */
 public final class RaftMetrics implements MeterBinder {
   static final String PREFIX = "balsa.raft.";
