@@ -87,7 +87,10 @@ public final class Reactor extends TransportThread {
 
   /** Logs the failure of a connection if it is an internal error. Ends the event loop if fatal. */
   void endIfFatal(Throwable failure) {
-    if (!(failure instanceof IOException || failure instanceof DecoderException)) {
+    Throwable error = errorOfJvm(failure);
+    if (error != null) {
+      logAndEndIfFatal(error);
+    } else if (!(failure instanceof IOException || failure instanceof DecoderException)) {
       logAndEndIfFatal(failure);
     }
   }

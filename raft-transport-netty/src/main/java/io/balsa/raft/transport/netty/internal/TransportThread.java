@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The thread of a transport or client. It runs the event loop of Netty.
@@ -45,6 +46,9 @@ class TransportThread {
   private static final Class<?> FATAL = LinkageError.class;
 
   private static final Class<?> SHORTAGE = OutOfMemoryError.class;
+
+  /** The causes of an exception can be a cycle. */
+  private static final int MAX_CAUSES = 8;
 
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
@@ -222,6 +226,21 @@ class TransportThread {
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
+  }
+
+  /**
+   * Returns the missing class or memory that has caused a failure, or null. Netty and TLS wrap such
+   * errors in the same exceptions as bad input.
+   */
+  static @Nullable Throwable errorOfJvm(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
+      if (FATAL.isInstance(cause) || SHORTAGE.isInstance(cause)) {
+        return cause;
+      }
+      cause = cause.getCause();
+    }
+    return null;
   }
 
   /** Returns a recent lack of memory or a wrong clock, or an empty string. */

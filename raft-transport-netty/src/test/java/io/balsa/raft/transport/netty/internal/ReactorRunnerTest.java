@@ -6,6 +6,7 @@ import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.channel.Channel;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,21 @@ class ReactorRunnerTest {
   @AfterEach
   void close() {
     reactor.close(CLOSE_TIMEOUT);
+  }
+
+  /** Otherwise, a node whose first TLS handshake had no memory would refuse all later ones. */
+  @Test
+  void errorOfTheJvmCountsAlsoIfNettyHasWrappedIt() {
+    reactor.endIfFatal(new DecoderException(new SSLException(new IllegalStateException())));
+    assertThat(reactor.warning()).isEmpty();
+    reactor.endIfFatal(new DecoderException(new SSLException(new OutOfMemoryError("test"))));
+    assertThat(reactor.warning()).contains("no memory left");
+    assertThat(reactor.isRunning()).isTrue();
+    reactor.endIfFatal(
+        new DecoderException(
+            new NoClassDefFoundError("Missing").initCause(new OutOfMemoryError())));
+    assertThat(reactor.isRunning()).isFalse();
+    assertThat(reactor.failure()).contains("Missing");
   }
 
   @Test
