@@ -392,7 +392,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Transfers the leadership to the follower with the longest log.
+   * Transfers the leadership to the follower with the longest log, among those whose state machine
+   * keeps up.
    *
    * @return see {@link #transferLeadership(String)}
    */

@@ -178,9 +178,7 @@ final class Leader extends RoleState {
       raft.becomeFollower(raft.term(), null, "no quorum responded for an election timeout");
       return;
     }
-    if (now % raft.options.electionTicks() == 0) {
-      transfer.transferToPreferredVoter();
-    }
+    transfer.checkPriorities();
     if (now % raft.options.heartbeatTicks() == 0) {
       startRound();
     }

@@ -33,6 +33,12 @@ final class LeadershipTransfer {
   private long since;
   private boolean timeoutNowSent;
 
+  /**
+   * The index that a preferred voter needs: the commit index of a quarter of an election timeout
+   * before the check. Under load, a distant voter never has the latest one.
+   */
+  private long requiredIndex;
+
   LeadershipTransfer(Raft raft, Leader leader) {
     this.raft = raft;
     this.leader = leader;
@@ -59,9 +65,13 @@ final class LeadershipTransfer {
     onProgress();
   }
 
-  /** Called once per election timeout. */
-  void transferToPreferredVoter() {
-    if (ticksToPreferredVoter() == 0) {
+  /** Called at each tick. Looks for a preferred voter once per election timeout. */
+  void checkPriorities() {
+    int period = raft.options.electionTicks();
+    long phase = leader.now() % period;
+    if (phase == period * 3 / 4) {
+      requiredIndex = raft.log.commitIndex();
+    } else if (phase == 0 && ticksToPreferredVoter() == 0) {
       raft.priorityPause.transferBegins();
       request(BY_PRIORITY, preferredVoter());
     }
@@ -80,11 +90,15 @@ final class LeadershipTransfer {
     Member best = raft.options.isInHost() ? null : own;
     for (Member m : raft.votersInTurn()) {
       boolean isBetter = best == null || m.priority() > best.priority();
-      if (isBetter && (m.equals(own) || leader.isUpToDate(m.id()))) {
+      if (isBetter && (m.equals(own) || isNear(m.id()))) {
         best = m;
       }
     }
     return best == null ? raft.self() : best.id();
+  }
+
+  private boolean isNear(NodeId voter) {
+    return leader.isActive(voter) && leader.matchOf(voter) >= requiredIndex;
   }
 
   private String objection(NodeId chosen) {

@@ -20,7 +20,6 @@ import io.balsa.raft.internal.monitor.LeaderLoss;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
@@ -32,7 +31,6 @@ import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -469,18 +467,16 @@ public final class NodeLoop {
   }
 
   /**
-   * Transfers the leadership to a random voter if the state machine of this node does not respond.
-   * A voter with the same problem refuses it.
+   * Transfers the leadership if the state machine of this node does not respond or is far behind.
    */
   private void leaveLeadershipIfStuck() {
-    if (health.canApply() || !log.leads() || now < leaveLeadershipAt) {
+    if (!(log instanceof OpenLog open) || !open.leads() || now < leaveLeadershipAt) {
       return;
     }
-    leaveLeadershipAt = now + options.electionTicks();
-    List<Member> others = new ArrayList<>(log.configuration().voters());
-    others.removeIf(member -> member.id().equals(settings.id()));
-    if (!others.isEmpty()) {
-      NodeId next = others.get(environment.random().nextInt(others.size())).id();
+    boolean isStuck = !health.canApply() || replicas.isCatchingUp(open);
+    NodeId next = isStuck ? replicas.successor(open.raft) : null;
+    if (next != null) {
+      leaveLeadershipAt = now + options.electionTicks();
       log.execute(new LoopEvent.Execute(new Operation.TransferLeadership(next), Completion.NONE));
     }
   }

@@ -205,10 +205,17 @@ final class OpenLog extends LogState {
     Applier applier = context.applier();
     SnapshotMetadata snapshot = raft.snapshot();
     return readingForApply
+        || lags(1)
         || applier.isSuspended()
         || applier.userCode.ticksBlocked() > 0
         || !applier.hasRoom()
         || snapshot != null && applier.appliedIndex() < snapshot.index();
+  }
+
+  /** Returns whether the state has been behind, or blocked, for a number of election timeouts. */
+  boolean lags(int timeouts) {
+    long ticks = Math.max(readiness.lag(), context.applier().userCode.ticksBlocked());
+    return ticks >= (long) timeouts * raft.electionTicks();
   }
 
   /** Returns whether nothing is in progress, as far as this node knows. */
@@ -304,10 +311,11 @@ final class OpenLog extends LogState {
           .failed(new NotExecutedException("node " + raft.self() + " knows no leader"));
     } else if (request.operation() instanceof Operation.SetVersion operation) {
       replicas.setVersion(this, operation, request.completion());
+    } else if (request.operation() instanceof Operation.TransferLeadership transfer) {
+      replicas.beforeTransfer(this);
+      Operation chosen = transfer.target() == null ? replicas.transferToAnyVoter(raft) : transfer;
+      undecided.execute(new LoopEvent.Execute(chosen, request.completion()));
     } else {
-      if (request.operation() instanceof Operation.TransferLeadership) {
-        replicas.beforeTransfer(this);
-      }
       undecided.execute(request);
     }
   }
@@ -316,8 +324,7 @@ final class OpenLog extends LogState {
   void transferLeadership(long now) {
     if (leads()) {
       // Without another entry, because this node cannot wait until a follower has it.
-      undecided.execute(
-          new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));
+      undecided.execute(new LoopEvent.Execute(replicas.transferToAnyVoter(raft), Completion.NONE));
       perform(now);
     }
   }

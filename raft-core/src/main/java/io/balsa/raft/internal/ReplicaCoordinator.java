@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.ResultHash.Checkpoint;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -12,6 +13,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ import java.util.TreeSet;
  *   <li>The leader activates a version by an entry once all members support it.
  *   <li>The leader appends a checkpoint while commands are executed. The next one contains the hash
  *       on which a majority of the voters agrees, so that every replica can compare its own.
+ *   <li>The reports tell the leader which voters could serve requests in its place.
  *   <li>Reports may be lost. They are repeated, and a new leader begins without any.
  * </ul>
  */
@@ -57,6 +60,9 @@ final class ReplicaCoordinator {
 
   /** The index up to which this node must apply its log before it appends another entry. */
   private long appendedIndex;
+
+  /** The end of the log when this node first knew the leader of the term. */
+  private long inheritedIndex;
 
   private long now;
   private long nextAt;
@@ -122,20 +128,24 @@ final class ReplicaCoordinator {
     now = time;
     appendTimer(log);
     Raft raft = log.raft;
-    if (raft.leader() == null || raft.leader().equals(leader) && now < nextAt) {
+    if (raft.leader() == null) {
+      reports.clear();
+      return;
+    } else if (raft.leader().equals(leader) && now < nextAt) {
       return;
     }
     leader = raft.leader();
     if (raft.term() != term) {
       term = raft.term();
-      appendedIndex = raft.lastIndex();
+      inheritedIndex = raft.lastIndex();
+      appendedIndex = inheritedIndex;
       completeAt = now + 2 * period;
     }
     nextAt = now + period;
     logVersion();
     if (log.leads()) {
       reports.keySet().removeIf(id -> raft.configuration().member(id) == null);
-      reports.put(context.settings().id(), report(List.of()));
+      reports.put(context.settings().id(), report(log, List.of()));
       snapshotSources.update(raft);
       if (hasApplied()) {
         activateVersion(log);
@@ -144,15 +154,15 @@ final class ReplicaCoordinator {
     } else {
       reports.clear();
       snapshotSources.clear();
-      context.link().send(leader, report(log.servableSnapshots()));
+      context.link().send(leader, report(log, log.servableSnapshots()));
     }
   }
 
-  private Packet.ReplicaReport report(List<SnapshotMetadata> snapshots) {
+  private Packet.ReplicaReport report(OpenLog log, List<SnapshotMetadata> snapshots) {
     Checkpoint latest = state.results.latest();
     long checkpoint = latest.isComplete() ? latest.index() : 0;
     return new Packet.ReplicaReport(
-        context.settings().version(), checkpoint, latest.hash(), false, snapshots);
+        context.settings().version(), checkpoint, latest.hash(), false, snapshots, log.lags(1));
   }
 
   /** Returns the members that have reported a divergence to this leader. */
@@ -160,6 +170,32 @@ final class ReplicaCoordinator {
     Set<NodeId> members = new TreeSet<>(reports.keySet());
     members.removeIf(member -> !reports.get(member).diverged());
     return members;
+  }
+
+  // ---- the next leader
+
+  /**
+   * Returns whether this leader needs long to apply the entries of earlier leaders. A later lag
+   * does not count: it comes from the requests, which would follow the leadership.
+   */
+  boolean isCatchingUp(OpenLog log) {
+    return log.lags(2) && context.applier().appliedIndex() < inheritedIndex;
+  }
+
+  /** Returns the voter with the longest log among those that respond and do not lag, or null. */
+  NodeId successor(Raft raft) {
+    return raft.followers().stream()
+        .filter(f -> raft.configuration().isVoter(f.id()) && f.silentTicks() < raft.electionTicks())
+        .filter(f -> reports.containsKey(f.id()) && !reports.get(f.id()).lags())
+        .max(Comparator.comparingLong(FollowerProgress::matchIndex))
+        .map(FollowerProgress::id)
+        .orElse(null);
+  }
+
+  /** Returns a transfer that leaves the target to the algorithm, unless a member lags. */
+  Operation transferToAnyVoter(Raft raft) {
+    boolean oneLags = reports.values().stream().anyMatch(Packet.ReplicaReport::lags);
+    return new Operation.TransferLeadership(oneLags ? successor(raft) : null);
   }
 
   // ---- versions

@@ -77,9 +77,15 @@ public sealed interface Packet
    * @param hash the hash of the results before the checkpoint
    * @param diverged whether the member's state has diverged, so that the member is out of service
    * @param snapshots the snapshots that the member can send to other members, at most one
+   * @param lags whether the member's state is so far behind that the member should not lead
    */
   record ReplicaReport(
-      int version, long checkpoint, long hash, boolean diverged, List<SnapshotMetadata> snapshots)
+      int version,
+      long checkpoint,
+      long hash,
+      boolean diverged,
+      List<SnapshotMetadata> snapshots,
+      boolean lags)
       implements Packet {}
 
   /**

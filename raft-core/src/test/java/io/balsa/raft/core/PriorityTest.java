@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Message;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -47,6 +48,24 @@ class PriorityTest {
     cluster.propose("n1", "a");
     cluster.stabilize();
     assertThat(cluster.raft("n1").commitIndex()).isEqualTo(cluster.raft("n1").last().index());
+  }
+
+  /** Under load, a distant voter lacks the latest committed entries at each moment. */
+  @Test
+  void transfersLeadershipToDistantVoterUnderLoad() {
+    cluster.elect("n1");
+    List<Cluster.Packet> delayed = List.of();
+    for (int i = 0; i < 33 * ET && cluster.node("n1").leads(); i++) {
+      cluster.tick("n1", 1);
+      cluster.propose("n1", "a");
+      delayed.forEach(cluster::deliver);
+      delayed = new ArrayList<>();
+      while (!cluster.wires().isEmpty()) {
+        delayed.addAll(cluster.drop(p -> p.from().equals(id("n1")) && p.to().equals(id("n2"))));
+        cluster.deliver();
+      }
+    }
+    assertThat(cluster.node("n2").leads()).isTrue();
   }
 
   @Test

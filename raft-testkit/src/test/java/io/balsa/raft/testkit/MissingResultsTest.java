@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.CommandContext;
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
@@ -20,10 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster has a leader, and all heartbeats arrive, but requests have no results. */
 class MissingResultsTest {
@@ -34,6 +38,7 @@ class MissingResultsTest {
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final Map<String, Runner> runners = new HashMap<>();
   private Predicate<String> hangs = name -> false;
+  private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
   private RaftNode<?> leader;
 
   private final Environment environment =
@@ -82,7 +87,15 @@ class MissingResultsTest {
   }
 
   private RaftNode.Builder<?> builder(String id) throws IOException {
-    return RaftNode.builder(id, new TestCluster.Counter())
+    TestCluster.Counter counter =
+        new TestCluster.Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            beforeCommand.getOrDefault(id, count -> {}).accept(value());
+            return super.apply(context, command);
+          }
+        };
+    return RaftNode.builder(id, counter)
         .storage(TestStorage.inMemory())
         .transport(network.transport())
         .environment(environment);
@@ -238,10 +251,66 @@ class MissingResultsTest {
     turns.runUntil(() -> problems.size() == 8);
     assertThat(problems.get(4)).isEmpty();
     assertThat(problems.get(7)).contains("has lagged");
+    assertThat(leader.status().role()).as("queries would follow a transfer").isEqualTo(Role.LEADER);
     assertThat(leader.events()).filteredOn(e -> e.text().contains("has lagged")).hasSize(1);
     resume();
     runFor(1000);
     assertThat(leader.status().health().problem()).isEmpty();
+  }
+
+  /**
+   * Lets a node apply 800 commands of 10 ms each, so that it lags and does not block. Runs an
+   * action after 3 s, and a check before the last command.
+   */
+  private void whileStateLags(RaftNode<?> node, Runnable action, Runnable check) {
+    String id = node.status().id().value();
+    hangs = name -> name.endsWith(id + "-apply");
+    for (int i = 0; i < 800; i++) {
+      leader.propose(TestCluster.bytes(1));
+      turns.runUntilIdle();
+    }
+    runFor(200);
+    Map<Long, Runnable> steps = Map.of(300L, action, 799L, check);
+    beforeCommand.put(
+        id,
+        count -> {
+          hangs = name -> name.endsWith(id + "-apply"); // this thread is busy
+          steps.getOrDefault(count, () -> {}).run();
+          runFor(10);
+          hangs = name -> false;
+        });
+    resume();
+    assertThat(node.status().health().problem()).doesNotContain("threw");
+  }
+
+  private RaftNode<?> followerAfter(int distance) {
+    return nodes.get((nodes.indexOf(leader) + distance) % 3);
+  }
+
+  @Test
+  void nodeWhoseStateLagsRefusesTheLeadership() {
+    RaftNode<?> slow = followerAfter(1);
+    long term = leader.status().term();
+    whileStateLags(slow, () -> leader.transferLeadership(slow.status().id().value()), () -> {});
+    assertThat(slow.status().term()).isEqualTo(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void transferWithoutTargetAvoidsNodeWhoseStateLags(int distance) {
+    whileStateLags(followerAfter(distance), leader::transferLeadership, () -> {});
+    assertThat(followerAfter(3 - distance).status().role()).isEqualTo(Role.LEADER);
+  }
+
+  /** An election compares only the logs, so one of the two runs elects the node that lags. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void newLeaderWhoseStateLagsLeavesTheLeadership(int distance) {
+    String id = leader.status().id().value();
+    whileStateLags(
+        followerAfter(distance),
+        () -> nodes.forEach(other -> network.cut(id, other.status().id().value())),
+        () -> assertThat(followerAfter(3 - distance).status().role()).isEqualTo(Role.LEADER));
   }
 
   /** The state machine is slow, but not for long enough to count as blocked. */
