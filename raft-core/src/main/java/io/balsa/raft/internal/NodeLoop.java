@@ -643,7 +643,16 @@ public final class NodeLoop {
     context.sessions().abandon();
   }
 
+  /** Closes the link even if another error follows, because followers at rest wait for that. */
   private void fail(String problem, Throwable cause) {
+    try {
+      endByFailure(problem, cause);
+    } finally {
+      context.link().close(problem);
+    }
+  }
+
+  private void endByFailure(String problem, Throwable cause) {
     if (log instanceof ClosedLog ended && ended.hasEnded()) {
       endRequests(ended.refusal); // an error may have interrupted this
       events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);

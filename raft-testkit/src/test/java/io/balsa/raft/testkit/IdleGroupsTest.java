@@ -9,6 +9,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -17,12 +18,14 @@ import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +41,7 @@ class IdleGroupsTest {
   private final Map<String, RaftHost> hosts = new TreeMap<>();
   private final MemoryNetwork network = new MemoryNetwork();
   private Predicate<Packet> isLost = packet -> false;
+  private String hostWithoutClasses;
 
   /** The connections of a host, on which the test drops some packets. */
   private final class LossyTransport extends ForwardingTransport {
@@ -48,6 +52,11 @@ class IdleGroupsTest {
     @Override
     Link link(Link link) {
       return new ForwardingLink(link) {
+        @Override
+        public boolean send(NodeId to, Packet packet) {
+          return isLost.test(packet) || super.send(to, packet);
+        }
+
         @Override
         public boolean send(long channel, NodeId to, Packet packet) {
           return isLost.test(packet) || super.send(channel, to, packet);
@@ -67,8 +76,26 @@ class IdleGroupsTest {
 
   @AfterEach
   void close() {
+    hostWithoutClasses = null;
     disks.values().forEach(SimulatedDisk::heal);
     hosts.values().forEach(RaftHost::close);
+  }
+
+  private Environment environment(String id) {
+    return new ForwardingEnvironment(turns) {
+      @Override
+      public Instant timeOfDay() {
+        if (id.equals(hostWithoutClasses) && isCalledByGroup()) {
+          throw new NoClassDefFoundError("the volume is gone");
+        }
+        return super.timeOfDay();
+      }
+    };
+  }
+
+  private static boolean isCalledByGroup() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.toString().contains(".NodeLoop.poll(")));
   }
 
   private RaftHost startHost(String id) throws IOException {
@@ -76,7 +103,7 @@ class IdleGroupsTest {
         RaftHost.builder(id)
             .storage(TestStorage.openHost(disks.get(id).root().resolve("data"), 1 << 20))
             .transport(new LossyTransport())
-            .environment(turns)
+            .environment(environment(id))
             .start();
     hosts.put(id, host);
     return host;
@@ -117,6 +144,27 @@ class IdleGroupsTest {
       leaders.put("g" + i, leader("g" + i));
     }
     return leaders;
+  }
+
+  /** The host still sends heartbeats, so the followers need the last packet of their leader. */
+  @Test
+  void followersWakeAlthoughErrorsInterruptTheFailureOfTheirLeader() {
+    hostWithoutClasses = leader("g0");
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    isLost =
+        packet -> {
+          if (packet instanceof Packet.HostedGroups
+              && isCalledByGroup()
+              && isFirst.getAndSet(false)) {
+            throw new OutOfMemoryError();
+          }
+          return packet instanceof Packet.Rest;
+        };
+    node(hostWithoutClasses, "g0").propose(TestCluster.bytes(1));
+    runFor(5);
+    assertThat(node(hostWithoutClasses, "g0").status().health().state())
+        .isEqualTo(NodeStatus.State.FAILED);
+    assertThat(leader("g0")).isNotNull().isNotEqualTo(hostWithoutClasses);
   }
 
   @Test

@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * The link of one group on the connections that all groups of a host share.
@@ -38,6 +40,9 @@ final class SharedLink implements Transport.Link {
 
   /** Carries the requests of clients, and no packets. */
   private final Transport.Link clients;
+
+  /** The nodes that do not know yet that this link is closed. */
+  private final Set<NodeId> uninformed = new CopyOnWriteArraySet<>();
 
   private HandshakeIdentity self;
   private boolean closed;
@@ -184,24 +189,25 @@ final class SharedLink implements Transport.Link {
     clients.close();
   }
 
+  /** Can be repeated after an error in any step, and needs no class that is not loaded yet. */
   private void leave() {
-    List<NodeId> informed = new ArrayList<>();
     synchronized (host) {
-      if (!closed) {
-        closed = true;
-        host.onClosed(this);
-        for (RemoteNode remote : remotes.values()) {
-          if (remote.sent != null) {
-            informed.add(remote.id);
-          }
-          host.removeChannel(remote);
+      closed = true;
+      host.onClosed(this);
+      for (RemoteNode remote : remotes.values()) {
+        if (remote.sent != null) {
+          uninformed.add(remote.id);
         }
-        peers = Map.of();
-        remotes = new TreeMap<>();
+        host.removeChannel(remote);
       }
+      peers = Map.of();
+      remotes = new TreeMap<>();
     }
     Packet.HostedGroup end = new Packet.HostedGroup(group, null, null, false, null);
-    informed.forEach(to -> host.present(to, List.of(end)));
+    for (NodeId to : uninformed) {
+      host.present(to, List.of(end));
+      uninformed.remove(to);
+    }
   }
 
   // ---- called by the host
