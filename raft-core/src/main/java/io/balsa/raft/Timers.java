@@ -15,7 +15,8 @@ import java.time.Instant;
  *
  * <p>Timers fire in the order of their times, soon after the log time has reached them. When a
  * timer fires, the node passes the command of the timer to {@link StateMachine#apply}, and ignores
- * the result. Several timers can fire at the same log index.
+ * the result. Up to 500 timers fire at the same log index. If more are due, other commands can run
+ * before them.
  *
  * <p>Only {@link StateMachine#apply} and {@link StateMachine#sessionsEnded} may schedule and cancel
  * timers. Use at most about ten thousand timers, because the node copies all timers for each

@@ -24,6 +24,9 @@ final class TimerQueue implements Timers {
   private static final Instant LAST = Instant.ofEpochMilli(NEVER);
   private static final int MAX_NAME = 1000;
 
+  /** Commands and keep-alives run between the timer entries. A part of the format of the log. */
+  private static final int MAX_AT_ONCE = 500;
+
   /** A scheduled command; the time is in milliseconds of log time. */
   record Timer(String name, long time, byte[] command) {}
 
@@ -90,7 +93,7 @@ final class TimerQueue implements Timers {
   List<Timer> due(long time) {
     List<Timer> due = new ArrayList<>();
     for (Timer timer : inOrder) {
-      if (timer.time > time) {
+      if (timer.time > time || due.size() == MAX_AT_ONCE) {
         break;
       }
       due.add(timer);

@@ -30,8 +30,8 @@ class ReplicatedStateMachineTest {
           @Override
           public byte[] apply(CommandContext context, byte[] command) {
             applied.add(context.index());
-            if (command.length > 0) {
-              context.timers().schedule("a", context.time(), new byte[0]);
+            for (int i = 0; i < command.length; i++) {
+              context.timers().schedule("t" + i, context.time(), new byte[0]);
             }
             return null;
           }
@@ -55,6 +55,18 @@ class ReplicatedStateMachineTest {
           public void restore(InputStream image) {}
         };
     return new ReplicatedStateMachine(machine, 1, 1 << 20, topic -> {});
+  }
+
+  /** Otherwise, all nodes would be blocked together, and all sessions would end. */
+  @Test
+  void manyDueTimersFireInSeveralEntries() {
+    ReplicatedStateMachine state = start(StateMachine.IN_MEMORY);
+    state.apply(new Entry(1, 1, EntryType.COMMAND, new byte[501]));
+    state.apply(new Entry(1, 2, EntryType.TIMER, new byte[0]));
+    assertThat(applied).filteredOn(index -> index == 2).hasSize(500);
+    assertThat(state.nextTimer(0)).isEqualTo(state.logTime());
+    state.apply(new Entry(1, 3, EntryType.TIMER, new byte[0]));
+    assertThat(applied).hasSize(502).endsWith(3L);
   }
 
   /** The log of some days can have a million checkpoints. */
