@@ -9,6 +9,7 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestLimits;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,6 +25,7 @@ final class GroupClient {
 
   private static final Duration IDLE_TICK = Duration.ofMillis(250);
 
+  private final Map<String, GroupClient> groups;
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
   private final RequestLimits limits;
@@ -31,6 +33,7 @@ final class GroupClient {
   private boolean isTickScheduled;
 
   GroupClient(String group, ClientGroups client) {
+    groups = client.groups();
     thread = client.thread();
     limits = client.limits().share();
     sessions =
@@ -100,6 +103,10 @@ final class GroupClient {
       String outage = dispatcher.outage(); // watches and locks retry without telling their callers
       dispatcher.onTick();
       sessions.tick();
+      if (groups.size() > 1) { // the connections of a host are limited, and idle groups should rest
+        sessions.closeSharedIfIdle();
+        dispatcher.disconnectIfIdle();
+      }
       if (outage != null) {
         thread.warn("requests have found no leader for 10 s: " + outage);
       }

@@ -32,6 +32,8 @@ import java.util.random.RandomGenerator;
 final class RequestDispatcher implements ResponseReceiver {
   private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final LongSupplier nanoTime;
   private final LeaderConnection leader;
   private final PendingRequests requests = new PendingRequests();
@@ -43,6 +45,7 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The latest time with a leader, without requests, or with a report. */
   private long quietAt;
 
+  private long submittedAt;
   private UUID clusterId;
 
   /** Covers the results that callers have seen. Read by any thread. */
@@ -75,6 +78,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   void submit(PendingRequest request) {
     requests.add(request);
+    submittedAt = nanoTime.getAsLong();
     if (closedBy != null) {
       fail(request, closedBy);
     } else {
@@ -118,6 +122,15 @@ final class RequestDispatcher implements ResponseReceiver {
     }
     quietAt = now;
     return isSearching ? leader.lastError() : null;
+  }
+
+  /** Closes the connection after 10 seconds without a request. The next request connects again. */
+  void disconnectIfIdle() {
+    if (leader.isReady()
+        && requests.isEmpty()
+        && nanoTime.getAsLong() - submittedAt >= IDLE_NANOS) {
+      leader.disconnect("no node could be reached since the connection was idle");
+    }
   }
 
   ReadToken token() {

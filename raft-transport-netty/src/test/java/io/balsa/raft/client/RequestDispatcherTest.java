@@ -283,6 +283,50 @@ class RequestDispatcherTest {
     assertThat(warnings).singleElement().asString().contains("Too many open files");
   }
 
+  /** A gateway would otherwise reach the limit of the connections of a host after some days. */
+  @Test
+  void clientOfSeveralGroupsReleasesTheSessionAndTheConnectionOfAnIdleGroup() {
+    RaftClient other = client.group("other");
+    add(other.propose(new byte[] {1}));
+    connect("a");
+    respond(new ClientResponse.Opened(7));
+    respond(new ClientResponse.Executed(5, new byte[0]));
+    assertThat(idleForSeconds(55)).noneMatch(ClientRequest.CloseSession.class::isInstance);
+    assertThat(idleForSeconds(25)).last().isInstanceOf(ClientRequest.CloseSession.class);
+    assertThat(connector.disconnects).isEqualTo(connector.connects.size());
+
+    add(other.propose(new byte[] {1}));
+    connect("a");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void clientOfOneGroupKeepsItsSessionAndItsConnection() {
+    openSessionAndPropose();
+    respond(new ClientResponse.Executed(5, new byte[0]));
+    assertThat(idleForSeconds(100)).noneMatch(ClientRequest.CloseSession.class::isInstance);
+    assertThat(connector.disconnects).isZero();
+  }
+
+  /** Lets node a respond to all requests, and returns them. */
+  private List<ClientRequest> idleForSeconds(int seconds) {
+    List<ClientRequest> requests = new ArrayList<>();
+    for (int i = 0; i < seconds; i++) {
+      int connects = connector.connects.size();
+      advance(Duration.ofSeconds(1));
+      while (connector.connects.size() > connects++) {
+        connect("a");
+      }
+      while (!connector.sent.isEmpty()) {
+        ClientRequest next = connector.sent.peek().request();
+        requests.add(next);
+        respond(
+            next instanceof ClientRequest.Status ? status("a", "a") : new ClientResponse.Done());
+      }
+    }
+    return requests;
+  }
+
   @Test
   void findsTheLeaderAndProposesInASession() {
     propose();
