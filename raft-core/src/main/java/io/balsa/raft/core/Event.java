@@ -88,6 +88,15 @@ public sealed interface Event {
   record PeerIdentified(NodeId peer, UUID incarnation) implements Event {}
 
   /**
+   * A member has told the leader whether its state machine is far behind its log. Such a member
+   * ignores TimeoutNow.
+   *
+   * @param peer the member
+   * @param lags whether the state lags
+   */
+  record LagReported(NodeId peer, boolean lags) implements Event {}
+
+  /**
    * The data of a save and of all earlier saves is durable.
    *
    * @param token the token of the {@link Effects.Save}

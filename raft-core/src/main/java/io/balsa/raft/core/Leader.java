@@ -380,6 +380,7 @@ final class Leader extends RoleState {
     if (p != null) {
       p.disconnected();
     }
+    transfer.onDisconnected(peer);
   }
 
   // ---- commit
@@ -598,14 +599,31 @@ final class Leader extends RoleState {
     return transfer.isUnderWay() || !raft.configuration().isVoter(raft.self());
   }
 
-  /** Returns the active voter with the longest log other than this node, or null. */
+  @Override
+  void onLagReported(NodeId peer, boolean lags) {
+    Progress p = progress.get(peer);
+    if (p != null) {
+      p.setLags(lags);
+    }
+  }
+
+  boolean lags(NodeId id) {
+    Progress p = progress.get(id);
+    return p != null && p.lags();
+  }
+
+  /**
+   * Returns the active voter with the longest log other than this node, or null. Voters whose state
+   * lags come last.
+   */
   NodeId bestVoter() {
     NodeId best = null;
     for (Member m : raft.votersInTurn()) {
       NodeId id = m.id();
       if (!id.equals(raft.self())
           && isActive(id)
-          && (best == null || matchOf(id) > matchOf(best))) {
+          && (best == null
+              || (lags(id) == lags(best) ? matchOf(id) > matchOf(best) : lags(best)))) {
         best = id;
       }
     }

@@ -90,15 +90,15 @@ final class LeadershipTransfer {
     Member best = raft.options.isInHost() ? null : own;
     for (Member m : raft.votersInTurn()) {
       boolean isBetter = best == null || m.priority() > best.priority();
-      if (isBetter && (m.equals(own) || isNear(m.id()))) {
+      if (isBetter && (m.equals(own) || canTakeOver(m.id()))) {
         best = m;
       }
     }
     return best == null ? raft.self() : best.id();
   }
 
-  private boolean isNear(NodeId voter) {
-    return leader.isActive(voter) && leader.matchOf(voter) >= requiredIndex;
+  private boolean canTakeOver(NodeId voter) {
+    return leader.isActive(voter) && !leader.lags(voter) && leader.matchOf(voter) >= requiredIndex;
   }
 
   private String objection(NodeId chosen) {
@@ -138,9 +138,16 @@ final class LeadershipTransfer {
     if (!isVoter(target)) {
       fail(target + " is no longer a voter");
     } else if (leader.now() - since >= raft.options.electionTicks()) {
-      fail(target + " did not take over within an election timeout");
+      String cause = leader.lags(target) ? ", because its state lags: wait until it is ready" : "";
+      fail(target + " did not take over within an election timeout" + cause);
     } else if (timeoutNowSent && leader.now() % raft.options.heartbeatTicks() == 0) {
       raft.output.send(target, new Message.TimeoutNow(term));
+    }
+  }
+
+  void onDisconnected(NodeId peer) {
+    if (peer.equals(target)) {
+      fail("the leader has lost its connection to " + target);
     }
   }
 

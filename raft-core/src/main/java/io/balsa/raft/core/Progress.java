@@ -34,6 +34,7 @@ final class Progress {
   private long progressedAt;
   private long ackedAt = NEVER;
   private boolean isDisconnected;
+  private boolean lags;
   private long timeout;
   private int tailRepetitions;
 
@@ -82,6 +83,15 @@ final class Progress {
    */
   boolean isActive(long now, long timeout) {
     return hasAcknowledged() && !isDisconnected && now - ackedAt < timeout;
+  }
+
+  /** Returns whether the state of the follower is so far behind its log that it should not lead. */
+  boolean lags() {
+    return lags;
+  }
+
+  void setLags(boolean reported) {
+    lags = reported;
   }
 
   boolean hasRoom() {

@@ -162,6 +162,8 @@ public final class Raft implements RaftView {
       boolean again = knownIncarnations.put(e.peer(), e.incarnation()) != null;
       role.onPeerIdentified(e.peer(), again);
       acknowledgements.onPeerIdentified(e.peer());
+    } else if (event instanceof Event.LagReported e) {
+      role.onLagReported(e.peer(), e.lags());
     } else {
       throw new AssertionError("unhandled " + event);
     }

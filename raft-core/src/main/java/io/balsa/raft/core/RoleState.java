@@ -63,6 +63,8 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
     return false;
   }
 
+  void onLagReported(NodeId peer, boolean lags) {}
+
   void onAccepted(NodeId from, Message.AppendEntriesAccepted m) {}
 
   void onRejected(NodeId from, Message.AppendEntriesRejected m) {}

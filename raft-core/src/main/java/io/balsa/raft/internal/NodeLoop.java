@@ -382,6 +382,7 @@ public final class NodeLoop {
       requests.onForwarded(from, m.id(), m.operation(), log);
     } else if (packet instanceof Packet.ReplicaReport m) {
       replicas.onReport(from, m);
+      log.step(new Event.LagReported(from, m.lags()));
     } else if (packet instanceof Packet.Rest m) {
       rest.receive(from, m, log);
     } else {

@@ -212,6 +212,13 @@ final class OpenLog extends LogState {
         || snapshot != null && applier.appliedIndex() < snapshot.index();
   }
 
+  /**
+   * Returns the lag for the report to the leader. Right after a start, the node may not know it.
+   */
+  boolean mayLag() {
+    return !readiness.hasBeenReady() || lags(1);
+  }
+
   /** Returns whether the state has been behind, or blocked, for a number of election timeouts. */
   boolean lags(int timeouts) {
     long ticks = Math.max(readiness.lag(), context.applier().userCode.ticksBlocked());
@@ -311,11 +318,10 @@ final class OpenLog extends LogState {
           .failed(new NotExecutedException("node " + raft.self() + " knows no leader"));
     } else if (request.operation() instanceof Operation.SetVersion operation) {
       replicas.setVersion(this, operation, request.completion());
-    } else if (request.operation() instanceof Operation.TransferLeadership transfer) {
-      replicas.beforeTransfer(this);
-      Operation chosen = transfer.target() == null ? replicas.transferToAnyVoter(raft) : transfer;
-      undecided.execute(new LoopEvent.Execute(chosen, request.completion()));
     } else {
+      if (request.operation() instanceof Operation.TransferLeadership) {
+        replicas.beforeTransfer(this);
+      }
       undecided.execute(request);
     }
   }
@@ -324,7 +330,8 @@ final class OpenLog extends LogState {
   void transferLeadership(long now) {
     if (leads()) {
       // Without another entry, because this node cannot wait until a follower has it.
-      undecided.execute(new LoopEvent.Execute(replicas.transferToAnyVoter(raft), Completion.NONE));
+      undecided.execute(
+          new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));
       perform(now);
     }
   }

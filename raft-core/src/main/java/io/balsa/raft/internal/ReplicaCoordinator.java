@@ -162,7 +162,7 @@ final class ReplicaCoordinator {
     Checkpoint latest = state.results.latest();
     long checkpoint = latest.isComplete() ? latest.index() : 0;
     return new Packet.ReplicaReport(
-        context.settings().version(), checkpoint, latest.hash(), false, snapshots, log.lags(1));
+        context.settings().version(), checkpoint, latest.hash(), false, snapshots, log.mayLag());
   }
 
   /** Returns the members that have reported a divergence to this leader. */
@@ -190,12 +190,6 @@ final class ReplicaCoordinator {
         .max(Comparator.comparingLong(FollowerProgress::matchIndex))
         .map(FollowerProgress::id)
         .orElse(null);
-  }
-
-  /** Returns a transfer that leaves the target to the algorithm, unless a member lags. */
-  Operation transferToAnyVoter(Raft raft) {
-    boolean oneLags = reports.values().stream().anyMatch(Packet.ReplicaReport::lags);
-    return new Operation.TransferLeadership(oneLags ? successor(raft) : null);
   }
 
   // ---- versions

@@ -149,6 +149,18 @@ class LeadershipTransferTest {
   }
 
   @Test
+  void transferEndsWithTheConnectionToItsTarget() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    cluster.partition("n3");
+    long id = cluster.transfer("n1", "n3");
+    cluster.step("n1", new Event.Disconnected(Cluster.id("n2")));
+    assertThat(cluster.refused()).isEmpty();
+    cluster.step("n1", new Event.Disconnected(Cluster.id("n3")));
+    assertRefused(cluster, id, "lost its connection to n3");
+    assertThat(cluster.propose("n1", "a")).isTrue();
+  }
+
+  @Test
   void allowsReadsButNoChangesDuringTransfer() {
     Cluster cluster = cluster("n1", "n2", "n3");
     cluster.partition("n3");

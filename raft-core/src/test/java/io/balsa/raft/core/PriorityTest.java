@@ -69,6 +69,15 @@ class PriorityTest {
   }
 
   @Test
+  void waitsWhileTheStateOfThePreferredVoterLags() {
+    cluster.elect("n1").step("n1", new Event.LagReported(id("n2"), true));
+    cluster.rounds(35 * ET);
+    assertThat(transferCount()).isZero();
+    cluster.step("n1", new Event.LagReported(id("n2"), false));
+    cluster.roundsUntil(2 * ET, () -> cluster.node("n2").leads());
+  }
+
+  @Test
   void requiresUpToDateLogOfPreferredVoter() {
     cluster.partition("n2").elect("n1").propose("n1", "a", "b");
     cluster.stabilize().crash("n1");

@@ -68,7 +68,9 @@ class ReadinessTest {
     assertThat(isReady(10)).as("the leader may be an old one").isFalse();
     readiness.confirmed(10);
     assertThat(isReady(9)).isFalse();
+    assertThat(readiness.hasBeenReady()).isFalse();
     assertThat(isReady(10)).isTrue();
+    assertThat(readiness.hasBeenReady()).isTrue();
     NodeStatus.Health blocked = new NodeStatus.Health(NodeStatus.State.BLOCKED, "blocked");
     assertThat(readiness.check(blocked)).isEqualTo(new NodeStatus.Check(false, "blocked"));
   }

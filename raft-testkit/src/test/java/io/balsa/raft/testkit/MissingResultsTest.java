@@ -291,7 +291,13 @@ class MissingResultsTest {
   void nodeWhoseStateLagsRefusesTheLeadership() {
     RaftNode<?> slow = followerAfter(1);
     long term = leader.status().term();
-    whileStateLags(slow, () -> leader.transferLeadership(slow.status().id().value()), () -> {});
+    List<CompletableFuture<Void>> transfer = new ArrayList<>();
+    whileStateLags(
+        slow, () -> transfer.add(leader.transferLeadership(slow.status().id().value())), () -> {});
+    assertThat(transfer.get(0))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("its state lags");
     assertThat(slow.status().term()).isEqualTo(term);
   }
 

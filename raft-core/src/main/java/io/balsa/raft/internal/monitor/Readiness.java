@@ -32,6 +32,7 @@ public final class Readiness {
 
   private boolean isBehind;
   private long lag;
+  private boolean hasBeenReady;
 
   /** The index that the node must have applied, unknown after a long time without a leader. */
   private long required = UNKNOWN;
@@ -67,6 +68,7 @@ public final class Readiness {
       check = NEW_LEADER;
     } else {
       boolean isReady = applied >= required && lag < raft.electionTicks();
+      hasBeenReady |= isReady;
       check = isReady ? READY : behind(raft, applied);
     }
   }
@@ -74,6 +76,11 @@ public final class Readiness {
   /** Returns the lag at the last tick, in ticks. It grows while this node knows no leader. */
   public long lag() {
     return lag;
+  }
+
+  /** Returns whether this node has had the latest state at least once since its log was opened. */
+  public boolean hasBeenReady() {
+    return hasBeenReady;
   }
 
   /** A quorum has confirmed the commit index of the cluster. */
