@@ -28,7 +28,8 @@ public interface Timers {
    * Schedules a command. The new timer replaces an existing timer with the same name.
    *
    * @param name the name, unique among the timers of the state machine; at most 1,000 characters
-   * @param time the log time; a time in the past means at once, and {@link Instant#MAX} never
+   * @param time the log time; a time in the past counts as the present log time, and {@link
+   *     Instant#MAX} means never
    * @param command the command; must not be changed afterwards
    * @throws IllegalArgumentException if the name is too long
    * @throws UnsupportedOperationException if the state machine keeps its state on disk. A state

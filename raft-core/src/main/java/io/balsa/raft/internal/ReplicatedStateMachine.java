@@ -83,7 +83,7 @@ final class ReplicatedStateMachine {
     this.maxResultBytes = maxResultBytes;
     keptIndex = machine.appliedIndex();
     sessions = new SessionTable(maxResultBytes);
-    timers = new TimerQueue(!isOnDisk());
+    timers = new TimerQueue(!isOnDisk(), () -> instant);
   }
 
   /** Returns the log time of the last applied entry, in milliseconds; thread-safe. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The timers of the state machine, ordered by time and then by name. Used by the apply thread only,
@@ -31,12 +32,14 @@ final class TimerQueue implements Timers {
   record Timer(String name, long time, byte[] command) {}
 
   private final boolean isSupported;
+  private final Supplier<Instant> logTime;
   private final Map<String, Timer> byName = new HashMap<>();
   private final TreeSet<Timer> inOrder =
       new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::name));
   private volatile long nextDue = NEVER;
 
-  TimerQueue(boolean isSupported) {
+  TimerQueue(boolean isSupported, Supplier<Instant> logTime) {
+    this.logTime = logTime;
     this.isSupported = isSupported;
   }
 
@@ -57,7 +60,8 @@ final class TimerQueue implements Timers {
           "a state machine that keeps its state on disk cannot use timers. Store each deadline in"
               + " the state, and compare it with the time of the next command");
     }
-    Instant due = time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
+    // Timers that repeat with a past time would otherwise stay in front of all others.
+    Instant due = time.isBefore(logTime.get()) ? logTime.get() : time;
     add(new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command));
   }
 

@@ -9,7 +9,18 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
-  private final TimerQueue timers = new TimerQueue(true);
+  private Instant now = Instant.EPOCH;
+  private final TimerQueue timers = new TimerQueue(true, () -> now);
+
+  @Test
+  void timersThatRepeatWithAPastTimeDoNotStarveAnother() {
+    timers.schedule("other", Instant.ofEpochMilli(5), new byte[0]);
+    now = Instant.ofEpochMilli(10);
+    for (int i = 0; i < 500; i++) {
+      timers.schedule("retry" + i, Instant.EPOCH, new byte[0]);
+    }
+    assertThat(timers.due(10)).extracting(TimerQueue.Timer::name).startsWith("other");
+  }
 
   private void schedule(String name, long millis) {
     timers.schedule(name, Instant.ofEpochMilli(millis), new byte[1]);

@@ -90,7 +90,7 @@ public final class StateMachineDriver<M extends StateMachine> {
     while (next.isPresent()) {
       Timer timer = next.get();
       timers.remove(timer.name);
-      time = timer.time.isAfter(time) ? timer.time : time;
+      time = timer.time;
       execute(0, timer.command);
       next = nextTimer(end);
     }
@@ -126,7 +126,8 @@ public final class StateMachineDriver<M extends StateMachine> {
   private final class DriverTimers implements Timers {
     @Override
     public void schedule(String name, Instant time, byte[] command) {
-      timers.put(name, new Timer(name, time, command));
+      Instant now = StateMachineDriver.this.time;
+      timers.put(name, new Timer(name, time.isBefore(now) ? now : time, command));
     }
 
     @Override
