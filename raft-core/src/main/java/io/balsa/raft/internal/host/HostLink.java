@@ -27,6 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -93,6 +95,11 @@ public final class HostLink implements Transport.Receiver {
 
   /** The processes of the connected hosts, each with a number of its own. */
   private final Map<NodeId, UUID> processes = new TreeMap<>();
+
+  /**
+   * For each host, the closed groups of which it does not know yet. Changed also without the lock.
+   */
+  private final Map<NodeId, Set<String>> unreported = new ConcurrentSkipListMap<>();
 
   private final Map<NodeId, Member> hosts = new TreeMap<>();
   private int addressTicks;
@@ -166,7 +173,9 @@ public final class HostLink implements Transport.Receiver {
       others.addAll(receivers);
       others.forEach(host -> due.put(host, due(host, now)));
       changed.clear();
+      unreported.entrySet().removeIf(e -> e.getValue().isEmpty() || !hosts.containsKey(e.getKey()));
     }
+    reportClosedGroups();
     receivers.forEach(host -> link.send(host, new Packet.HostedGroups(List.of())));
     due.forEach(
         (host, identities) -> {
@@ -174,6 +183,19 @@ public final class HostLink implements Transport.Receiver {
             dueSoon(host, now + RETRY_NANOS);
           }
         });
+  }
+
+  /** Followers at rest wake only by this report, so it is repeated until the transport takes it. */
+  void reportClosedGroups() {
+    for (Map.Entry<NodeId, Set<String>> host : unreported.entrySet()) {
+      for (String group : host.getValue()) {
+        if (!present(
+            host.getKey(), List.of(new Packet.HostedGroup(group, null, null, false, null)))) {
+          break;
+        }
+        host.getValue().remove(group);
+      }
+    }
   }
 
   /** Returns the identities to present now. They are checked again, because any can be lost. */
@@ -196,7 +218,7 @@ public final class HostLink implements Transport.Receiver {
   }
 
   /** Sends identities to a host. Returns false if some of them were certainly dropped. */
-  boolean present(NodeId to, List<Packet.HostedGroup> identities) {
+  private boolean present(NodeId to, List<Packet.HostedGroup> identities) {
     boolean isSent = true;
     for (int i = 0; i < identities.size() && isSent; i += MAX_IDENTITIES) {
       int end = Math.min(identities.size(), i + MAX_IDENTITIES);
@@ -274,6 +296,10 @@ public final class HostLink implements Transport.Receiver {
 
   /** Called under the lock. */
   void onClosed(SharedLink group) {
+    for (NodeId host : group.remotes.keySet()) {
+      unreported.putIfAbsent(host, new ConcurrentSkipListSet<>());
+      unreported.get(host).add(group.group());
+    }
     groups.remove(group.group(), group);
     changed.remove(group);
   }

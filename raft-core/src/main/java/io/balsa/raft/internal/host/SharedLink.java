@@ -14,10 +14,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * The link of one group on the connections that all groups of a host share.
@@ -40,9 +38,6 @@ final class SharedLink implements Transport.Link {
 
   /** Carries the requests of clients, and no packets. */
   private final Transport.Link clients;
-
-  /** The nodes that do not know yet that this link is closed. */
-  private final Set<NodeId> uninformed = new CopyOnWriteArraySet<>();
 
   private HandshakeIdentity self;
   private boolean closed;
@@ -189,25 +184,18 @@ final class SharedLink implements Transport.Link {
     clients.close();
   }
 
-  /** Can be repeated after an error in any step, and needs no class that is not loaded yet. */
+  /** Can be repeated after an error in any step. */
   private void leave() {
     synchronized (host) {
       closed = true;
       host.onClosed(this);
       for (RemoteNode remote : remotes.values()) {
-        if (remote.sent != null) {
-          uninformed.add(remote.id);
-        }
         host.removeChannel(remote);
       }
       peers = Map.of();
       remotes = new TreeMap<>();
     }
-    Packet.HostedGroup end = new Packet.HostedGroup(group, null, null, false, null);
-    for (NodeId to : uninformed) {
-      host.present(to, List.of(end));
-      uninformed.remove(to);
-    }
+    host.reportClosedGroups();
   }
 
   // ---- called by the host

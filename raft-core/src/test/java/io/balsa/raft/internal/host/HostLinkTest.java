@@ -23,6 +23,8 @@ class HostLinkTest {
   /** Its link waits until its thread has reported an event, like that of a real transport. */
   private static class BusyTransport implements Transport {
     List<Member> peers = List.of();
+    boolean hasRoom;
+    final List<Packet.HostedGroup> sent = new ArrayList<>();
 
     @Override
     public Link join(
@@ -38,7 +40,10 @@ class HostLinkTest {
 
         @Override
         public boolean send(NodeId to, Packet packet) {
-          return false;
+          if (hasRoom) {
+            sent.addAll(((Packet.HostedGroups) packet).groups());
+          }
+          return hasRoom;
         }
 
         @Override
@@ -99,6 +104,23 @@ class HostLinkTest {
     second.close();
     passTime(host);
     assertThat(transport.peers).isEmpty();
+  }
+
+  /** The other host may have missed the loss of the connection, and its followers rest on. */
+  @Test
+  void reportsAClosedGroupOnceAlsoAfterASilenceAndACongestion() throws Exception {
+    BusyTransport transport = new BusyTransport();
+    HostLink host = new HostLink(SELF, transport, Environment.system(), List::of);
+    Transport.Link first = joinBesideOtherHost(host, "first");
+    joinBesideOtherHost(host, "second");
+    host.disconnected(new NodeId("h2"));
+
+    first.close();
+    host.tick(0);
+    transport.hasRoom = true;
+    passTime(host);
+    assertThat(transport.sent)
+        .containsOnlyOnce(new Packet.HostedGroup("first", null, null, false, null));
   }
 
   private static void passTime(HostLink host) {
