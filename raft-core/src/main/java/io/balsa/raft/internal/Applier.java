@@ -9,6 +9,7 @@ import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
 import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.LogStore;
@@ -290,6 +291,9 @@ final class Applier {
     if (response != null) {
       doneIndex = entry.index();
       lastApplied = entry;
+      if (entry.type() == EntryType.TIMER && state.hasOverdueTimers()) {
+        loop.put(new LoopEvent.TimersLeft());
+      }
     }
     if (waiting != null && response != null) {
       boolean isOwn = waiting.future != null;

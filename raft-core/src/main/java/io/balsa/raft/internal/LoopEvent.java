@@ -124,6 +124,9 @@ sealed interface LoopEvent {
    */
   record Drain(CompletableFuture<Void> drained) implements LoopEvent {}
 
+  /** A timer entry has left due timers, so the next one should not wait for a tick. */
+  record TimersLeft() implements LoopEvent {}
+
   /** Ends the rest of the node, and has no other effect. */
   record Wake() implements LoopEvent {}
 

@@ -132,6 +132,8 @@ final class OpenLog extends LogState {
       snapshotScheduler.takeSnapshot(request);
     } else if (event instanceof LoopEvent.ReadSnapshot request) {
       snapshotScheduler.serve(request);
+    } else if (event instanceof LoopEvent.TimersLeft) {
+      replicas.appendTimer(this);
     } else if (event instanceof LoopEvent.LogEvent m && m.log() == store) {
       return handle(m, now);
     }

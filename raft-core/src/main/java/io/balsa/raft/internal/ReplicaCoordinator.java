@@ -106,7 +106,7 @@ final class ReplicaCoordinator {
   }
 
   /** Appends a timer entry when a session expires or a timer of the state machine is due. */
-  private void appendTimer(OpenLog log) {
+  void appendTimer(OpenLog log) {
     if (log.leads() && log.raft.term() == term && hasApplied() && log.millisToTimer() <= 0) {
       append(log, EntryType.TIMER, NOTHING, Completion.NONE);
     }

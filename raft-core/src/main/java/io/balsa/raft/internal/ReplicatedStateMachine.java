@@ -186,6 +186,10 @@ final class ReplicatedStateMachine {
     machine.batchApplied(lastIndex);
   }
 
+  boolean hasOverdueTimers() {
+    return timers.nextDue() < logTime;
+  }
+
   private void fireTimers(long index) {
     for (TimerQueue.Timer timer : timers.due(logTime)) {
       if (timers.take(timer) && index > keptIndex) {

@@ -167,6 +167,29 @@ class IdleGroupsTest {
     assertThat(leader("g0")).isNotNull().isNotEqualTo(hostWithoutClasses);
   }
 
+  /** With one entry at each tick, periodic timers would fall behind without a limit. */
+  @Test
+  void manyDueTimersDoNotWaitForTicks() throws IOException {
+    int[] fired = new int[1];
+    for (RaftHost host : hosts.values()) {
+      Counter counter =
+          new Counter() {
+            @Override
+            public byte[] apply(CommandContext context, byte[] command) {
+              for (int i = 0; i < command.length; i++) {
+                context.timers().schedule("t" + i, context.time(), new byte[0]);
+              }
+              fired[0] += command.length == 0 ? 1 : 0;
+              return null;
+            }
+          };
+      host.group("timers", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
+    }
+    turns.runUntil(node("h1", "timers").propose(new byte[10_000])::isDone);
+    runFor(0.8);
+    assertThat(fired[0]).isEqualTo(3 * 10_000);
+  }
+
   @Test
   void operationEndsSoonAfterItsResponseIsLost() {
     String follower = leader("g0").equals("h1") ? "h2" : "h1";
