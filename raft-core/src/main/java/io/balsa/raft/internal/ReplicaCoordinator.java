@@ -61,6 +61,9 @@ final class ReplicaCoordinator {
   /** The index up to which this node must apply its log before it appends another entry. */
   private long appendedIndex;
 
+  /** The latest timer entry. Only the next one waits for it, because there may always be one. */
+  private long timerIndex;
+
   /** The end of the log when this node first knew the leader of the term. */
   private long inheritedIndex;
 
@@ -107,7 +110,11 @@ final class ReplicaCoordinator {
 
   /** Appends a timer entry when a session expires or a timer of the state machine is due. */
   void appendTimer(OpenLog log) {
-    if (log.leads() && log.raft.term() == term && hasApplied() && log.millisToTimer() <= 0) {
+    if (log.leads()
+        && log.raft.term() == term
+        && hasApplied()
+        && context.applier().appliedIndex() >= timerIndex
+        && log.millisToTimer() <= 0) {
       append(log, EntryType.TIMER, NOTHING, Completion.NONE);
     }
   }
@@ -139,6 +146,7 @@ final class ReplicaCoordinator {
       term = raft.term();
       inheritedIndex = raft.lastIndex();
       appendedIndex = inheritedIndex;
+      timerIndex = 0;
       completeAt = now + 2 * period;
     }
     nextAt = now + period;
@@ -356,7 +364,11 @@ final class ReplicaCoordinator {
       proposal.failed(new NotExecutedException("the leader is transferring its leadership"));
       return false;
     }
-    appendedIndex = log.raft.lastIndex();
+    if (type == EntryType.TIMER) {
+      timerIndex = log.raft.lastIndex();
+    } else {
+      appendedIndex = log.raft.lastIndex();
+    }
     return true;
   }
 }

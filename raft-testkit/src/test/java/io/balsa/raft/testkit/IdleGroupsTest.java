@@ -190,6 +190,28 @@ class IdleGroupsTest {
     assertThat(fired[0]).isEqualTo(3 * 10_000);
   }
 
+  /** A timer entry follows at each tick, and checkpoints must not wait for a pause in them. */
+  @Test
+  void frequentTimersDoNotHideADivergence() throws IOException {
+    for (String id : IDS) {
+      Counter counter =
+          new Counter() {
+            @Override
+            public byte[] apply(CommandContext context, byte[] command) {
+              context.timers().schedule("again", context.time().plusMillis(1), new byte[0]);
+              boolean isWrong = id.equals("h3") && command.length == 2;
+              return TestCluster.bytes(isWrong ? 1 : 0);
+            }
+          };
+      hosts.get(id).group("timers", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
+    }
+    turns.runUntil(node("h1", "timers").propose(new byte[1])::isDone);
+    runFor(3);
+    node("h1", "timers").propose(new byte[2]);
+    runFor(5);
+    assertThat(node("h3", "timers").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
+  }
+
   @Test
   void operationEndsSoonAfterItsResponseIsLost() {
     String follower = leader("g0").equals("h1") ? "h2" : "h1";
