@@ -1,11 +1,13 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
@@ -135,7 +137,7 @@ final class LogWriter {
       attempt(() -> store.discard(last));
     }
     if (!failed && inspects) {
-      attempt(() -> disk.inspect(store));
+      attempt(this::inspect);
     }
     if (saves.isEmpty()) {
       sync(saves, startedAt);
@@ -144,6 +146,22 @@ final class LogWriter {
     }
     if (!queue.isEmpty()) {
       tasks.wakeReader();
+    }
+  }
+
+  /** Also looks for the latest snapshot, without which the node could not start again. */
+  private void inspect() throws IOException {
+    disk.inspect(store);
+    SnapshotMetadata latest = store.snapshots().latest();
+    if (latest == null) {
+      return;
+    }
+    try {
+      store.snapshots().read(latest.id(), Math.max(0, latest.bytes() - 1), 1);
+    } catch (CorruptDataException e) {
+      loop.put(new LoopEvent.SnapshotCorrupt(store, latest, e));
+    } catch (IOException e) { // for example, no file descriptor is left; the log still works
+      events.debug(Kind.SNAPSHOT, "could not check the latest snapshot: " + e);
     }
   }
 

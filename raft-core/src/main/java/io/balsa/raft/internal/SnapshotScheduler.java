@@ -332,6 +332,9 @@ final class SnapshotScheduler {
    * need it.
    */
   void onCorrupt(LoopEvent.SnapshotCorrupt event) {
+    if (event.snapshot().id().equals(corrupt)) {
+      return; // each inspection reports it, until a snapshot succeeds
+    }
     events.error(
         Kind.SNAPSHOT,
         "the latest snapshot on disk is corrupt, so this node takes another snapshot: "

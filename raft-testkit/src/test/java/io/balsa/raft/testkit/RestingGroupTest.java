@@ -22,6 +22,7 @@ import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,24 @@ class RestingGroupTest {
   private void runFor(long seconds) {
     long end = turns.nanoTime() + Duration.ofSeconds(seconds).toNanos();
     turns.runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  /** For example, an operator has freed space. The node could not start again. */
+  @Test
+  void replacesASnapshotThatWasDeleted() throws IOException {
+    turns.runUntil(node.snapshot()::isDone);
+    runFor(10);
+    Files.delete(snapshotFiles().get(0));
+    node.read(state -> 0); // a node at rest looks at its files when it wakes
+    runFor(10);
+    assertThat(snapshotFiles()).hasSize(1);
+    assertThat(node.events()).filteredOn(e -> e.text().contains("file is missing")).hasSize(1);
+  }
+
+  private List<Path> snapshotFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(file -> file.toString().endsWith(".snap")).toList();
+    }
   }
 
   /** Loses the connection to another host, whose node does not belong to the group. */
