@@ -202,7 +202,7 @@ public final class MapWatch implements AutoCloseable {
     if (behind.isEmpty()) {
       listedAt = changes.index();
     }
-    boolean isComplete = changes.entries().isEmpty();
+    boolean isComplete = !MapTable.isFull(changes.entries()); // a further part may never be empty
     Map<String, Long> known =
         isComplete
             ? reported.tailMap(behind, false)

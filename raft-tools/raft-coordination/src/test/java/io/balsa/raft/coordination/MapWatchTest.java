@@ -96,6 +96,27 @@ class MapWatchTest {
     assertThat(copy).isEmpty();
   }
 
+  /** A queue of jobs has a further key after each round trip. */
+  @Test
+  void listingEndsAlthoughAscendingKeysAreAdded() {
+    map.put("job", "v").join();
+    for (int i = 0; i <= ChangeLog.SIZE; i++) {
+      map.put("flag", "old").join();
+    }
+    List<String> reported = new ArrayList<>();
+    map.watch(
+        (key, entry) -> {
+          reported.add(key);
+          if (key.equals("job")) {
+            map.put("flag", "new");
+          }
+          if (key.startsWith("job") && key.length() < 20) {
+            map.put(key + "1", "v");
+          }
+        });
+    assertThat(reported).hasSize(20).startsWith("flag", "job", "flag");
+  }
+
   @Test
   void copyIsEqualAfterRandomChanges() {
     map.put("k0", "v").join();
