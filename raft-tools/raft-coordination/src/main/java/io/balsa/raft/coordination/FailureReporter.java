@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the failures of an action that is repeated. The status of the local node names each of
@@ -24,7 +25,7 @@ final class FailureReporter {
    *
    * @param details only for the log; a change of them is no new problem
    */
-  synchronized void report(String problem, String details, Throwable cause) {
+  synchronized void report(String problem, String details, @Nullable Throwable cause) {
     long now = access.nanoTime();
     if (!problem.equals(logged) || now - loggedAt >= QUIET_NANOS) {
       LOG.error("{}; {}", problem, details, cause);

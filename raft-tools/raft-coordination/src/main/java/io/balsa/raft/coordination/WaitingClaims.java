@@ -13,6 +13,7 @@ import java.util.Map;
 final class WaitingClaims {
   private final ClusterAccess access;
   private final Duration period;
+  private final FailureReporter reporter;
   private final Map<Long, Runnable> withdrawals = new HashMap<>();
   private boolean isCheckScheduled;
   private boolean wasBehind;
@@ -26,6 +27,7 @@ final class WaitingClaims {
   WaitingClaims(ClusterAccess access, Duration period) {
     this.access = access;
     this.period = period;
+    reporter = new FailureReporter(access);
   }
 
   synchronized void add(long claim, Runnable withdrawal) {
@@ -39,8 +41,19 @@ final class WaitingClaims {
 
   private void scheduleCheck() {
     if (!isCheckScheduled && !withdrawals.isEmpty()) {
-      access.schedule(period, () -> claimsToWithdraw().forEach(Runnable::run));
+      access.schedule(period, this::check);
       isCheckScheduled = true;
+    }
+  }
+
+  private void check() {
+    List<Runnable> due = claimsToWithdraw();
+    due.forEach(Runnable::run);
+    if (!due.isEmpty()) {
+      reporter.report(
+          "requests for locks have lost their places in the queues, because this node is behind",
+          "check whether commands or queries take too long",
+          null);
     }
   }
 

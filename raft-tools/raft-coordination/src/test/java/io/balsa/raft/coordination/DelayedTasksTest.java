@@ -124,9 +124,15 @@ class DelayedTasksTest {
   @Test
   void claimsAreWithdrawnAlsoAfterErrors() {
     List<Runnable> checks = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     ClusterAccess access =
         new NoCluster() {
           private int calls;
+
+          @Override
+          public void report(String problem) {
+            problems.add(problem);
+          }
 
           @Override
           public boolean isUpToDate() {
@@ -161,5 +167,6 @@ class DelayedTasksTest {
     assertThatThrownBy(checks.get(2)::run).isInstanceOf(OutOfMemoryError.class);
     checks.get(3).run();
     assertThat(withdrawn).containsExactly(1L, 1L, 2L);
+    assertThat(problems).singleElement().asString().contains("have lost their places");
   }
 }
