@@ -127,7 +127,8 @@ final class OtherGroups {
       return;
     }
     cluster.timeline().after(random.nextLong(2 * LONGEST_PAUSE), this::replaceFirst);
-    if (!cluster.hosts().stream().allMatch(SimulatedHost::isStable)
+    // A host with a corrupt file may not start again, and the new group needs all members.
+    if (!cluster.hosts().stream().allMatch(host -> host.isStable() && !host.isCorrupt())
         || members(0).stream().anyMatch(member -> member.node().status().commitIndex() == 0)) {
       return;
     }
