@@ -173,6 +173,11 @@ public final class MapWorkload
   }
 
   @Override
+  public boolean isReadOnly(Request request) {
+    return request.action == Action.GET;
+  }
+
+  @Override
   public Object key(Request request) {
     return request.key;
   }
