@@ -285,6 +285,10 @@ final class LogAppender implements Closeable {
     }
   }
 
+  Path file(long number) {
+    return directory.resolve(WalFormat.fileName(number));
+  }
+
   /** Returns the number of the oldest segment. */
   long oldest() {
     return oldest;
@@ -303,10 +307,6 @@ final class LogAppender implements Closeable {
   /** Returns the size of the log without the free space in its last segment. */
   long bytes() {
     return (segments() - 1) * preallocator.size() + end;
-  }
-
-  private Path file(long number) {
-    return directory.resolve(WalFormat.fileName(number));
   }
 
   /** Syncs all records, and a mark that confirms it. */

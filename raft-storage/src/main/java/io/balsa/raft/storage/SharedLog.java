@@ -13,6 +13,7 @@ import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -87,6 +88,9 @@ final class SharedLog implements Closeable {
   private volatile boolean isWorking;
 
   private volatile long stepAt;
+
+  /** The warning about an older segment that somebody has removed, or an empty string. */
+  private volatile String missingSegment = "";
 
   private volatile Throwable failure;
   private volatile boolean closed;
@@ -403,7 +407,24 @@ final class SharedLog implements Closeable {
     if (++roundsUnchecked == CHECK_ROUNDS) {
       roundsUnchecked = 0;
       exclusively("find the log", appender::checkExists);
+      String found = findMissingSegment();
+      if (!found.isEmpty() && missingSegment.isEmpty()) {
+        LOG.error("{}", found);
+      }
+      missingSegment = found;
     }
+  }
+
+  /** Needs no lock for the files, because only this thread removes segments. */
+  private String findMissingSegment() {
+    long present = locked(appender::segment);
+    for (long number = appender.oldest(); number < present; number++) {
+      if (Files.notExists(appender.file(number))) {
+        return (appender.file(number) + " is missing, so this node could not start again.")
+            + " Take a backup now. Then restart the node with an empty directory";
+      }
+    }
+    return "";
   }
 
   private boolean needsList() {
@@ -496,13 +517,16 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Returns a warning if old segments stay, or if the disk cannot store the next one. */
+  /**
+   * Returns a warning if old segments stay or are missing, or if the disk cannot store the next
+   * one.
+   */
   String warning() {
     if (isWorking && environment.nanoTime() - stepAt > STALL_NANOS) {
       return "the removal or preparation of a log file has not ended for 15 s, so the log grows."
           + " Check the disk";
     }
-    return disk.warning(preallocator.hasNext());
+    return missingSegment.isEmpty() ? disk.warning(preallocator.hasNext()) : missingSegment;
   }
 
   /**

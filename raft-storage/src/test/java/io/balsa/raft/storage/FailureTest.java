@@ -166,10 +166,40 @@ class FailureTest {
     LogStore log = fixture.openInTerm100();
     Files.delete(fixture.segment(1));
     assertThat(log.hasFailed()).isFalse();
+    checkFiles(log);
+    assertThat(log.hasFailed()).isTrue();
+  }
+
+  /** The node goes on, because its memory may have the last copy of the state. */
+  @Test
+  void warnsOfARemovedOlderSegmentWhileItIsNeeded() throws IOException {
+    LogStore log = fixture.openInTerm100();
+    for (int i = 1; i <= 30; i++) {
+      log.append(List.of(entry(i, 1, 500)), 0);
+    }
+    log.sync();
+    checkFiles(log);
+    assertThat(log.warning()).isEmpty();
+
+    Files.delete(fixture.segment(2));
+    checkFiles(log);
+    assertThat(log.warning()).contains(fixture.segment(2) + " is missing");
+
+    Configuration members = Configuration.of(List.of(Member.parse("n1=host:1")));
+    try (SnapshotStore.Writer image =
+        log.snapshots().create(new UUID(1, 1), new LogPosition(1, 30), 0, members)) {
+      image.publish();
+    }
+    log.discard(30);
+    checkFiles(log);
+    assertThat(log.warning()).isEmpty();
+    assertThat(fixture.open().recovered().hardState().term()).isEqualTo(100);
+  }
+
+  private static void checkFiles(LogStore log) {
     for (int i = 0; i < 100; i++) {
       ((GroupLogStore) log).log.idle();
     }
-    assertThat(log.hasFailed()).isTrue();
   }
 
   /** An operator may have restored an old copy. A restart would find that copy. */
