@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.SnapshotWriter;
@@ -157,6 +158,16 @@ class SnapshotSchedulerTest {
             .toList();
     applier.apply(entries, null);
     applier.poll();
+  }
+
+  /** Each inspection of the disk reports the snapshot until another one replaces it. */
+  @Test
+  void logsACorruptSnapshotOnce() {
+    for (String detail : List.of("first", "second")) { // the history would merge equal texts
+      CorruptDataException cause = new CorruptDataException("1.snap", 0, 20, detail);
+      snapshotScheduler.onCorrupt(new LoopEvent.SnapshotCorrupt(null, MARK, cause));
+    }
+    assertThat(events.latest()).filteredOn(e -> e.text().contains("is corrupt")).hasSize(1);
   }
 
   /** A follower requests consecutive pieces, or the same piece repeatedly if the size is 0. */
