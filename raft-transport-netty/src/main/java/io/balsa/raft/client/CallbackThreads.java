@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Completes the futures of callers, so that the connection never waits for their callbacks.
@@ -33,16 +34,29 @@ final class CallbackThreads implements Executor {
 
   private final BlockingDeque<Runnable> waiting = new LinkedBlockingDeque<>();
 
-  /** The number of completed futures at the last check. Confined to the reactor. */
+  private final Consumer<String> warn;
+
+  // The following fields are confined to the reactor.
+
+  /** The number of completed futures at the last check. */
   private long completedBefore;
 
-  /** The number of checks in a row with a blocked thread. Confined to the reactor. */
+  /** The number of checks in a row with a blocked thread. */
   private long blockedChecks;
 
-  /** Whether the latest start of a thread has failed. Confined to the reactor. */
-  private boolean lacksThreads;
+  /** The number of completed futures that ends the queue of an earlier check. */
+  private long awaited;
 
-  CallbackThreads(Reactor reactor, ThreadFactory factory) {
+  /** The number of checks since that check. */
+  private long checksAwaited;
+
+  /**
+   * Starts the first thread.
+   *
+   * @param warn logs a problem, and does so rarely if the problem repeats
+   */
+  CallbackThreads(Reactor reactor, ThreadFactory factory, Consumer<String> warn) {
+    this.warn = warn;
     threads =
         new ThreadPoolExecutor(
             1,
@@ -63,8 +77,8 @@ final class CallbackThreads implements Executor {
         threads.getActiveCount() > 0 && (completed == completedBefore || threads.getPoolSize() > 1);
     blockedChecks = isBlocked ? blockedChecks + 1 : 0;
     if (blockedChecks == CHECKS_UNTIL_WARNING) {
-      LOG.warn(
-          "client: callbacks or listeners have blocked a thread balsa-client-callbacks for 10 s; run long tasks on another executor");
+      warn.accept(
+          "callbacks or listeners have blocked a thread balsa-client-callbacks for 10 s; run long tasks on another executor");
     }
     if (threads.getQueue().isEmpty()) {
       threads.setCorePoolSize(1);
@@ -73,6 +87,17 @@ final class CallbackThreads implements Executor {
       addThreads();
     }
     completedBefore = completed;
+    checkBacklog(completed);
+  }
+
+  private void checkBacklog(long completed) {
+    if (completed >= awaited) {
+      awaited = completed + waiting.size();
+      checksAwaited = 0;
+    } else if (++checksAwaited == CHECKS_UNTIL_WARNING) {
+      warn.accept(
+          "callbacks take more time than one thread has, so futures, watches and locks are more than 10 s late; run long tasks on another executor");
+    }
   }
 
   private void addThreads() {
@@ -80,14 +105,10 @@ final class CallbackThreads implements Executor {
       threads.setMaximumPoolSize(MAX_THREADS);
       threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
       threads.prestartCoreThread(); // if an earlier start has failed
-      lacksThreads = false;
     } catch (OutOfMemoryError e) {
-      if (!lacksThreads) {
-        LOG.warn(
-            "client: callbacks block all threads, and no other thread can start, so futures complete late: {}",
-            e.toString());
-      }
-      lacksThreads = true;
+      warn.accept(
+          "callbacks block all threads, and no other thread can start, so futures complete late: "
+              + e);
     }
   }
 

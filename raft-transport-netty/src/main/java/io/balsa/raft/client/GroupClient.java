@@ -108,7 +108,7 @@ final class GroupClient {
         dispatcher.disconnectIfIdle();
       }
       if (outage != null) {
-        thread.warn("requests have found no leader for 10 s: " + outage);
+        thread.warn(outage);
       }
     } finally {
       scheduleTick();

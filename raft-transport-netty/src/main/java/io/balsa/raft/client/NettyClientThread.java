@@ -21,10 +21,17 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   NettyClientThread(Reactor reactor) {
+    this(reactor, new RateLimitedLog(LOG, System::nanoTime, "client"));
+  }
+
+  private NettyClientThread(Reactor reactor, RateLimitedLog log) {
     this(
         reactor,
-        new CallbackThreads(reactor, DaemonThreads.named("balsa-client-callbacks")),
-        new RateLimitedLog(LOG, System::nanoTime, "client"));
+        new CallbackThreads(
+            reactor,
+            DaemonThreads.named("balsa-client-callbacks"),
+            problem -> log.warn("{}", problem)),
+        log);
     reactor.whenEnded(
         () -> {
           if (!reactor.isClosed()) {

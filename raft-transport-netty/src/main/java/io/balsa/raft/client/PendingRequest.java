@@ -12,6 +12,9 @@ final class PendingRequest {
       ((Comparator<PendingRequest>) (a, b) -> Long.signum(a.deadline - b.deadline))
           .thenComparingLong(r -> r.number);
 
+  /** With less time, a node may not run a repeated query at all, and would report a timeout. */
+  private static final long MIN_WAIT_MILLIS = 1000;
+
   final ClientRequest request;
   final long deadline;
   final CompletableFuture<ClientResponse> response = new CompletableFuture<>();
@@ -24,6 +27,12 @@ final class PendingRequest {
 
   /** Whether a node has refused the request. Changes only while the request is not queued. */
   boolean wasRefused;
+
+  /** The number of connections that have ended with this request since its latest response. */
+  int lostConnections;
+
+  /** Whether a node has held this waiting query for its time, without a result. */
+  boolean hasWaited;
 
   /** Whether a node may have executed this command. */
   private boolean maybeExecuted;
@@ -59,7 +68,8 @@ final class PendingRequest {
     if (request instanceof ClientRequest.Read read
         && read.consistency() instanceof ClientRequest.Awaited awaited) {
       long rest = Math.max(0, deadline - now) / 1_000_000 + 1;
-      return new ClientRequest.Read(read.query(), new ClientRequest.Awaited(awaited.topic(), rest));
+      long wait = hasWaited ? Math.max(rest, MIN_WAIT_MILLIS) : rest;
+      return new ClientRequest.Read(read.query(), new ClientRequest.Awaited(awaited.topic(), wait));
     }
     return request;
   }

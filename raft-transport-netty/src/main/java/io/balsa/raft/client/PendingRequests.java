@@ -18,10 +18,14 @@ final class PendingRequests {
 
   private final TreeSet<PendingRequest> all = new TreeSet<>(PendingRequest.BY_DEADLINE);
 
-  /** On a slow connection, the requests with the earliest deadlines are sent first. */
+  /**
+   * On a slow connection, the requests with the earliest deadlines are sent first. Waiting queries
+   * precede them, because their late deadlines do not mean that they can be late.
+   */
   private final TreeSet<PendingRequest> queue =
       new TreeSet<>(
           Comparator.comparing((PendingRequest request) -> !request.isUrgent())
+              .thenComparing(request -> !request.waits())
               .thenComparing(PendingRequest.BY_DEADLINE));
 
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
@@ -70,10 +74,12 @@ final class PendingRequests {
    * @return the request, or null if none can be sent now
    */
   PendingRequest poll(boolean onlyUrgent) {
-    boolean isFull = inFlight.size() - waitingInFlight >= MAX_IN_FLIGHT;
-    return queue.isEmpty() || (onlyUrgent || isFull) && !queue.first().isUrgent()
-        ? null
-        : queue.pollFirst();
+    if (queue.isEmpty()) {
+      return null;
+    }
+    PendingRequest next = queue.first();
+    boolean hasRoom = next.waits() || inFlight.size() - waitingInFlight < MAX_IN_FLIGHT;
+    return next.isUrgent() || !onlyUrgent && hasRoom ? queue.pollFirst() : null;
   }
 
   void sent(PendingRequest request, long messageId) {
@@ -92,13 +98,20 @@ final class PendingRequests {
     return request;
   }
 
-  /** Queues the requests in flight again; nodes may have executed them. */
-  void connectionClosed() {
+  /**
+   * Queues the requests in flight again; nodes may have executed them.
+   *
+   * @return the highest number of connections in a row that one of these requests has lost
+   */
+  int connectionClosed() {
+    int lost = 0;
     for (long messageId : List.copyOf(inFlight.keySet())) {
       PendingRequest request = responded(messageId);
       request.setMaybeExecuted();
       enqueue(request);
+      lost = Math.max(lost, ++request.lostConnections);
     }
+    return lost;
   }
 
   void remove(PendingRequest request) {

@@ -34,6 +34,9 @@ final class RequestDispatcher implements ResponseReceiver {
 
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** A request that loses this many connections in a row is reported. */
+  private static final int LOST_CONNECTIONS = 3;
+
   private final LongSupplier nanoTime;
   private final LeaderConnection leader;
   private final PendingRequests requests = new PendingRequests();
@@ -44,6 +47,9 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** The latest time with a leader, without requests, or with a report. */
   private long quietAt;
+
+  /** The unreported reason why a request has lost several connections, or null. */
+  private String repeatedLoss;
 
   private long submittedAt;
   private UUID clusterId;
@@ -111,17 +117,23 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   /**
-   * Returns the reason if requests have found no leader for 10 seconds, otherwise null. The next
-   * reason follows after the same time. Called at each tick.
+   * Returns a warning each time that requests have found no leader for 10 seconds, or have lost
+   * several connections, otherwise null. Called at each tick.
    */
   String outage() {
+    if (repeatedLoss != null) {
+      String reason = repeatedLoss;
+      repeatedLoss = null;
+      return "a request has lost %d connections in a row before its response: %s"
+          .formatted(LOST_CONNECTIONS, reason);
+    }
     long now = nanoTime.getAsLong();
     boolean isSearching = !leader.isReady() && !requests.isEmpty();
     if (isSearching && now - quietAt < OUTAGE_NANOS) {
       return null;
     }
     quietAt = now;
-    return isSearching ? leader.lastError() : null;
+    return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
   }
 
   /** Closes the connection after 10 seconds without a request. The next request connects again. */
@@ -174,6 +186,7 @@ final class RequestDispatcher implements ResponseReceiver {
     if (!leader.onResponse(messageId, response)) {
       PendingRequest request = requests.responded(messageId);
       if (request != null) {
+        request.lostConnections = 0;
         onResponse(request, response);
       }
     }
@@ -208,7 +221,9 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
   void onLeaderLost() {
-    requests.connectionClosed();
+    if (requests.connectionClosed() >= LOST_CONNECTIONS) {
+      repeatedLoss = leader.lastError();
+    }
   }
 
   /** Returns whether the client waits for a response, other than the response to a probe. */
@@ -225,6 +240,7 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.enqueue(request);
       onNotLeader(notLeader.status());
     } else if (response instanceof ClientResponse.Done && request.waits()) {
+      request.hasWaited = true;
       requests.enqueue(request); // the query has no result yet, so the client asks again
     } else {
       pause.reset();

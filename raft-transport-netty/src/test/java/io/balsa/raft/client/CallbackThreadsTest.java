@@ -14,8 +14,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CallbackThreadsTest {
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -29,7 +33,9 @@ class CallbackThreadsTest {
           new Random(7));
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final AtomicBoolean hasThreads = new AtomicBoolean(true);
-  private final CallbackThreads callbacks = new CallbackThreads(reactor, this::newThread);
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final CallbackThreads callbacks =
+      new CallbackThreads(reactor, this::newThread, warnings::add);
 
   private Thread newThread(Runnable task) {
     if (!hasThreads.get()) {
@@ -54,6 +60,35 @@ class CallbackThreadsTest {
         },
         LONG);
     assertThat(first).isCompletedWithValue("end");
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
+  /** No callback blocks: some end between any two checks. */
+  @ParameterizedTest
+  @CsvSource({"2, 0", "200, 1"})
+  void warnsOfALongQueueOfCallbacks(int queued, int expectedWarnings) {
+    Semaphore mayEnd = new Semaphore(0);
+    Semaphore begun = new Semaphore(0);
+    Runnable callback =
+        () -> {
+          begun.release();
+          mayEnd.acquireUninterruptibly();
+        };
+    reactor.call( // no other check runs meanwhile
+        () -> {
+          IntStream.range(0, queued).forEach(i -> callbacks.execute(callback));
+          begun.acquireUninterruptibly();
+          for (int check = 0; check < 100; check++) {
+            callbacks.execute(callback);
+            mayEnd.release();
+            begun.acquireUninterruptibly();
+            callbacks.replaceBlocked();
+          }
+          mayEnd.release(queued);
+        },
+        LONG);
+    assertThat(warnings).hasSize(expectedWarnings).allMatch(text -> text.contains("10 s late"));
     callbacks.close(LONG);
     reactor.close(LONG);
   }

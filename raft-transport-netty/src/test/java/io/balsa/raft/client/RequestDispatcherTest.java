@@ -283,6 +283,61 @@ class RequestDispatcherTest {
     assertThat(warnings).singleElement().asString().contains("Too many open files");
   }
 
+  /** For example, the network drops large packets, or the node has no memory for the responses. */
+  @Test
+  void logsWhyConnectionsEndAgainAndAgainBeforeAResponse() {
+    readWhen();
+    for (int i = 0; i < 3; i++) {
+      assertThat(warnings).isEmpty();
+      connect(connector.last().substring(0, 1));
+      connector.sent.clear();
+      connector.client.onDisconnected("connection reset");
+      advance(Duration.ofSeconds(1));
+    }
+    assertThat(warnings).singleElement().asString().contains("3 connections", "connection reset");
+  }
+
+  @Test
+  void logsNothingIfResponsesArriveBetweenLostConnections() {
+    readWhen();
+    for (int i = 0; i < 4; i++) {
+      connect(connector.last().substring(0, 1));
+      respond(new ClientResponse.Done());
+      connector.sent.clear();
+      connector.client.onDisconnected("connection reset");
+      advance(Duration.ofSeconds(1));
+    }
+    assertThat(warnings).isEmpty();
+  }
+
+  /** Its deadline is late, so each new request would overtake it. A lock may depend on it. */
+  @Test
+  void waitingQueryIsSentAlthoughOtherRequestsFillTheConnection() {
+    read(TIMEOUT);
+    connect("a");
+    for (int i = 0; i < 600; i++) {
+      read(TIMEOUT);
+    }
+    connector.sent.clear();
+    readWhen();
+    assertThat(millisToWait()).isGreaterThan(59_000);
+  }
+
+  /** The node would otherwise have no time for the query, and report a timeout. */
+  @Test
+  void waitingQueryIsRepeatedWithAtLeastASecond() {
+    readWhen();
+    connect("a");
+    now += Duration.ofMinutes(1).minusMillis(2).toNanos();
+    respond(new ClientResponse.Done());
+    assertThat(millisToWait()).isEqualTo(1000);
+  }
+
+  private long millisToWait() {
+    ClientRequest.Read read = (ClientRequest.Read) connector.sent.remove().request();
+    return ((ClientRequest.Awaited) read.consistency()).waitMillis();
+  }
+
   /** A gateway would otherwise reach the limit of the connections of a host after some days. */
   @Test
   void clientOfSeveralGroupsReleasesTheSessionAndTheConnectionOfAnIdleGroup() {

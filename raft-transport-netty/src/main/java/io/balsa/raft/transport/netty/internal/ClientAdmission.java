@@ -33,12 +33,16 @@ final class ClientAdmission {
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
 
-  private volatile long refusedAt;
-  private volatile boolean hasRefused;
+  private volatile long warnedAt;
+  private volatile String warning = "";
 
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
-    this.memory = new ClientMemoryBudget(reactor.limits().clientBytes());
+    this.memory =
+        new ClientMemoryBudget(
+            reactor.limits().clientBytes(),
+            () ->
+                warn("this node disconnects clients that use too much memory; the log names them"));
   }
 
   CompletableFuture<Decision> decide(
@@ -69,8 +73,7 @@ final class ClientAdmission {
     Shares places = hello.role() == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
-      refusedAt = System.nanoTime();
-      hasRefused = true;
+      warn("this node refuses clients that have too many connections; the log names them");
       return Decision.refuse(Refusal.FULL, full + ": close unused ones");
     }
     channel.closeFuture().addListener(closed -> places.release(client, 1));
@@ -79,11 +82,14 @@ final class ClientAdmission {
         new ClientConnection(channel, link, principal, client, reactor, memory));
   }
 
-  /** Returns a recent refusal for lack of places, or an empty string. Thread-safe. */
+  private void warn(String text) {
+    warnedAt = System.nanoTime();
+    warning = text;
+  }
+
+  /** Returns a recent lack of places or of memory, or an empty string. Thread-safe. */
   String warning() {
-    return hasRefused && System.nanoTime() - refusedAt < WARNING_NANOS
-        ? "this node refuses clients that have too many connections; the log names them"
-        : "";
+    return System.nanoTime() - warnedAt < WARNING_NANOS ? warning : "";
   }
 
   /** Returns the authenticated identity of a client, or its address without the port. */

@@ -18,10 +18,12 @@ import java.util.function.Consumer;
 final class ClientMemoryBudget {
   private final long limit;
   private final Set<Share> shares = new LinkedHashSet<>();
+  private final Runnable onExceeded;
   private long held;
 
-  ClientMemoryBudget(long limit) {
+  ClientMemoryBudget(long limit, Runnable onExceeded) {
     this.limit = limit;
+    this.onExceeded = onExceeded;
   }
 
   /** Adds a client. The callback disconnects it, with the reason. */
@@ -35,6 +37,7 @@ final class ClientMemoryBudget {
     while (held > limit) {
       Share largest = shares.stream().max(Comparator.comparingLong(s -> s.bytes)).orElseThrow();
       largest.release();
+      onExceeded.run();
       largest.disconnect.accept(
           "incomplete requests and unread responses of all clients exceed "
               + limit

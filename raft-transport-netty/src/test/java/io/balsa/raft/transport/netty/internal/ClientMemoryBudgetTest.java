@@ -49,7 +49,7 @@ class ClientMemoryBudgetTest {
 
   @Test
   void tr03_disconnectsLargestClientBeyondTheLimit() {
-    ClientMemoryBudget memory = new ClientMemoryBudget(100);
+    ClientMemoryBudget memory = new ClientMemoryBudget(100, () -> {});
     ClientMemoryBudget.Share small = memory.share(why -> disconnected.add("small " + why));
     ClientMemoryBudget.Share large = memory.share(why -> disconnected.add("large " + why));
     large.add(80);
@@ -68,7 +68,7 @@ class ClientMemoryBudgetTest {
 
   @Test
   void tr03_releasedMemoryCanBeUsedAgain() {
-    ClientMemoryBudget memory = new ClientMemoryBudget(100);
+    ClientMemoryBudget memory = new ClientMemoryBudget(100, () -> {});
     ClientMemoryBudget.Share one = memory.share(disconnected::add);
     for (int i = 0; i < 10; i++) {
       one.add(60);
@@ -83,7 +83,7 @@ class ClientMemoryBudgetTest {
   /** A client may disconnect while the authorizer decides. */
   @Test
   void tr03_forgetsClientThatWasClosedBeforeItsAdmission() throws IOException {
-    ClientMemoryBudget memory = new ClientMemoryBudget(100);
+    ClientMemoryBudget memory = new ClientMemoryBudget(100, () -> {});
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.close();
     Reactor reactor = Reactor.ofClient(null);
@@ -245,6 +245,7 @@ class ClientMemoryBudgetTest {
           assertThat(honest.propose(command).join()).hasSize(command.length);
         }
         TestNode.until(() -> ends.stream().filter(CompletableFuture::isDone).count() >= 4);
+        assertThat(node.link.warning()).contains("use too much memory");
         assertThat(ends).as("there is room for two").anyMatch(release -> !release.isDone());
         assertThat(echo.proposals).as("none was sent again").hasValue(6);
       }
