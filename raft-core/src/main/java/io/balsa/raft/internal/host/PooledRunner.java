@@ -24,6 +24,8 @@ final class PooledRunner implements Runner {
     ENDED
   }
 
+  private static final long SLOW_NANOS = 5_000_000;
+
   final AtomicReference<State> state = new AtomicReference<>(State.DUE);
   private final RunnerPool pool;
   private final long periodNanos;
@@ -44,6 +46,9 @@ final class PooledRunner implements Runner {
   private Runnable lastPart;
 
   private boolean isLast;
+
+  /** The duration of the latest long poll, halved for each poll since then. */
+  private volatile long recentNanos;
 
   /** Used by {@link RunnerQueue}. */
   PooledRunner next;
@@ -98,7 +103,11 @@ final class PooledRunner implements Runner {
     isLast = stopping; // read after the change of the state, so that no last poll is lost
     boolean isUnfinished = false;
     try {
-      call(poll);
+      if (pool.runsUserCode()) {
+        callAndMeasure();
+      } else {
+        call(poll);
+      }
       isUnfinished = lastPart != null;
     } finally {
       if (!isUnfinished) {
@@ -106,6 +115,17 @@ final class PooledRunner implements Runner {
       }
     }
     return isUnfinished;
+  }
+
+  private void callAndMeasure() {
+    long begin = pool.environment.nanoTime();
+    call(poll);
+    recentNanos = Math.max(pool.environment.nanoTime() - begin, recentNanos / 2);
+  }
+
+  /** Returns whether the next poll will probably take long. */
+  boolean isSlow() {
+    return recentNanos >= SLOW_NANOS;
   }
 
   @Override

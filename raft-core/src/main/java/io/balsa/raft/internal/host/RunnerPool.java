@@ -113,6 +113,11 @@ final class RunnerPool {
     next = List.of(pools);
   }
 
+  /** Returns whether polls can block, so that the pool may need more than one thread. */
+  boolean runsUserCode() {
+    return maxThreads > 1;
+  }
+
   /** Lets a thread poll a runner, if the runner has the expected state. */
   void execute(PooledRunner runner, PooledRunner.State expected) {
     due.add(runner, expected);
@@ -248,7 +253,7 @@ final class RunnerPool {
     private void pollDue() {
       PooledRunner polled = due.poll();
       for (int i = 1; polled != null; i++) {
-        if (maxThreads > 1 && !due.isEmpty()) {
+        if (runsUserCode() && !due.isEmpty()) {
           wakeThread(); // this poll may take long
         }
         if (polled.run()) {
@@ -256,7 +261,7 @@ final class RunnerPool {
           unfinished = polled;
         }
         polls = polls + 1;
-        if (maxThreads > 1 && clockedAt != tickedAt) { // a round of slow polls can take minutes
+        if (runsUserCode() && clockedAt != tickedAt) { // a round of slow polls can take minutes
           clockedAt = tickedAt;
           clock.run();
         }

@@ -93,6 +93,27 @@ class RunnerPoolTest {
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
   }
 
+  /** For example, 20 groups wait for a database, and one group does not. */
+  @Test
+  void fastRunnerDoesNotWaitForAllSlowOnes() {
+    CountingEnvironment environment = new CountingEnvironment();
+    RunnerPool shared = new RunnerPool(environment, number -> new Worker(), 4, () -> {});
+    shared.start(1);
+    StringBuilder polled = new StringBuilder();
+    for (char name : "ABCDxy".toCharArray()) {
+      PooledRunner runner = new PooledRunner(shared, 0);
+      runner.start(
+          () -> {
+            environment.now += Character.isUpperCase(name) ? 100_000_000 : 100_000;
+            if (polled.append(name).length() < 24) {
+              runner.wake();
+            }
+          });
+    }
+    polls.get(0).run();
+    assertThat(polled).contains("xyBxyCxyDxy");
+  }
+
   /** The new threads would keep the process alive. */
   @Test
   void startsNoThreadAfterClose() {
