@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.UnreachablePeer;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param node the id of the host
  * @param isReady whether the node can serve requests; see {@link NodeStatus#ready}
  * @param safeToStop whether the group stays available without this node
- * @param members the number of voters and learners, or 0 if the node does not know them
+ * @param voters the number of voters, or 0 if the node does not know them
  * @param warning see {@link NodeStatus.Health#warning}; an empty string if there is none
+ * @param isVoter whether the node is a voter, as far as it knows
  */
 public record GroupSummary(
     String name,
@@ -31,23 +33,26 @@ public record GroupSummary(
     NodeId node,
     boolean isReady,
     NodeStatus.Check safeToStop,
-    int members,
-    String warning) {
+    int voters,
+    String warning,
+    boolean isVoter) {
 
   static GroupSummary failed(String name, NodeId node, String reason) {
     NodeStatus.Check noLoss = new NodeStatus.Check(true, "the node does not run");
-    return new GroupSummary(name, Role.STOPPED, null, false, reason, node, false, noLoss, 0, "");
+    return new GroupSummary(
+        name, Role.STOPPED, null, false, reason, node, false, noLoss, 0, "", false);
   }
 
   static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
     NodeStatus status = node.status();
+    Configuration members = status.configuration();
     String problem = status.health().problem();
     if (problem.isEmpty() && !status.ready().ok()) {
       problem = status.ready().reason();
     } else if (problem.isEmpty() && status.role() == Role.LEADER) {
       problem =
           missingNodes.stream()
-              .filter(peer -> status.configuration().member(peer.id()) != null)
+              .filter(peer -> members.member(peer.id()) != null)
               .map(peer -> "no connection to " + peer.id() + ": " + peer.reason())
               .findFirst()
               .orElse("");
@@ -61,7 +66,8 @@ public record GroupSummary(
         status.id(),
         status.ready().ok(),
         status.safeToStop(),
-        status.configuration().members().size(),
-        status.health().warning());
+        (int) members.members().stream().filter(member -> members.isVoter(member.id())).count(),
+        status.health().warning(),
+        members.isVoter(status.id()));
   }
 }

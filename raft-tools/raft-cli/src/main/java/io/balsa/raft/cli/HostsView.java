@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The groups of all hosts in {@code --nodes}, at one moment. */
 final class HostsView {
@@ -75,8 +75,7 @@ final class HostsView {
 
   /** Returns the id of the first host that responds. */
   NodeId first() {
-    return hosts.values().stream()
-        .flatMap(List::stream)
+    return all()
         .map(GroupSummary::node)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no host in --nodes runs a group"));
@@ -84,40 +83,72 @@ final class HostsView {
 
   /**
    * Returns whether all groups of a host stay available without it. The leaders know only the logs,
-   * so all other hosts must also respond, and be ready in these groups.
+   * so all other voters of these groups must also respond, and be ready.
    */
   NodeStatus.Check canStop(NodeId id) {
-    if (!unreachable.isEmpty()) {
-      return new NodeStatus.Check(false, String.join("; ", unreachable.values()));
-    }
-    List<GroupSummary> all = hosts.values().stream().flatMap(List::stream).toList();
-    if (all.stream().noneMatch(group -> group.node().equals(id))) {
+    List<GroupSummary> own = all().filter(group -> group.node().equals(id)).toList();
+    if (own.isEmpty() && unreachable.isEmpty()) {
       throw new IllegalArgumentException(
           "no host in --nodes runs a group as " + id + ". Name the addresses of all hosts");
     }
-    Set<String> running =
-        all.stream()
-            .filter(group -> group.node().equals(id) && group.role() != Role.STOPPED)
-            .map(GroupSummary::name)
-            .collect(Collectors.toSet());
-    Map<String, Long> found =
-        all.stream().collect(Collectors.groupingBy(GroupSummary::name, Collectors.counting()));
-    for (GroupSummary group : all) {
-      boolean isOwn = group.node().equals(id);
-      if (running.contains(group.name()) && !(isOwn ? group.safeToStop().ok() : group.isReady())) {
-        String reason =
-            isOwn
-                ? group.safeToStop().reason()
-                : group.node() + " is not ready: " + group.problem();
-        return new NodeStatus.Check(false, "group " + group.name() + ": " + reason);
-      } else if (isOwn && found.get(group.name()) < group.members()) {
-        return new NodeStatus.Check(
-            false,
-            "group %s has %d members, but only %d hosts in --nodes run it"
-                .formatted(group.name(), group.members(), found.get(group.name())));
+    Map<String, List<GroupSummary>> voters = votersByGroup();
+    for (GroupSummary group : own) {
+      String obstacle = obstacle(group, voters.getOrDefault(group.name(), List.of()));
+      if (obstacle != null) {
+        return refusal(Stream.of("group " + group.name() + ": " + obstacle));
       }
     }
-    return new NodeStatus.Check(true, "each group of this host has a majority without it");
+    return own.isEmpty()
+        ? refusal(Stream.empty())
+        : new NodeStatus.Check(true, "each group of this host has a majority without it");
+  }
+
+  private NodeStatus.Check refusal(Stream<String> reason) {
+    return new NodeStatus.Check(
+        false,
+        Stream.concat(reason, unreachable.values().stream()).collect(Collectors.joining("; ")));
+  }
+
+  /** Returns why a group needs one of its nodes, or null. */
+  private static String obstacle(GroupSummary own, List<GroupSummary> voters) {
+    if (own.role() == Role.STOPPED) {
+      return null;
+    } else if (!own.safeToStop().ok()) {
+      return own.safeToStop().reason();
+    }
+    for (GroupSummary voter : voters) {
+      if (!voter.isReady() && !voter.node().equals(own.node())) {
+        return voter.node() + " is not ready: " + voter.problem();
+      }
+    }
+    return voters.size() < own.voters()
+        ? "it has %d voters, but only %d of them run on the hosts in --nodes"
+            .formatted(own.voters(), voters.size())
+        : null;
+  }
+
+  private Stream<GroupSummary> all() {
+    return hosts.values().stream().flatMap(List::stream);
+  }
+
+  private Map<String, List<GroupSummary>> votersByGroup() {
+    return all().filter(GroupSummary::isVoter).collect(Collectors.groupingBy(GroupSummary::name));
+  }
+
+  /** A host that was replaced is easily left out of the command, although groups still need it. */
+  private List<String> warnings(List<GroupSummary> groups, Map<String, List<GroupSummary>> voters) {
+    long incomplete =
+        groups.stream()
+            .filter(group -> voters.getOrDefault(group.name(), List.of()).size() < group.voters())
+            .count();
+    String missing =
+        incomplete > 0 && isHealthy()
+            ? "voters of " + incomplete + " groups are on hosts that are not in --nodes"
+            : "";
+    return Stream.concat(Stream.of(missing), groups.stream().map(GroupSummary::warning))
+        .filter(warning -> !warning.isEmpty())
+        .distinct()
+        .toList();
   }
 
   void print(Output output) {
@@ -125,6 +156,7 @@ final class HostsView {
     table.add(List.of("HOST", "GROUPS", "LEADS", "AT REST", "PROBLEMS", "ADDRESS"));
     List<String> lines = new ArrayList<>(unreachable.values());
     List<Object> json = new ArrayList<>();
+    Map<String, List<GroupSummary>> voters = votersByGroup();
     hosts.forEach(
         (address, groups) -> {
           String id = groups.isEmpty() ? "-" : groups.get(0).node().value();
@@ -135,12 +167,7 @@ final class HostsView {
               List.of(
                   id, "" + groups.size(), "" + leads, "" + resting, "" + problems.size(), address));
           lines.addAll(describe(id, problems));
-          List<String> warnings =
-              groups.stream()
-                  .map(GroupSummary::warning)
-                  .filter(w -> !w.isEmpty())
-                  .distinct()
-                  .toList();
+          List<String> warnings = warnings(groups, voters);
           warnings.stream()
               .limit(SHOWN_PROBLEMS)
               .forEach(warning -> lines.add("warning: " + id + ": " + warning));

@@ -103,7 +103,31 @@ class HostsTest {
   void hostCannotStopIfAMemberWasNotAsked() {
     run(ExitCode.OK, "can-stop h1 --wait=120");
     members.remove(2);
-    run(ExitCode.NO, "can-stop h1");
+    assertThat(run(ExitCode.NO, "can-stop h1")).contains("has 3 voters, but only 2");
+    assertThat(run(ExitCode.OK, "status --wait=120"))
+        .contains("warning: h1: voters of 1 groups are on hosts that are not in --nodes");
+  }
+
+  /** For example, a group begins to move to h4. */
+  @Test
+  void hostCanStopWhateverNodesWithoutAVoteDo() throws IOException {
+    assertThat(run(ExitCode.OK, "status --wait=120")).doesNotContain("warning");
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    members.add("h4=" + transport.address());
+    RaftHost h4 =
+        RaftHost.builder("h4")
+            .storage(FileHostStorage.open(directory.resolve("h4")))
+            .transport(transport)
+            .start();
+    hosts.add(h4);
+    h4.group("orders", new LocalCluster.Register())
+        .joinExistingCluster(transport.address())
+        .start();
+    run(ExitCode.OK, "can-stop h1 --wait=30");
+    run(ExitCode.OK, "members add " + members.get(3) + " --learner --group=orders");
+    h4.close();
+    run(ExitCode.OK, "can-stop h1 --wait=30");
+    run(ExitCode.NO, "can-stop h4");
   }
 
   @Test
