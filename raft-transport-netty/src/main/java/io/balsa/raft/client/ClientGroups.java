@@ -27,6 +27,12 @@ record ClientGroups(
     ClientThread thread,
     Map<String, GroupClient> groups) {
 
+  private static final Duration IDLE_TICK = Duration.ofMillis(250);
+
+  ClientGroups {
+    thread.repeat(() -> groups.values().forEach(GroupClient::tick), IDLE_TICK);
+  }
+
   GroupClient group(String name) {
     return groups.computeIfAbsent(name, missing -> new GroupClient(missing, this));
   }

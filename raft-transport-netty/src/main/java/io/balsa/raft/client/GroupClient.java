@@ -23,8 +23,6 @@ final class GroupClient {
   /** Resolution of deadlines and backoffs. */
   private static final Duration TICK = Duration.ofMillis(10);
 
-  private static final Duration IDLE_TICK = Duration.ofMillis(250);
-
   private final Map<String, GroupClient> groups;
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
@@ -53,7 +51,6 @@ final class GroupClient {
             sessions::end,
             client.clock().nanoTime(),
             thread.random());
-    thread.repeat(this::tick, IDLE_TICK);
     thread.whenEnded(() -> end(closedException()));
   }
 
@@ -98,7 +95,10 @@ final class GroupClient {
     return new ClosedException(thread.failure(), null);
   }
 
-  private void tick() {
+  void tick() {
+    if (dispatcher.isUnused() && sessions.isEmpty()) {
+      return; // a client may know thousands of groups that it no longer uses
+    }
     try {
       String outage = dispatcher.outage(); // watches and locks retry without telling their callers
       dispatcher.onTick();

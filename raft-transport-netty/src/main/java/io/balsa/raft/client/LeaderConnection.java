@@ -117,6 +117,10 @@ final class LeaderConnection {
     return state == State.READY;
   }
 
+  boolean isDisconnected() {
+    return state == State.DISCONNECTED;
+  }
+
   boolean isWritable() {
     return connector.isWritable();
   }
@@ -218,6 +222,12 @@ final class LeaderConnection {
   void disconnect(String reason) {
     connector.disconnect();
     onLeft(reason, true);
+  }
+
+  /** Leaves a node that works. The next connection goes to the same node. */
+  void disconnectIdle() {
+    disconnect("no node could be reached since the connection was idle");
+    leaderFinder.returnTo(address);
   }
 
   private void disconnectSilent(String reason) {

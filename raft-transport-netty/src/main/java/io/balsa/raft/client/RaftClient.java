@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +94,8 @@ public final class RaftClient implements AutoCloseable {
    *
    * <p>The client finds the leader of each group. All groups share the thread and the limits of
    * this client, but an overloaded group leaves a quarter of the memory to the others. The new
-   * object needs no {@link #close}: to close it closes this client.
+   * object needs no {@link #close}: to close it closes this client. The client keeps a few
+   * kilobytes for each name until then.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
    * @return an object with all methods of this client, always for the same session of the group
@@ -103,11 +103,10 @@ public final class RaftClient implements AutoCloseable {
    * @throws IllegalStateException if the client is closed
    */
   public RaftClient group(String name) {
-    try {
-      return new RaftClient(groups, groups.group(Hello.checkGroup(name)), clock);
-    } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("the client is closed", e);
+    if (!isOpen() && !groups.groups().containsKey(name)) {
+      throw new IllegalStateException(groups.thread().failure());
     }
+    return new RaftClient(groups, groups.group(Hello.checkGroup(name)), clock);
   }
 
   /**

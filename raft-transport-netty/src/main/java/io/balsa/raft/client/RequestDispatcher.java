@@ -83,13 +83,19 @@ final class RequestDispatcher implements ResponseReceiver {
   // ---- calls of the client
 
   void submit(PendingRequest request) {
-    requests.add(request);
     submittedAt = nanoTime.getAsLong();
+    quietAt = requests.isEmpty() ? submittedAt : quietAt;
+    requests.add(request);
     if (closedBy != null) {
       fail(request, closedBy);
     } else {
       advance();
     }
+  }
+
+  /** Returns whether there is neither a request nor a connection. */
+  boolean isUnused() {
+    return requests.isEmpty() && leader.isDisconnected();
   }
 
   /** Returns whether requests wait, other than keep-alives, which may wait for long. */
@@ -141,7 +147,7 @@ final class RequestDispatcher implements ResponseReceiver {
     if (leader.isReady()
         && requests.isEmpty()
         && nanoTime.getAsLong() - submittedAt >= IDLE_NANOS) {
-      leader.disconnect("no node could be reached since the connection was idle");
+      leader.disconnectIdle();
     }
   }
 

@@ -355,6 +355,18 @@ class RequestDispatcherTest {
     assertThat(warnings).isEmpty();
   }
 
+  /** Another address may be silent, and would cost a second. */
+  @Test
+  void clientReturnsToTheLeaderOfAnIdleGroup() {
+    RaftClient other = client.group("other");
+    add(other.read(new byte[] {1}));
+    connect("a");
+    idleForSeconds(12);
+    assertThat(connector.disconnects).isOne();
+    add(other.read(new byte[] {1}));
+    assertThat(connector.connects).containsExactly("a:1", "a:1");
+  }
+
   @Test
   void clientOfOneGroupKeepsItsSessionAndItsConnection() {
     openSessionAndPropose();
