@@ -24,8 +24,6 @@ final class PooledRunner implements Runner {
     ENDED
   }
 
-  private static final long SLOW_NANOS = 5_000_000;
-
   final AtomicReference<State> state = new AtomicReference<>(State.DUE);
   private final RunnerPool pool;
   private final long periodNanos;
@@ -48,7 +46,7 @@ final class PooledRunner implements Runner {
   private boolean isLast;
 
   /** The duration of the latest long poll, halved for each poll since then. */
-  private volatile long recentNanos;
+  volatile long recentNanos;
 
   /** Used by {@link RunnerQueue}. */
   PooledRunner next;
@@ -121,11 +119,6 @@ final class PooledRunner implements Runner {
     long begin = pool.environment.nanoTime();
     call(poll);
     recentNanos = Math.max(pool.environment.nanoTime() - begin, recentNanos / 2);
-  }
-
-  /** Returns whether the next poll will probably take long. */
-  boolean isSlow() {
-    return recentNanos >= SLOW_NANOS;
   }
 
   @Override

@@ -4,13 +4,18 @@ package io.balsa.raft.internal.host;
  * The runners that are due, in order. Thread-safe.
  *
  * <ul>
- *   <li>Slow runners have their own line. One of them follows after each round of the others, so a
- *       fast runner waits for two slow polls at most, however many runners are slow.
+ *   <li>Slow runners have their own line, and both lines get about the same time. So a fast runner
+ *       does not wait for all slow ones.
  *   <li>The lines are linked lists, so that no runner is lost when memory is exhausted. Each runner
  *       is in the queue at most once.
  * </ul>
  */
 final class RunnerQueue {
+  private static final long SLOW_NANOS = 5_000_000;
+
+  /** The least time that a poll counts for, because a clock may be coarse. */
+  private static final long MIN_NANOS = 10_000;
+
   private static final class Line {
     PooledRunner first;
     PooledRunner last;
@@ -20,15 +25,15 @@ final class RunnerQueue {
   private final Line fast = new Line();
   private final Line slow = new Line();
 
-  /** The number of fast runners before the next slow one. */
-  private int beforeSlow;
+  /** The time that fast runners get before the next slow one. */
+  private long fastNanos;
 
   /**
    * Makes a runner due and adds it, if it has the expected state. No call follows the change of the
    * state, because a stack overflow in a thread of the service would then lose the runner.
    */
   synchronized void add(PooledRunner runner, PooledRunner.State expected) {
-    Line line = runner.isSlow() ? slow : fast;
+    Line line = runner.recentNanos >= SLOW_NANOS ? slow : fast;
     if (!runner.state.compareAndSet(expected, PooledRunner.State.DUE)) {
       return;
     }
@@ -43,13 +48,14 @@ final class RunnerQueue {
 
   /** Removes the next runner. Returns null if the queue is empty. */
   synchronized PooledRunner poll() {
-    Line line = slow.size > 0 && beforeSlow == 0 ? slow : fast;
-    beforeSlow = line == slow ? fast.size : Math.max(0, beforeSlow - 1);
+    Line line = slow.size > 0 && (fast.size == 0 || fastNanos <= 0) ? slow : fast;
     PooledRunner polled = line.first;
     if (polled != null) {
       line.first = polled.next;
       line.size--;
       polled.next = null;
+      long nanos = Math.max(MIN_NANOS, polled.recentNanos);
+      fastNanos = line == slow ? nanos : Math.max(0, fastNanos - nanos);
     }
     return polled;
   }

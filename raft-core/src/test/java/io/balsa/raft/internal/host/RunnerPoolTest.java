@@ -93,25 +93,34 @@ class RunnerPoolTest {
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
   }
 
-  /** For example, 20 groups wait for a database, and one group does not. */
-  @Test
-  void fastRunnerDoesNotWaitForAllSlowOnes() {
+  /** Polls runners that are always due. Those with a capital letter take 8 ms. */
+  private String orderOfPolls(String names, long nanosOfFast) {
     CountingEnvironment environment = new CountingEnvironment();
     RunnerPool shared = new RunnerPool(environment, number -> new Worker(), 4, () -> {});
     shared.start(1);
     StringBuilder polled = new StringBuilder();
-    for (char name : "ABCDxy".toCharArray()) {
+    for (char name : names.toCharArray()) {
       PooledRunner runner = new PooledRunner(shared, 0);
       runner.start(
           () -> {
-            environment.now += Character.isUpperCase(name) ? 100_000_000 : 100_000;
-            if (polled.append(name).length() < 24) {
-              runner.wake();
-            }
+            environment.now += Character.isUpperCase(name) ? 8_000_000 : nanosOfFast;
+            polled.append(name);
+            runner.wake();
           });
     }
     polls.get(0).run();
-    assertThat(polled).contains("xyBxyCxyDxy");
+    return polled.substring(100);
+  }
+
+  /** For example, many groups wait for a database, and one group does not. */
+  @Test
+  void fastRunnerDoesNotWaitForAllSlowOnes() {
+    assertThat(orderOfPolls("ABCDx", 1_000_000)).contains("A").doesNotContainPattern("[A-D]{2}");
+  }
+
+  @Test
+  void slowRunnersGetHalfOfTheTimeBesideManyFastOnes() {
+    assertThat(orderOfPolls("ABCDpqrstuvwxyz", 3_000_000)).doesNotContainPattern("[p-z]{4}");
   }
 
   /** The new threads would keep the process alive. */
