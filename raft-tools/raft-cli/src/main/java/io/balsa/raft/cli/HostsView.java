@@ -8,9 +8,11 @@ import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,22 +49,31 @@ final class HostsView {
   /** Returns null if no node in {@code --nodes} responds as a host. */
   static HostsView read(Connection connection) {
     HostsView view = new HostsView();
-    for (String address : connection.nodes()) {
-      try (RaftAdmin admin = connection.open(address, RaftHost.HOSTS)) {
-        view.hosts.put(address, admin.groups().join());
-      } catch (CompletionException e) {
-        if (!(e.getCause() instanceof RaftException failure)) {
-          throw e;
-        } else if (Connection.isPermanent(failure)) {
-          throw failure;
-        }
-        String reason = failure.getMessage();
-        view.unreachable.put(
-            address,
-            Connection.lacksGroup(reason) ? address + ": this host has started no group" : reason);
-      }
+    List<String> asked = List.copyOf(connection.nodes());
+    asked.forEach(address -> view.ask(connection, address));
+    while (view.hosts.size() < asked.stream().distinct().count()) {
+      // The wait for a silent host has made the earlier responses old.
+      asked = List.copyOf(view.hosts.keySet());
+      asked.forEach(address -> view.ask(connection, address));
     }
     return view.hosts.isEmpty() ? null : view;
+  }
+
+  private void ask(Connection connection, String address) {
+    try (RaftAdmin admin = connection.open(address, RaftHost.HOSTS)) {
+      hosts.put(address, admin.groups().join());
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof RaftException failure)) {
+        throw e;
+      } else if (Connection.isPermanent(failure)) {
+        throw failure;
+      }
+      String reason = failure.getMessage();
+      hosts.remove(address);
+      unreachable.put(
+          address,
+          Connection.lacksGroup(reason) ? address + ": this host has started no group" : reason);
+    }
   }
 
   boolean isHealthy() {
@@ -132,7 +143,10 @@ final class HostsView {
   }
 
   private Map<String, List<GroupSummary>> votersByGroup() {
-    return all().filter(GroupSummary::isVoter).collect(Collectors.groupingBy(GroupSummary::name));
+    Set<List<Object>> seen = new HashSet<>(); // two addresses may lead to the same host
+    return all()
+        .filter(group -> group.isVoter() && seen.add(List.of(group.name(), group.node())))
+        .collect(Collectors.groupingBy(GroupSummary::name));
   }
 
   /** A host that was replaced is easily left out of the command, although groups still need it. */

@@ -104,6 +104,8 @@ class HostsTest {
     run(ExitCode.OK, "can-stop h1 --wait=120");
     members.remove(2);
     assertThat(run(ExitCode.NO, "can-stop h1")).contains("has 3 voters, but only 2");
+    members.add(members.get(1).replace("h2=127.0.0.1", "localhost"));
+    assertThat(run(ExitCode.NO, "can-stop h1")).as("h2 counts once").contains("only 2");
     assertThat(run(ExitCode.OK, "status --wait=120"))
         .contains("warning: h1: voters of 1 groups are on hosts that are not in --nodes");
   }
