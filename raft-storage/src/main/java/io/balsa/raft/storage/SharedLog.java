@@ -418,7 +418,8 @@ final class SharedLog implements Closeable {
   /** Needs no lock for the files, because only this thread removes segments. */
   private String findMissingSegment() {
     long present = locked(appender::segment);
-    for (long number = appender.oldest(); number < present; number++) {
+    long first = Math.max(appender.oldest(), locked(groups::firstSegment));
+    for (long number = first; number < present; number++) {
       if (Files.notExists(appender.file(number))) {
         return (appender.file(number) + " is missing, so this node could not start again.")
             + " Take a backup now. Then restart the node with an empty directory";
