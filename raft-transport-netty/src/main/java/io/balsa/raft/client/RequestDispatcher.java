@@ -290,8 +290,10 @@ final class RequestDispatcher implements ResponseReceiver {
    */
   private void retryLater(PendingRequest request, ClientResponse.Failed failed) {
     request.wasRefused = true;
-    if (request.request instanceof ClientRequest.KeepAlive
-        || request.waits() && failed.failure() == Failure.BUSY) {
+    if (request.waits() && failed.failure() == Failure.BUSY) {
+      fail(request, failed.exception());
+      return; // the limit of waiting queries does not concern other requests
+    } else if (request.request instanceof ClientRequest.KeepAlive) {
       fail(request, failed.exception());
     } else {
       requests.enqueue(request);

@@ -323,6 +323,16 @@ class RequestDispatcherTest {
     assertThat(millisToWait()).isGreaterThan(59_000);
   }
 
+  /** Waiting queries have a limit of their own, and their callers may repeat them all the time. */
+  @Test
+  void refusedWaitingQueryDelaysNoOtherRequest() {
+    readWhen();
+    connect("a");
+    respond(failed(Failure.BUSY));
+    read(TIMEOUT);
+    assertThat(connector.sent).hasSize(1);
+  }
+
   /** The node would otherwise have no time for the query, and report a timeout. */
   @Test
   void waitingQueryIsRepeatedWithAtLeastASecond() {
