@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.monitor.ProgressMonitor;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.ClientRequest;
@@ -130,10 +131,15 @@ final class ClientRequestHandler {
   /** A leader keeps its clients until another node replaces it. */
   private static boolean isHealthy(NodeStatus now) {
     return switch (now.health().state()) {
-      case OK -> true;
+      case OK -> now.role() == Role.LEADER || !lags(now);
       case BLOCKED, OUTDATED -> now.role() == Role.LEADER;
       default -> false;
     };
+  }
+
+  /** A client of this node would learn of its locks late, and keep them from all others. */
+  private static boolean lags(NodeStatus now) {
+    return now.lag().compareTo(now.electionTimeout().multipliedBy(ProgressMonitor.LAG)) >= 0;
   }
 
   /** A node that is not healthy reports no leader, so that clients leave it. */

@@ -24,11 +24,14 @@ import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the responses to clients that are not members; see docs/testing.md for the ids. */
 class ClientRequestHandlerTest {
@@ -221,6 +224,17 @@ class ClientRequestHandlerTest {
       request(new ClientRequest.Status());
       assertThat(((ClientResponse.Status) responses.remove(0)).leader()).isNull();
     }
+  }
+
+  /** For example, its disk hangs. A client that prefers followers would stay for ever. */
+  @ParameterizedTest
+  @CsvSource({"FOLLOWER, 4, true", "FOLLOWER, 5, false", "LEADER, 5, true"})
+  void followerThatLagsLeavesClientsToOtherNodes(Role role, int seconds, boolean namesLeader) {
+    Duration lag = Duration.ofSeconds(seconds);
+    status = TestStatus.of(SELF, role, SELF, status.health(), status.configuration(), lag);
+    request(new ClientRequest.Status());
+    assertThat(((ClientResponse.Status) responses.remove(0)).leader() != null)
+        .isEqualTo(namesLeader);
   }
 
   @Test

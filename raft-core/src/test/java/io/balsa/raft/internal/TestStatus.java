@@ -16,7 +16,7 @@ final class TestStatus {
           NodeStatus.Check.class,
           new NodeStatus.Check(true, ""),
           Duration.class,
-          Duration.ZERO,
+          Duration.ofSeconds(1),
           List.class,
           List.of(),
           long.class,
@@ -28,8 +28,18 @@ final class TestStatus {
 
   static NodeStatus of(
       NodeId self, Role role, NodeId leader, NodeStatus.Health health, Configuration members) {
+    return of(self, role, leader, health, members, Duration.ZERO);
+  }
+
+  static NodeStatus of(
+      NodeId self,
+      Role role,
+      NodeId leader,
+      NodeStatus.Health health,
+      Configuration members,
+      Duration lag) {
     Map<String, Object> given =
-        Map.of("id", self, "health", health, "role", role, "configuration", members);
+        Map.of("id", self, "health", health, "role", role, "configuration", members, "lag", lag);
     RecordComponent[] components = NodeStatus.class.getRecordComponents();
     Object[] values = new Object[components.length];
     for (int i = 0; i < values.length; i++) {

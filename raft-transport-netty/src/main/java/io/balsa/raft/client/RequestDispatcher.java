@@ -48,8 +48,8 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The latest time with a leader, without requests, or with a report. */
   private long quietAt;
 
-  /** The unreported reason why a request has lost several connections, or null. */
-  private String repeatedLoss;
+  /** The next warning of {@link #outage}, or null. */
+  private String unreported;
 
   private long submittedAt;
   private UUID clusterId;
@@ -123,15 +123,14 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   /**
-   * Returns a warning each time that requests have found no leader for 10 seconds, or have lost
-   * several connections, otherwise null. Called at each tick.
+   * Returns a warning each time that requests have found no leader for 10 seconds, or that one has
+   * lost several connections or timed out, otherwise null. Called at each tick.
    */
   String outage() {
-    if (repeatedLoss != null) {
-      String reason = repeatedLoss;
-      repeatedLoss = null;
-      return "a request has lost %d connections in a row before its response: %s"
-          .formatted(LOST_CONNECTIONS, reason);
+    if (unreported != null) {
+      String warning = unreported;
+      unreported = null;
+      return warning;
     }
     long now = nanoTime.getAsLong();
     boolean isSearching = !leader.isReady() && !requests.isEmpty();
@@ -228,7 +227,9 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
   void onLeaderLost() {
     if (requests.connectionClosed() >= LOST_CONNECTIONS) {
-      repeatedLoss = leader.lastError();
+      unreported =
+          "a request has lost %d connections in a row before its response: %s"
+              .formatted(LOST_CONNECTIONS, leader.lastError());
     }
   }
 
@@ -343,6 +344,9 @@ final class RequestDispatcher implements ResponseReceiver {
             : leader.isReady() && !wasInFlight && !leader.isWritable()
                 ? "the connection to the leader is congested"
                 : leader.lastError();
+    if (leader.isReady() && !request.waits()) {
+      unreported = "a request had no result within its timeout: " + reason;
+    }
     fail(
         request,
         request.isMaybeExecuted()

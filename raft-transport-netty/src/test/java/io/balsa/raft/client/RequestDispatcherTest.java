@@ -283,6 +283,19 @@ class RequestDispatcherTest {
     assertThat(warnings).singleElement().asString().contains("Too many open files");
   }
 
+  /** A lock repeats its requests without telling its caller. */
+  @Test
+  void logsThatARequestOfAConnectedClientTimesOut() {
+    read(Duration.ofMillis(100));
+    connect("a");
+    add(client.withTimeout(Duration.ofMillis(200)).readWhen("topic", new byte[] {1}));
+    for (int i = 0; i < 5; i++) {
+      advance(Duration.ofMillis(100));
+    }
+    assertThat(results).hasSize(2);
+    assertThat(warnings).singleElement().asString().contains("no response from node a");
+  }
+
   /** For example, the network drops large packets, or the node has no memory for the responses. */
   @Test
   void logsWhyConnectionsEndAgainAndAgainBeforeAResponse() {

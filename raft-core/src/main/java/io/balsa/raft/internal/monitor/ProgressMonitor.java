@@ -7,12 +7,12 @@ import java.util.stream.Collectors;
  * Finds a node without results, for any cause. The other monitors look for known causes. Confined
  * to the event loop; all times are ticks.
  */
-final class ProgressMonitor {
+public final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
   private static final int STALL = 3;
 
   /** The duration of a lag that is a problem, in election timeouts. */
-  private static final int LAG = 5;
+  public static final int LAG = 5;
 
   private static final String BEHIND =
       "the state of this node has lagged for five election timeouts, so its requests wait. If"
