@@ -16,6 +16,9 @@ final class RunnerQueue {
   /** The least time that a poll counts for, because a clock may be coarse. */
   private static final long MIN_NANOS = 10_000;
 
+  /** The most time that a poll counts for, because the other slow runners wait as long. */
+  private static final long MAX_NANOS = 100_000_000;
+
   private static final class Line {
     PooledRunner first;
     PooledRunner last;
@@ -54,7 +57,7 @@ final class RunnerQueue {
       line.first = polled.next;
       line.size--;
       polled.next = null;
-      long nanos = Math.max(MIN_NANOS, polled.recentNanos);
+      long nanos = Math.max(MIN_NANOS, Math.min(polled.recentNanos, MAX_NANOS));
       fastNanos = line == slow ? nanos : Math.max(0, fastNanos - nanos);
     }
     return polled;

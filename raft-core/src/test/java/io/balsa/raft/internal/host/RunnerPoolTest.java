@@ -93,7 +93,7 @@ class RunnerPoolTest {
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
   }
 
-  /** Polls runners that are always due. Those with a capital letter take 8 ms. */
+  /** Polls runners that are always due. Those with a capital letter take 8 ms, but Z a minute. */
   private String orderOfPolls(String names, long nanosOfFast) {
     CountingEnvironment environment = new CountingEnvironment();
     RunnerPool shared = new RunnerPool(environment, number -> new Worker(), 4, () -> {});
@@ -104,6 +104,7 @@ class RunnerPoolTest {
       runner.start(
           () -> {
             environment.now += Character.isUpperCase(name) ? 8_000_000 : nanosOfFast;
+            environment.now += name == 'Z' ? 60_000_000_000L : 0;
             polled.append(name);
             runner.wake();
           });
@@ -121,6 +122,11 @@ class RunnerPoolTest {
   @Test
   void slowRunnersGetHalfOfTheTimeBesideManyFastOnes() {
     assertThat(orderOfPolls("ABCDpqrstuvwxyz", 3_000_000)).doesNotContainPattern("[p-z]{4}");
+  }
+
+  @Test
+  void blockedPollDoesNotKeepTheOtherSlowRunnersWaitingForAsLong() {
+    assertThat(orderOfPolls("AZxy", 3_000_000)).contains("A");
   }
 
   /** The new threads would keep the process alive. */
