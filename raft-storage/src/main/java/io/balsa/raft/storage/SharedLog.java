@@ -89,7 +89,7 @@ final class SharedLog implements Closeable {
 
   private volatile long stepAt;
 
-  /** The warning about an older segment that somebody has removed, or an empty string. */
+  /** The warning about a missing older segment, or an empty string. */
   private volatile String missingSegment = "";
 
   private volatile Throwable failure;
