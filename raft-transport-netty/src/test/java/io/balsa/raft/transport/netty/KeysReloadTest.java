@@ -161,6 +161,7 @@ class KeysReloadTest {
         .asString()
         .startsWith("warn raft://orders/node/n1: ")
         .contains(keys1.file("own.key").toString());
+    assertThat(n1.link.warning()).contains("new keys rejected", "own.key");
     try (TestNode n3 =
         SecureNodes.at(
             "n3", KeyDirectory.of(old, KeyDirectory.node("n3")).tls(), new LogLines().logger())) {
@@ -173,6 +174,7 @@ class KeysReloadTest {
     Files.writeString(keys1.file("own.key"), good);
     keys1.trusting(old);
     assertThat(security1.reload()).as("nothing has changed").isFalse();
+    assertThat(n1.link.warning()).isEmpty();
     assertThat(log).hasSize(2);
   }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
@@ -107,14 +108,19 @@ public final class NodeConnection {
     setTimeout(
         reactor.limits().connectTimeout().multipliedBy(2),
         "no response to the request for a connection");
-    reactor
-        .dial(new InetSocketAddress(chosen, address.port()), this::initialize)
-        .addListener(
-            connected -> {
-              if (!connected.isSuccess()) {
-                disconnect(reason(connected.cause(), chosen.getHostAddress()));
-              }
-            });
+    ChannelFuture attempt =
+        reactor.dial(new InetSocketAddress(chosen, address.port()), this::initialize);
+    if (attempt.isDone()) {
+      onDialed(attempt, chosen); // without a socket, Netty would call a listener on another thread
+    } else {
+      attempt.addListener(done -> onDialed(attempt, chosen));
+    }
+  }
+
+  private void onDialed(ChannelFuture attempt, InetAddress chosen) {
+    if (!attempt.isSuccess()) {
+      disconnect(reason(attempt.cause(), chosen.getHostAddress()));
+    }
   }
 
   /** Names the address that was found for a host name, because it may be outdated. */

@@ -1,8 +1,12 @@
 package io.balsa.raft.transport.netty.tls;
 
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
 /** Java's own validation of certificates, with errors that name the certificate. */
@@ -10,7 +14,13 @@ final class CertificateValidator implements X509TrustManager {
   /** The key type that Java reports for TLS 1.3. */
   static final String ANY_KEY = "UNKNOWN";
 
+  /** The time for which the refusal of a certificate that begins later is a warning. */
+  private static final Duration NOTICE = Duration.ofMinutes(1);
+
   private final X509TrustManager delegate;
+
+  /** The end of that warning. */
+  private volatile Instant earlyUntil = Instant.MIN;
 
   CertificateValidator(X509TrustManager delegate) {
     this.delegate = delegate;
@@ -20,13 +30,16 @@ final class CertificateValidator implements X509TrustManager {
     void run() throws CertificateException;
   }
 
-  private static void validate(X509Certificate[] chain, Check check) throws CertificateException {
+  private void validate(X509Certificate[] chain, Check check) throws CertificateException {
     Instant begin = Instant.now();
     try {
       check.run();
     } catch (CertificateException e) {
       Instant start = chain[0].getNotBefore().toInstant();
       Instant end = chain[0].getNotAfter().toInstant();
+      if (start.isAfter(begin) && isSignedByAuthority(chain)) {
+        earlyUntil = Collections.min(List.of(start, begin.plus(NOTICE)));
+      }
       String reason =
           end.isBefore(Instant.now())
               ? " expired at " + end + ". Renew it"
@@ -35,6 +48,32 @@ final class CertificateValidator implements X509TrustManager {
                   : " is not trusted: " + rootOf(e);
       throw new CertificateException("the certificate of " + nameOf(chain[0]) + reason, e);
     }
+  }
+
+  /** Java checks the time before the signature, but a stranger must not cause a warning. */
+  private boolean isSignedByAuthority(X509Certificate[] chain) {
+    for (int i = 0; i < chain.length && (i == 0 || isSigned(chain[i - 1], chain[i])); i++) {
+      for (X509Certificate authority : getAcceptedIssuers()) {
+        if (isSigned(chain[i], authority)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isSigned(X509Certificate certificate, X509Certificate issuer) {
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Returns whether a certificate of a trusted authority was recently refused as not valid yet. */
+  boolean refusesEarlyCertificate(Instant now) {
+    return now.isBefore(earlyUntil);
   }
 
   private static String nameOf(X509Certificate certificate) {

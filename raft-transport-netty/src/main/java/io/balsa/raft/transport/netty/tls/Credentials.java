@@ -210,6 +210,11 @@ final class Credentials {
         .containsAll(List.of(others.trust.getAcceptedIssuers()));
   }
 
+  /** Returns whether a certificate of a trusted authority was recently refused as not valid yet. */
+  boolean refusesEarlyCertificate(Instant now) {
+    return trust.refusesEarlyCertificate(now);
+  }
+
   /** Throws if a peer with these certificates is not trusted now. */
   void check(X509Certificate[] chain, boolean outbound) throws CertificateException {
     if (outbound) {

@@ -21,7 +21,7 @@ final class ReloadingCredentials {
   private final BackgroundLogger log;
   private volatile Credentials current;
   private KeyFiles used;
-  private String lastError = "";
+  private volatile String lastError = "";
   private Instant nextNotice = Instant.MIN;
 
   ReloadingCredentials(Tls tls, BackgroundLogger log) throws IOException {
@@ -46,22 +46,32 @@ final class ReloadingCredentials {
   /** Logs the warning once a day. */
   private void warnBeforeExpiry() {
     Instant now = Instant.now();
-    String warning = warning();
+    String warning = validityWarning(now);
     if (!warning.isEmpty() && now.isAfter(nextNotice)) {
       nextNotice = now.plus(Duration.ofDays(1));
       log.warn("{}: {}", current.self(), warning);
     }
   }
 
-  /**
-   * Returns that the certificate is not valid yet or should have been replaced, or an empty string.
-   * Thread-safe.
-   */
+  /** Returns the worst problem of the keys or certificates, or an empty string. Thread-safe. */
   String warning() {
     return warning(Instant.now());
   }
 
   String warning(Instant now) {
+    String error = lastError;
+    String validity = validityWarning(now);
+    if (!error.isEmpty()) {
+      String rejection = "new keys rejected, the old ones stay in use: " + error;
+      return validity.isEmpty() ? rejection : rejection + "; " + validity;
+    }
+    return validity.isEmpty() && current.refusesEarlyCertificate(now)
+        ? "this node refuses a certificate that is not valid yet. See the log, and check the time of"
+            + " day of this machine and of the authority"
+        : validity;
+  }
+
+  private String validityWarning(Instant now) {
     Credentials own = current;
     if (now.isBefore(own.begin())) {
       return ("the certificate in %s is not valid before %s, so new connections may fail. Correct the"

@@ -76,7 +76,7 @@ public interface Security {
     return null;
   }
 
-  /** Returns that the own certificate expires soon, or an empty string. Thread-safe. */
+  /** Returns a problem of the keys or the authorizer, or an empty string. Thread-safe. */
   default String warning() {
     return "";
   }

@@ -1,22 +1,53 @@
 package io.balsa.raft.transport.netty.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class ReloadingCredentialsTest {
+  private final Authority authority = new Authority("a");
+  private final ReloadingCredentials credentials =
+      new ReloadingCredentials(
+          KeyDirectory.of(authority, KeyDirectory.node("n1")).tls(),
+          new BackgroundLogger(getClass()));
+
+  ReloadingCredentialsTest() throws IOException {}
+
+  /** Presents a certificate that begins in an hour, followed by that of the trusted authority. */
+  private void presentEarlyCertificate(Authority issuer) throws IOException {
+    Instant begin = Instant.now().plusSeconds(3600);
+    String own = issuer.issue(begin, begin.plusSeconds(60), KeyDirectory.node("n2")).certificate();
+    X509Certificate[] chain =
+        new PemFile("chain", Path.of("own.pem"), own + authority.certificate())
+            .certificates()
+            .toArray(X509Certificate[]::new);
+    assertThatThrownBy(() -> credentials.current().check(chain, false))
+        .hasMessageContaining("is not valid before");
+  }
+
+  /** A node with a late clock refuses all clients with new certificates. */
+  @Test
+  void warnsForAWhileOfARefusedCertificateThatIsNotValidYet() throws IOException {
+    Instant now = Instant.now();
+    presentEarlyCertificate(new Authority("a"));
+    assertThat(credentials.warning(now)).as("a stranger with the same name").isEmpty();
+
+    presentEarlyCertificate(authority);
+    assertThat(credentials.warning(now)).contains("not valid yet", "time of day");
+    assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
+  }
+
   /** The node then refuses the certificates of all new clients. */
   @Test
-  void warnsIfTheTimeOfDayWentBack() throws IOException {
-    ReloadingCredentials credentials =
-        new ReloadingCredentials(
-            KeyDirectory.of(new Authority("a"), KeyDirectory.node("n1")).tls(),
-            new BackgroundLogger(getClass()));
+  void warnsIfTheTimeOfDayWentBack() {
     assertThat(credentials.warning(Instant.now())).isEmpty();
     assertThat(credentials.warning(Instant.EPOCH)).contains("is not valid before", "time of day");
   }
