@@ -1,8 +1,10 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
@@ -103,6 +105,13 @@ final class Connection {
       return RaftAdmin.connect(address, name, tls);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot use the options for TLS: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the groups of a host, or throws a {@link CompletionException}. */
+  List<GroupSummary> groups(String address) {
+    try (RaftAdmin admin = open(address, RaftHost.HOSTS)) {
+      return admin.groups().join();
     }
   }
 

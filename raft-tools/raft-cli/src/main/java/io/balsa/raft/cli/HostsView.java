@@ -4,7 +4,6 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHost;
-import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,20 +48,24 @@ final class HostsView {
 
   /** Returns null if no node in {@code --nodes} responds as a host. */
   static HostsView read(Connection connection) {
+    return read(connection.nodes(), connection::groups);
+  }
+
+  static HostsView read(List<String> addresses, Function<String, List<GroupSummary>> groupsAt) {
     HostsView view = new HostsView();
-    List<String> asked = List.copyOf(connection.nodes());
-    asked.forEach(address -> view.ask(connection, address));
+    List<String> asked = addresses;
+    asked.forEach(address -> view.ask(groupsAt, address));
     while (view.hosts.size() < asked.stream().distinct().count()) {
       // The wait for a silent host has made the earlier responses old.
       asked = List.copyOf(view.hosts.keySet());
-      asked.forEach(address -> view.ask(connection, address));
+      asked.forEach(address -> view.ask(groupsAt, address));
     }
     return view.hosts.isEmpty() ? null : view;
   }
 
-  private void ask(Connection connection, String address) {
-    try (RaftAdmin admin = connection.open(address, RaftHost.HOSTS)) {
-      hosts.put(address, admin.groups().join());
+  private void ask(Function<String, List<GroupSummary>> groupsAt, String address) {
+    try {
+      hosts.put(address, groupsAt.apply(address));
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof RaftException failure)) {
         throw e;
