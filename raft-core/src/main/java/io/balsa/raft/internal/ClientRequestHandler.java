@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.monitor.ProgressMonitor;
 import io.balsa.raft.model.NodeId;
@@ -34,6 +35,7 @@ final class ClientRequestHandler {
   private final ClientRequestLimits limits;
   private final int maxBytes;
   private final Consumer<String> refusals;
+  private final Consumer<Throwable> failNode;
 
   /**
    * Creates the handler.
@@ -44,6 +46,7 @@ final class ClientRequestHandler {
    * @param budget the budget for the bytes of queries
    * @param maxBytes the maximum size of a query
    * @param refusals receives the reason for each refusal because of overload
+   * @param failNode receives an error after which this node cannot serve clients
    */
   ClientRequestHandler(
       Supplier<NodeStatus> status,
@@ -51,13 +54,15 @@ final class ClientRequestHandler {
       BiFunction<String, ClientRequest, CompletableFuture<ClientResponse>> others,
       ByteBudget budget,
       int maxBytes,
-      Consumer<String> refusals) {
+      Consumer<String> refusals,
+      Consumer<Throwable> failNode) {
     this.status = status;
     this.sessions = sessions;
     this.others = others;
     limits = new ClientRequestLimits(budget);
     this.maxBytes = maxBytes;
     this.refusals = refusals;
+    this.failNode = failNode;
   }
 
   /** Handles a request. {@code reply} gets exactly one response, now or later, on any thread. */
@@ -76,11 +81,16 @@ final class ClientRequestHandler {
     }
     CompletableFuture.completedFuture(request)
         .thenCompose(accepted -> execute(client, accepted)) // an error becomes the response
-        .handle((response, failure) -> failure == null ? response : explain(request, failure))
-        .thenAccept(
-            response -> {
-              limits.release(client, request);
-              respond(request, response, reply);
+        .whenComplete(
+            (response, failure) -> {
+              try {
+                limits.release(client, request);
+                respond(request, failure == null ? response : explain(request, failure), reply);
+              } catch (OutOfMemoryError e) {
+                refusals.accept("this node has no memory for any response to a client");
+              } catch (Throwable e) {
+                failNode.accept(e); // the future would hide the error
+              }
             });
   }
 
@@ -123,9 +133,14 @@ final class ClientRequestHandler {
     if (request instanceof ClientRequest.OpenSession open) {
       ProcessSessions.checkTimeout(Duration.ofMillis(open.timeoutMillis()));
     }
-    return request instanceof ClientRequest.SessionRequest r
-        ? sessions.execute(client, r)
-        : others.apply(client, request);
+    try {
+      return request instanceof ClientRequest.SessionRequest r
+          ? sessions.execute(client, r)
+          : others.apply(client, request);
+    } catch (LinkageError e) {
+      failNode.accept(e); // Java does not try to load the class again
+      return CompletableFuture.failedFuture(new OutcomeUnknownException(e.toString()));
+    }
   }
 
   /** A leader keeps its clients until another node replaces it. */

@@ -191,7 +191,8 @@ public final class NodeRuntime {
         new ClientRequestExecutor(this, settings.stateMachine(), ownRequests)::execute,
         budget,
         limits.commandBytes(),
-        measurements::refused);
+        measurements::refused,
+        loop::failWith);
   }
 
   private LogStore openStorage() throws IOException {

@@ -45,7 +45,8 @@ class ClientRequestHandlerTest {
   private final List<String> refusals = new ArrayList<>();
   private final ByteBudget budget = new ByteBudget(10_000_000);
   private String client = "ann";
-  private boolean hasMemory = true;
+  private final List<Throwable> nodeFailures = new ArrayList<>();
+  private Error error;
   private NodeStatus status = status(Role.LEADER, SELF, NodeStatus.State.OK);
 
   private final ClientRequestHandler handler =
@@ -58,8 +59,8 @@ class ClientRequestHandlerTest {
               new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0),
               reason -> {}),
           (name, request) -> {
-            if (!hasMemory) {
-              throw new OutOfMemoryError("test");
+            if (error != null) {
+              throw error;
             }
             if (!(request instanceof ClientRequest.Read)) {
               return CompletableFuture.completedFuture(new ClientResponse.Done());
@@ -70,7 +71,8 @@ class ClientRequestHandlerTest {
           },
           budget,
           MAX_BYTES,
-          refusals::add);
+          refusals::add,
+          nodeFailures::add);
 
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
     Proposal proposal =
@@ -118,6 +120,29 @@ class ClientRequestHandlerTest {
     reads.get(0).complete(new ClientResponse.Value(new byte[1], 1));
     assertThat(responses).singleElement().asString().contains("OutOfMemoryError");
     assertThat(refusals).singleElement().asString().contains("no memory");
+  }
+
+  /** Otherwise, a healthy leader would serve no client. */
+  @Test
+  void missingClassOfTheLibraryFailsTheNode() {
+    Error missing = new NoClassDefFoundError("test");
+    request(new ClientRequest.Read(new byte[1]));
+    reads.get(0).completeExceptionally(missing);
+    assertThat(nodeFailures).as("a class of the query").isEmpty();
+
+    handler.handle(
+        client,
+        new ClientRequest.Read(new byte[1]),
+        response -> {
+          throw missing;
+        });
+    reads.get(1).complete(new ClientResponse.Done());
+    assertThat(nodeFailures).containsExactly(missing);
+
+    error = missing;
+    request(new ClientRequest.Read(new byte[1]));
+    assertThat(nodeFailures).containsExactly(missing, missing);
+    assertThat(budget.taken()).isZero();
   }
 
   @Test
@@ -283,7 +308,7 @@ class ClientRequestHandlerTest {
 
   @Test
   void errorOfRequestReturnsItsShare() {
-    hasMemory = false;
+    error = new OutOfMemoryError("test");
     for (int i = 0; i <= ClientRequestLimits.MAX_REQUESTS; i++) {
       request(new ClientRequest.Report());
       assertThat(failure()).isEqualTo(Failure.UNKNOWN);
