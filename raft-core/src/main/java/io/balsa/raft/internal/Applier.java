@@ -217,7 +217,8 @@ final class Applier {
     }
   }
 
-  private void failWith(String problem, Throwable e) {
+  private void failWith(String problem, Throwable thrown) {
+    Throwable e = Throwables.readable(thrown);
     failure = new OutcomeUnknownException("the state machine " + problem + ": " + e);
     loop.put(new LoopEvent.Failed(failure.getMessage(), e));
   }
@@ -266,7 +267,7 @@ final class Applier {
     try {
       loop.put(new LoopEvent.Captured(log, appliedIndex(), state.capture(withImage)));
     } catch (Throwable e) {
-      loop.put(new LoopEvent.SnapshotFailed(log, e));
+      loop.put(new LoopEvent.SnapshotFailed(log, Throwables.readable(e)));
     } finally {
       userCode.end();
     }

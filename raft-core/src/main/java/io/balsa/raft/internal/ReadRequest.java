@@ -64,7 +64,8 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       if (isAllowed) {
         result = query.apply(appliedIndex);
       }
-    } catch (Throwable e) {
+    } catch (Throwable thrown) {
+      Throwable e = Throwables.readable(thrown);
       context.readTokenIndex().accumulate(appliedIndex); // the exception can reveal the state
       release();
       future.fail(e);
@@ -138,7 +139,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     Throwable e = thrown;
     for (int i = 0; i < MAX_CAUSES && e != null && !(e instanceof IllegalArgumentException); i++) {
       if (!(e instanceof RuntimeException)) {
-        context.measurements().failed("a query threw " + e);
+        context.measurements().failed("a query threw " + Throwables.readable(e));
         return;
       }
       e = e.getCause();
