@@ -10,6 +10,13 @@ import io.balsa.raft.spi.Transport;
  * Confined to the event loop.
  */
 public final class HealthMonitor {
+  /** The time after a blocked call in which another one is a repetition, in election timeouts. */
+  private static final int MEMORY = 10;
+
+  private static final String BLOCKS_OFTEN =
+      "the state machine blocks again and again for two election timeouts, so requests of this node"
+          + " are late or fail. Make its commands and queries shorter";
+
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
   private final DiskMonitor disk;
@@ -25,6 +32,11 @@ public final class HealthMonitor {
 
   /** The call of the state machine that does not return, in a sentence, or an empty string. */
   private String blockedCall = "";
+
+  /** The number of ticks for which the latest blocked call is remembered. */
+  private long memoryTicks;
+
+  private boolean blocksOften;
 
   /** The owner that gets no more sessions, in a sentence, or an empty string. */
   private String sessionProblem = "";
@@ -90,7 +102,7 @@ public final class HealthMonitor {
     userCode.tick(ticks);
     callbackProblem = logBegin(Kind.STATE_MACHINE, callbackProblem, callbacks);
     listenerProblem = logBegin(Kind.STATE_MACHINE, listenerProblem, listeners);
-    checkStateMachine();
+    checkStateMachine(ticks);
     sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
     connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
     snapshotProblem = snapshots;
@@ -122,7 +134,7 @@ public final class HealthMonitor {
   /** Returns whether a tick must follow, because code of the service may block or return. */
   public boolean needsTicks() {
     return userCode.isBusy()
-        || !blockedCall.isEmpty()
+        || memoryTicks > 0
         || !callbackProblem.isEmpty()
         || !listenerProblem.isEmpty()
         || !lag.isEmpty()
@@ -136,7 +148,7 @@ public final class HealthMonitor {
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */
-  private void checkStateMachine() {
+  private void checkStateMachine(long ticks) {
     boolean isBlocked = suspension == null && userCode.ticksBlocked() >= blockedTicks;
     if (isBlocked && blockedCall.isEmpty()) {
       String call = userCode.running();
@@ -149,13 +161,19 @@ public final class HealthMonitor {
                       + " and reads of this node wait. See the stack of thread %s, and restart the"
                       + " node if the call never returns")
                   .formatted(call, userCode.threadName());
-      events.warn(Kind.STATE_MACHINE, blockedCall);
-    } else if (!isBlocked && !blockedCall.isEmpty()) {
-      blockedCall = "";
+      if (!blocksOften) {
+        blocksOften = memoryTicks > 0;
+        events.warn(Kind.STATE_MACHINE, both(blockedCall, blocksOften ? BLOCKS_OFTEN : ""));
+      }
+    }
+    memoryTicks = isBlocked ? MEMORY * blockedTicks / 2 : Math.max(0, memoryTicks - ticks);
+    if (blocksOften ? memoryTicks == 0 : !isBlocked && !blockedCall.isEmpty()) {
+      blocksOften = false;
       events.info(
           Kind.STATE_MACHINE,
           "the state machine is not blocked any more, and this node applies commands again");
     }
+    blockedCall = isBlocked ? blockedCall : "";
   }
 
   /** The state machine has stopped applying commands. */
@@ -188,7 +206,7 @@ public final class HealthMonitor {
     }
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
-    problem = both(problem, both(lag, failureProblem));
+    problem = both(both(problem, blocksOften ? BLOCKS_OFTEN : ""), both(lag, failureProblem));
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 
