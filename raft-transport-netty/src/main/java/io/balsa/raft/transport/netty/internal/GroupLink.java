@@ -68,6 +68,9 @@ public final class GroupLink implements Transport.Link {
   private volatile Map<NodeId, Peer> peers = Map.of();
   private volatile boolean closed;
 
+  /** The latest peer whose clock was much faster than that of this node, or null. */
+  volatile Peer fastPeer;
+
   public GroupLink(
       String group,
       Identity identity,
@@ -198,6 +201,7 @@ public final class GroupLink implements Transport.Link {
     String warning = both(groups.acceptFailure, reactor.warning());
     warning = both(warning, reactor.authorizations().warning());
     warning = both(warning, groups.clients.warning());
+    warning = fastPeer == null ? warning : both(warning, fastPeer.clockWarning());
     return both(warning, reactor.security().warning());
   }
 
@@ -343,7 +347,9 @@ public final class GroupLink implements Transport.Link {
 
   /** Processes a frame of an open connection, whichever side has opened it. */
   void onFrame(NodeId from, ByteBuf frame) throws MalformedFrameException {
-    if (frame.isReadable() && !duplicateIdentity.isRefused()) {
+    if (!frame.isReadable() && peers.containsKey(from)) {
+      peers.get(from).onKeepAlive();
+    } else if (frame.isReadable() && !duplicateIdentity.isRefused()) {
       FrameDecoder.Frame decoded = FrameDecoder.decode(frame);
       Packet packet = decoded.packet();
       if (packet != null && decoded.channel() == 0) {

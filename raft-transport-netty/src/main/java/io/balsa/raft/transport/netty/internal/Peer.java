@@ -25,6 +25,7 @@ final class Peer {
   private final OutboundLane bulk;
   private final List<OutboundLane> lanes;
   private final ConnectionLog connectionLog;
+  private final KeepAliveRate keepAlives;
   private UUID pinned;
 
   /** The latest failure and the start of the time without a connection; null while connected. */
@@ -39,6 +40,7 @@ final class Peer {
     this.consensus = new OutboundLane(this, Lane.CONSENSUS, reactor);
     this.bulk = new OutboundLane(this, Lane.BULK, reactor);
     this.lanes = List.of(consensus, bulk);
+    this.keepAlives = new KeepAliveRate(reactor.limits().keepAlive(), System.nanoTime());
     this.connectionLog =
         new ConnectionLog(LOG, System::nanoTime, link.name(), id + " at " + address);
   }
@@ -100,6 +102,21 @@ final class Peer {
   /** Warns about a permanent problem. */
   void warn(String problem) {
     connectionLog.warn("{}", problem);
+  }
+
+  void onKeepAlive() {
+    if (keepAlives.add(System.nanoTime())) {
+      link.fastPeer = this;
+      warn(clockWarning());
+    }
+  }
+
+  /** Returns that the clock of the peer is much faster, or an empty string. Thread-safe. */
+  String clockWarning() {
+    return keepAlives.isTooHigh(System.nanoTime())
+        ? ("the clock of this node is much slower than that of " + id)
+            + ", so timeouts are wrong, and leases and locks not safe. Check the clocks of both machines"
+        : "";
   }
 
   // ---- connections
