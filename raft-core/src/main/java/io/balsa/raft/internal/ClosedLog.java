@@ -52,7 +52,9 @@ final class ClosedLog extends LogState {
   void receive(NodeId from, Packet packet, long now) {
     if (packet instanceof Packet.Raft && health.state() == NodeStatus.State.DIVERGED) {
       int version = context.settings().version();
-      context.link().send(from, new Packet.ReplicaReport(version, 0, 0, true, List.of(), true));
+      context
+          .link()
+          .send(from, new Packet.ReplicaReport(version, 0, 0, true, List.of(), true, false));
     }
   }
 

@@ -211,10 +211,12 @@ public final class NodeLoop {
             || unexpected.getCause() instanceof OutOfMemoryError // at the first use of a lambda
             || unexpected instanceof LinkageError
             || unexpected instanceof RejectedExecutionException; // an error has ended the transport
+    String cause =
+        unexpected instanceof LinkageError
+            ? "a jar is missing or was replaced, or the process had no file descriptors left: "
+            : "the process had no memory, threads or file descriptors left: ";
     return isShortage
-        ? "the process had no memory, threads or file descriptors left: "
-            + unexpected
-            + ". Restart the process"
+        ? cause + unexpected + ". Restart the process"
         : "internal error, please report: " + unexpected;
   }
 
@@ -262,7 +264,8 @@ public final class NodeLoop {
     clock.tick();
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (hasMissedProblem()) {
+    } else if (hasMissedProblem()
+        || status.health().problem().isEmpty() && !openStore.warning().isEmpty()) {
       mailbox.put(WAKE);
     }
   }

@@ -566,7 +566,7 @@ final class OpenLog extends LogState {
     replicas.tick(this, now);
     long applied = context.applier().appliedIndex();
     readiness.tick(raft, applied, now);
-    stopAdvisor.tick(raft, replicas.diverged(), replicas::isOutdated, now);
+    stopAdvisor.tick(raft, replicas.diverged(), replicas::defect, now);
     snapshotScheduler.tick();
     download.tick(now);
     if (!leads()) {

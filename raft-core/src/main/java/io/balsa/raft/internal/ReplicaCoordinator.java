@@ -170,7 +170,13 @@ final class ReplicaCoordinator {
     Checkpoint latest = state.results.latest();
     long checkpoint = latest.isComplete() ? latest.index() : 0;
     return new Packet.ReplicaReport(
-        context.settings().version(), checkpoint, latest.hash(), false, snapshots, log.mayLag());
+        context.settings().version(),
+        checkpoint,
+        latest.hash(),
+        false,
+        snapshots,
+        log.mayLag(),
+        context.disk().hangs());
   }
 
   /** Returns the members that have reported a divergence to this leader. */
@@ -200,13 +206,16 @@ final class ReplicaCoordinator {
         .orElse(null);
   }
 
-  // ---- versions
-
-  /** Returns whether a member has reported a version before the active one. */
-  boolean isOutdated(NodeId member) {
+  /** Returns the reported reason why a member could not replace another one, or null. */
+  String defect(NodeId member) {
     Packet.ReplicaReport report = reports.get(member);
-    return report != null && report.version() < state.version();
+    if (report != null && report.version() < state.version()) {
+      return "is outdated";
+    }
+    return report != null && report.diskHangs() ? "has a disk that does not respond" : null;
   }
+
+  // ---- versions
 
   private void logVersion() {
     if (state.version() != loggedVersion) {

@@ -141,6 +141,8 @@ public interface LogStore extends AutoCloseable {
 
   /**
    * Returns a problem that does not prevent writes yet, for example a disk that is almost full.
+   * Thread-safe, and does not block. The store looks for such problems in {@link #usage}, or in the
+   * background.
    *
    * @return the problem and the next step in a sentence, which stays the same while the problem
    *     lasts; empty if there is none

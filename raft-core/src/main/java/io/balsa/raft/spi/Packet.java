@@ -78,6 +78,7 @@ public sealed interface Packet
    * @param diverged whether the member's state has diverged, so that the member is out of service
    * @param snapshots the snapshots that the member can send to other members, at most one
    * @param lags whether the member's state is so far behind that the member should not lead
+   * @param diskHangs whether a write of the member's log has taken an election timeout
    */
   record ReplicaReport(
       int version,
@@ -85,7 +86,8 @@ public sealed interface Packet
       long hash,
       boolean diverged,
       List<SnapshotMetadata> snapshots,
-      boolean lags)
+      boolean lags,
+      boolean diskHangs)
       implements Packet {}
 
   /**

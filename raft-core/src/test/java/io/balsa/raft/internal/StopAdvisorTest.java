@@ -12,6 +12,7 @@ import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,7 @@ class StopAdvisorTest {
   private final KeptPackets link = new KeptPackets();
   private final StopAdvisor advisor = new StopAdvisor(link, TIMEOUT);
   private Set<NodeId> diverged = Set.of();
+  private Map<NodeId, String> defects = Map.of();
   private long matchOfThird = 1;
   private long now;
 
@@ -38,7 +40,7 @@ class StopAdvisorTest {
         accept(N3, matchOfThird);
       }
       raft.takeEffects();
-      advisor.tick(raft, diverged, id -> false, now);
+      advisor.tick(raft, diverged, defects::get, now);
     }
     return advisor.advice();
   }
@@ -87,6 +89,16 @@ class StopAdvisorTest {
   }
 
   @Test
+  void nodeWithADefectIsNoReplacement() {
+    defects = Map.of(N3, "hangs");
+    assertUnsafe(adviceAfter(2 * TIMEOUT, true), "n3 hangs");
+
+    defects = Map.of(raft.self(), "hangs");
+    assertThat(adviceAfter(TIMEOUT, true).ok()).isTrue();
+    assertThat(link.packets).last().asString().contains("n1 hangs");
+  }
+
+  @Test
   void noNodeCanStopAfterOneHasDiverged() {
     adviceAfter(2 * TIMEOUT, true);
     diverged = Set.of(N3);
@@ -96,7 +108,7 @@ class StopAdvisorTest {
   @Test
   void newLeaderDoesNotKnowTheOthersYet() {
     assertThat(adviceAfter(2 * TIMEOUT, true).ok()).isTrue();
-    advisor.tick(ReadinessTest.follower(), diverged, id -> false, ++now);
+    advisor.tick(ReadinessTest.follower(), diverged, id -> null, ++now);
     assertUnsafe(adviceAfter(TIMEOUT / 2, true), "not known to be up to date yet");
     assertThat(adviceAfter(TIMEOUT, true).ok()).isTrue();
   }
@@ -105,9 +117,9 @@ class StopAdvisorTest {
   void adviceExpiresWithoutNewAdvice() {
     Raft follower = ReadinessTest.follower();
     advisor.onAdvice(new Packet.StopAdvice(true, "safe"), 0);
-    advisor.tick(follower, diverged, id -> false, TIMEOUT);
+    advisor.tick(follower, diverged, id -> null, TIMEOUT);
     assertThat(advisor.advice().ok()).isTrue();
-    advisor.tick(follower, diverged, id -> false, 3L * TIMEOUT);
+    advisor.tick(follower, diverged, id -> null, 3L * TIMEOUT);
     assertUnsafe(advisor.advice(), "not heard from a leader");
   }
 }

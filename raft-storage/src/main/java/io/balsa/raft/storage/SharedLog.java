@@ -92,6 +92,9 @@ final class SharedLog implements Closeable {
   /** The warning about a missing older segment, or an empty string. */
   private volatile String missingSegment = "";
 
+  /** The warning of the latest look at the free space, or an empty string. */
+  private volatile String spaceWarning = "";
+
   private volatile Throwable failure;
   private volatile boolean closed;
 
@@ -402,7 +405,7 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Groups at rest do not use the log, so they would not notice that it was removed. */
+  /** Groups at rest do not use the log, so they would not notice its problems. */
   private void checkFileIfDue() throws IOException {
     if (++roundsUnchecked == CHECK_ROUNDS) {
       roundsUnchecked = 0;
@@ -412,7 +415,12 @@ final class SharedLog implements Closeable {
         LOG.error("{}", found);
       }
       missingSegment = found;
+      checkSpace();
     }
+  }
+
+  private void checkSpace() {
+    spaceWarning = disk.warning(preallocator.hasNext());
   }
 
   /** Needs no lock for the files, because only this thread removes segments. */
@@ -520,14 +528,14 @@ final class SharedLog implements Closeable {
 
   /**
    * Returns a warning if old segments stay or are missing, or if the disk cannot store the next
-   * one.
+   * one. Does not block.
    */
   String warning() {
     if (isWorking && environment.nanoTime() - stepAt > STALL_NANOS) {
       return "the removal or preparation of a log file has not ended for 15 s, so the log grows."
           + " Check the disk";
     }
-    return missingSegment.isEmpty() ? disk.warning(preallocator.hasNext()) : missingSegment;
+    return missingSegment.isEmpty() ? spaceWarning : missingSegment;
   }
 
   /**
@@ -539,6 +547,7 @@ final class SharedLog implements Closeable {
    */
   StorageUsage usage(GroupLog group, long snapshot) throws IOException {
     exclusively("find the log", appender::checkExists);
+    checkSpace();
     long free = disk.free();
     return locked(
         () -> {

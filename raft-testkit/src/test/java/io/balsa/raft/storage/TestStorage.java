@@ -43,9 +43,13 @@ public final class TestStorage {
   /** Opens the directory of a host with a background thread. */
   public static HostStorage openHostWithThread(Path directory, long segmentBytes)
       throws IOException {
-    Environment system = Environment.system();
-    Runner thread = system.runner("background", 1_000_000);
-    return FileHostStorage.open(directory, quiet(system, segmentBytes, thread));
+    return openHost(directory, segmentBytes, Environment.system().runner("background", 1_000_000));
+  }
+
+  /** Opens the directory of a host with a runner for the background. */
+  public static HostStorage openHost(Path directory, long segmentBytes, Runner background)
+      throws IOException {
+    return FileHostStorage.open(directory, quiet(Environment.system(), segmentBytes, background));
   }
 
   /** Deletes a group as if the process died before it removes the files of the group. */

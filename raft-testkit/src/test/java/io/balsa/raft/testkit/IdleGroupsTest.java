@@ -11,6 +11,7 @@ import io.balsa.raft.Staleness;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
 import io.balsa.raft.testkit.disk.Operation;
@@ -42,6 +43,7 @@ class IdleGroupsTest {
   private final MemoryNetwork network = new MemoryNetwork();
   private Predicate<Packet> isLost = packet -> false;
   private String hostWithoutClasses;
+  private String hostWithHangingDisk;
 
   /** The connections of a host, on which the test drops some packets. */
   private final class LossyTransport extends ForwardingTransport {
@@ -77,6 +79,7 @@ class IdleGroupsTest {
   @AfterEach
   void close() {
     hostWithoutClasses = null;
+    hostWithHangingDisk = null;
     disks.values().forEach(SimulatedDisk::heal);
     hosts.values().forEach(RaftHost::close);
   }
@@ -90,6 +93,29 @@ class IdleGroupsTest {
         }
         return super.timeOfDay();
       }
+
+      @Override
+      public Runner runner(String name, long periodNanos) {
+        Runner runner = super.runner(name, periodNanos);
+        return new Runner() {
+          @Override
+          public void start(Runnable poll) {
+            runner.start(poll);
+          }
+
+          @Override
+          public void wake() {
+            if (!id.equals(hostWithHangingDisk) || !name.endsWith("-log")) {
+              runner.wake();
+            }
+          }
+
+          @Override
+          public void stop() {
+            runner.stop();
+          }
+        };
+      }
     };
   }
 
@@ -101,7 +127,11 @@ class IdleGroupsTest {
   private RaftHost startHost(String id) throws IOException {
     RaftHost host =
         RaftHost.builder(id)
-            .storage(TestStorage.openHost(disks.get(id).root().resolve("data"), 1 << 20))
+            .storage(
+                TestStorage.openHost(
+                    disks.get(id).root().resolve("data"),
+                    1 << 20,
+                    turns.runner("storage", 50_000_000)))
             .transport(new LossyTransport())
             .environment(environment(id))
             .start();
@@ -264,6 +294,27 @@ class IdleGroupsTest {
     disks.get("h1").limitSpace(Long.MAX_VALUE);
     runFor(65);
     assertThat(node("h1", "g0").status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void groupsAtRestNoticeAProblemOfTheDisk() {
+    runFor(20);
+    disks.get("h1").setReadOnly(true);
+    runFor(15);
+    assertThat(node("h1", "g0").status().health().problem()).contains("read-only");
+  }
+
+  /** The node has all entries and responds to heartbeats, but could store no further entry. */
+  @Test
+  void noOtherHostCanStopWhileADiskHangs() {
+    assertThat(node("h2", "g0").status().safeToStop().ok()).isTrue();
+    hostWithHangingDisk = "h1";
+    for (int i = 0; i < 10; i++) {
+      node("h2", "g0").read(machine -> 0);
+      runFor(1);
+    }
+    assertThat(node("h2", "g0").status().safeToStop().reason()).contains("h1 has a disk that");
+    assertThat(node("h1", "g0").status().safeToStop().ok()).isTrue();
   }
 
   private RaftNode<?> addLearner() throws IOException {

@@ -176,6 +176,11 @@ public final class DiskMonitor {
     return observedNanos > slowNanos;
   }
 
+  /** Returns whether the present write has taken an election timeout. */
+  public boolean hangs() {
+    return observedNanos >= timeoutNanos;
+  }
+
   /** Returns the used space at the latest inspection; thread-safe. */
   public StorageUsage usage() {
     return usage;

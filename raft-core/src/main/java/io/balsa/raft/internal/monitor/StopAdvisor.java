@@ -11,7 +11,7 @@ import io.balsa.raft.spi.Transport;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -66,13 +66,13 @@ public final class StopAdvisor {
     expiresAt = now + VALIDITY * period;
   }
 
-  public void tick(Raft raft, Set<NodeId> diverged, Predicate<NodeId> isOutdated, long now) {
+  public void tick(Raft raft, Set<NodeId> diverged, Function<NodeId, String> defect, long now) {
     boolean leads = raft.self().equals(raft.leader());
     if (leads && now >= nextAt) {
       committedBefore = committed;
       committed = raft.leadershipTerm() == 0 ? Long.MAX_VALUE : raft.commitIndex();
       nextAt = now + period;
-      advise(raft, diverged, unavailable(raft, isOutdated, now), now);
+      advise(raft, diverged, unavailable(raft, defect, now), now);
     } else if (!leads) {
       committed = Long.MAX_VALUE; // a new leader does not know the other members yet
       disconnected.clear();
@@ -102,9 +102,10 @@ public final class StopAdvisor {
   }
 
   /** Returns the members that are no replacement for another one, with the reason. */
-  private Map<NodeId, String> unavailable(Raft raft, Predicate<NodeId> isOutdated, long now) {
+  private Map<NodeId, String> unavailable(Raft raft, Function<NodeId, String> defect, long now) {
     disconnected.keySet().removeIf(peer -> raft.configuration().member(peer) == null);
     Map<NodeId, String> reasons = new TreeMap<>();
+    reasons.computeIfAbsent(raft.self(), defect);
     for (FollowerProgress follower : raft.followers()) {
       long missing = committedBefore - follower.matchIndex();
       long respondedAt = now - follower.silentTicks();
@@ -112,8 +113,8 @@ public final class StopAdvisor {
       if (disconnected.containsKey(follower.id())
           || follower.silentTicks() >= raft.electionTicks()) {
         reasons.put(follower.id(), "does not respond");
-      } else if (isOutdated.test(follower.id())) {
-        reasons.put(follower.id(), "is outdated");
+      } else if (defect.apply(follower.id()) != null) {
+        reasons.put(follower.id(), defect.apply(follower.id()));
       } else if (committedBefore == Long.MAX_VALUE) {
         reasons.put(follower.id(), "is not known to be up to date yet");
       } else if (missing > 0) {
