@@ -15,7 +15,9 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.slf4j.event.Level;
 
 /**
  * Operations on files that the whole package shares, for any file system.
@@ -31,6 +33,9 @@ final class FileIo {
   static final String TEMPORARY = ".tmp";
 
   private static final BackgroundLogger LOG = new BackgroundLogger(FileIo.class);
+
+  /** Limits the warnings of failed removals, which each snapshot repeats for all older ones. */
+  private static final AtomicLong WARNED_IN_MINUTE = new AtomicLong(Long.MIN_VALUE);
 
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
   private static final Set<PosixFilePermission> DIRECTORY =
@@ -101,7 +106,13 @@ final class FileIo {
       Files.deleteIfExists(file);
       return true;
     } catch (IOException e) {
-      LOG.warn("{}: could not remove an obsolete file; trying again later: {}", file, e.toString());
+      long minute = System.nanoTime() / 60_000_000_000L;
+      Level level = WARNED_IN_MINUTE.getAndSet(minute) == minute ? Level.DEBUG : Level.WARN;
+      LOG.log(
+          level,
+          "{}: could not remove an obsolete file; trying again later: {}",
+          file,
+          e.toString());
       return false;
     }
   }
