@@ -49,6 +49,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /** The process may end after {@link #close}, so its log lines are written first. */
   private static final long FLUSH_MILLIS = 1_000;
 
+  static {
+    RequestCodec.failures = NodeRuntime::reportFailure;
+  }
+
   private final M stateMachine;
   private final NodeRuntime runtime;
   private final Shutdown shutdown;

@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -24,7 +25,8 @@ import java.util.function.Function;
  * </ul>
  *
  * <p>The functions of the codec must be deterministic and thread-safe. If a function of the codec
- * throws an exception, the request fails, but no node stops.
+ * throws an exception, the request fails, but no node stops. A node logs the first exception of a
+ * series, and names a lasting series in its status.
  *
  * @param <Q> the type of requests
  * @param <R> the type of results
@@ -38,6 +40,9 @@ public final class RequestCodec<Q, R> {
 
   private static final byte INVALID_REQUEST = 1;
   private static final byte INVALID_RESULT = 2;
+
+  /** Tells the node of the present thread the reason that a response omits. Set by RaftNode. */
+  static volatile BiConsumer<String, Exception> failures = (problem, cause) -> {};
 
   /**
    * Converts an object to bytes.
@@ -176,6 +181,7 @@ public final class RequestCodec<Q, R> {
     } catch (UnknownCommandException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
+      failures.accept("the codec cannot decode a request", e);
       return new byte[] {INVALID_REQUEST};
     }
     R result = function.apply(decoded);
@@ -186,6 +192,7 @@ public final class RequestCodec<Q, R> {
       System.arraycopy(encoded, 0, response, 1, encoded.length);
       return response;
     } catch (IOException | RuntimeException e) {
+      failures.accept("the codec cannot encode a result", e);
       return new byte[] {INVALID_RESULT};
     }
   }

@@ -457,6 +457,7 @@ public final class NodeLoop {
       query.blocksNode();
     }
     log.tick(now);
+    health.setDisagreement(replicas.disagreement());
     leaveLeadershipIfStuck();
     int timedOut = requests.expire(nanoTime, now, log, health.isDiverged());
     if (timedOut > 0) {

@@ -271,6 +271,14 @@ public final class NodeRuntime {
     }
   }
 
+  /** Counts a failed request of the node for which this thread works, if there is one. */
+  public static void reportFailure(String problem, Exception cause) {
+    NodeRuntime node = SERVED.get();
+    if (node != null) {
+      node.measurements.failed(problem + ": " + Throwables.readable(cause));
+    }
+  }
+
   /** Converts calls of the transport to events. */
   private final class TransportReceiver implements Transport.Receiver {
     @Override

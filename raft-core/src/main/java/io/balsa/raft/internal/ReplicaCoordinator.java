@@ -76,7 +76,9 @@ final class ReplicaCoordinator {
   private int periodsWaited;
   private int loggedVersion = 1;
   private String loggedObstacle = "";
-  private long loggedCheckpoint;
+
+  /** The first difference of results since a majority has last agreed, or an empty string. */
+  private String disagreement = "";
 
   ReplicaCoordinator(NodeContext context) {
     this.context = context;
@@ -161,6 +163,7 @@ final class ReplicaCoordinator {
       }
     } else {
       reports.clear();
+      disagreement = "";
       snapshotSources.clear();
       context.link().send(leader, report(log, log.servableSnapshots()));
     }
@@ -303,6 +306,11 @@ final class ReplicaCoordinator {
 
   // ---- checkpoints
 
+  /** Returns that voters have different results and none has a majority, or an empty string. */
+  String disagreement() {
+    return disagreement;
+  }
+
   /** Appends a checkpoint if there are new results, or a hash to publish. */
   private void appendCheckpoint(OpenLog log) {
     if (!hasApplied()) {
@@ -332,28 +340,21 @@ final class ReplicaCoordinator {
   /** Returns the hash that a majority of the voters has at a checkpoint, or null. */
   private Long agreedHash(Configuration configuration, Checkpoint checkpoint) {
     Map<Long, Integer> votes = new HashMap<>();
-    int missing = configuration.voters().size();
-    int majority = missing / 2 + 1;
-    int most = 0;
     for (Member voter : configuration.voters()) {
       Packet.ReplicaReport report = reports.get(voter.id());
-      if (report != null && report.diverged()) {
-        missing--;
-      } else if (report != null && report.checkpoint() == checkpoint.index()) {
-        missing--;
-        most = Math.max(most, votes.merge(report.hash(), 1, Integer::sum));
-        if (most >= majority) {
-          return report.hash();
-        }
+      if (report != null
+          && report.checkpoint() == checkpoint.index()
+          && votes.merge(report.hash(), 1, Integer::sum) > configuration.voters().size() / 2) {
+        disagreement = "";
+        return report.hash();
       }
     }
-    if (most + missing < majority && loggedCheckpoint != checkpoint.index()) {
-      loggedCheckpoint = checkpoint.index();
-      events.error(
-          Kind.STATE_MACHINE,
+    if (votes.size() > 1 && disagreement.isEmpty()) {
+      disagreement =
           ("the replicas have different results for the commands with index %d to %d, and no"
-                  + " majority agrees; apply(...) must be deterministic")
-              .formatted(checkpoint.after() + 1, checkpoint.index()));
+                  + " majority agrees so far. See \"Diverged replicas\" in docs/upgrading.md")
+              .formatted(checkpoint.after() + 1, checkpoint.index());
+      events.error(Kind.STATE_MACHINE, disagreement);
     }
     return null;
   }

@@ -7,6 +7,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RequestCodec;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
@@ -240,6 +241,65 @@ class IdleGroupsTest {
     node("h1", "timers").propose(new byte[2]);
     runFor(5);
     assertThat(node("h3", "timers").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
+  }
+
+  @Test
+  void leaderNamesDifferentResultsUntilTheMissingVoterDecides() throws IOException {
+    for (String id : IDS) {
+      startWithWrongResultsOnH2(id);
+    }
+    runFor(3);
+    hosts.remove("h3").close();
+    runFor(3);
+    node("h1", "wrong").propose(new byte[1]);
+    runFor(20);
+    RaftNode<?> leader = node(leader("wrong"), "wrong");
+    assertThat(leader.status().health().problem()).contains("different results");
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("different results")).hasSize(1);
+
+    start("h3");
+    startWithWrongResultsOnH2("h3");
+    runFor(10);
+    assertThat(node("h2", "wrong").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
+    assertThat(node("h1", "wrong").status().health().problem()).isEmpty();
+  }
+
+  private void startWithWrongResultsOnH2(String id) throws IOException {
+    Counter counter =
+        new Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            return TestCluster.bytes(id.equals("h2") ? 1 : 0);
+          }
+        };
+    hosts.get(id).group("wrong", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
+  }
+
+  /** The command itself succeeds, with a response that says only that the codec has failed. */
+  @Test
+  void statusNamesTheExceptionOfACodec() throws IOException {
+    RequestCodec<byte[], byte[]> codec =
+        new RequestCodec<>(
+            bytes -> bytes,
+            bytes -> {
+              throw new IOException("no schema");
+            },
+            bytes -> bytes,
+            bytes -> bytes);
+    Counter counter =
+        new Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            return codec.execute(command, decoded -> decoded);
+          }
+        };
+    RaftNode<?> node = hosts.get("h1").group("typed", counter).members("h1=h1:1").start();
+    for (int i = 0; i < 10; i++) {
+      codec.send(new byte[1], node::propose);
+      runFor(1);
+    }
+    assertThat(node.status().health().problem()).contains("keep failing", "no schema");
+    assertThat(node.events()).anyMatch(e -> e.text().contains("a request failed: the codec"));
   }
 
   @Test

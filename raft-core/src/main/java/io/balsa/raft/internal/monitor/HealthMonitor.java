@@ -53,6 +53,8 @@ public final class HealthMonitor {
   /** The reason why this node cannot take or download a snapshot, or an empty string. */
   private String snapshotProblem = "";
 
+  private String disagreement = "";
+
   /** The problems of {@link #progress} at the latest tick. */
   private String stall = "";
 
@@ -176,6 +178,11 @@ public final class HealthMonitor {
     blockedCall = isBlocked ? blockedCall : "";
   }
 
+  /** Sets that the results of voters differ, which is logged already, or an empty string. */
+  public void setDisagreement(String problem) {
+    disagreement = problem;
+  }
+
   /** The state machine has stopped applying commands. */
   public void onSuspended(NodeStatus.Health health) {
     suspension = health;
@@ -207,7 +214,7 @@ public final class HealthMonitor {
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
     problem = both(both(problem, blocksOften ? BLOCKS_OFTEN : ""), both(lag, failureProblem));
-    return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
+    return new NodeStatus.Health(NodeStatus.State.OK, both(disagreement, problem), link.warning());
   }
 
   private static String both(String first, String second) {
