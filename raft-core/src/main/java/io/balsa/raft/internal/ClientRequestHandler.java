@@ -86,10 +86,10 @@ final class ClientRequestHandler {
               try {
                 limits.release(client, request);
                 respond(request, failure == null ? response : explain(request, failure), reply);
-              } catch (OutOfMemoryError e) {
-                refusals.accept("this node has no memory for any response to a client");
-              } catch (Throwable e) {
-                failNode.accept(e); // the future would hide the error
+              } catch (LinkageError e) {
+                failNode.accept(e);
+              } catch (Throwable e) { // the future would hide it
+                refusals.accept("this node could not respond to a client: " + e.getClass());
               }
             });
   }

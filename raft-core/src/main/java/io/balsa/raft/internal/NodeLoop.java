@@ -265,6 +265,7 @@ public final class NodeLoop {
     if (openStore.hasFailed()) {
       context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
     } else if (hasMissedProblem()
+        || context.disk().hasRecovered()
         || status.health().problem().isEmpty() && !openStore.warning().isEmpty()) {
       mailbox.put(WAKE);
     }

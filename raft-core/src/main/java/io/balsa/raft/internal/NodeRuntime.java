@@ -275,7 +275,8 @@ public final class NodeRuntime {
   public static void reportFailure(String problem, Exception cause) {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.failed(problem + ": " + Throwables.readable(cause));
+      node.measurements.failed(problem + ": " + Throwables.brief(cause));
+      node.measurements.responded(); // a follower sees no other sign that commands get results
     }
   }
 

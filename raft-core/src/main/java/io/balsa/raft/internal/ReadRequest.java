@@ -139,7 +139,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     Throwable e = thrown;
     for (int i = 0; i < MAX_CAUSES && e != null && !(e instanceof IllegalArgumentException); i++) {
       if (!(e instanceof RuntimeException)) {
-        context.measurements().failed("a query threw " + Throwables.readable(e));
+        context.measurements().failed("a query threw " + Throwables.brief(e));
         return;
       }
       e = e.getCause();

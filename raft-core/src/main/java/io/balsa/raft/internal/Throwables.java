@@ -1,13 +1,17 @@
 package io.balsa.raft.internal;
 
+import java.util.List;
+
 /** Describes exceptions. */
 final class Throwables {
+  private static final int MAX_BRIEF = 300;
+
   private Throwables() {}
 
   /** Returns an exception of the service, or a substitute if its description fails. */
   static Throwable readable(Throwable thrown) {
     try {
-      var unused = thrown.toString();
+      var unused = List.of(thrown.toString(), message(thrown));
       return thrown;
     } catch (OutOfMemoryError e) {
       return thrown;
@@ -17,6 +21,12 @@ final class Throwables {
       substitute.setStackTrace(thrown.getStackTrace());
       return substitute;
     }
+  }
+
+  /** Describes an exception of the service in a short line. It may quote the bytes of a client. */
+  static String brief(Throwable thrown) {
+    String text = readable(thrown).toString();
+    return text.substring(0, Math.min(text.length(), MAX_BRIEF)).replaceAll("\\p{Cc}", " ");
   }
 
   /** Returns the message of an exception, or its class name if it has none. */

@@ -129,6 +129,14 @@ class ClientRequestHandlerTest {
     request(new ClientRequest.Read(new byte[1]));
     reads.get(0).completeExceptionally(missing);
     assertThat(nodeFailures).as("a class of the query").isEmpty();
+    handler.handle(
+        client,
+        new ClientRequest.Report(),
+        response -> {
+          throw new IllegalStateException();
+        });
+    assertThat(nodeFailures).as("a client must not be able to fail a node").isEmpty();
+    assertThat(refusals).singleElement().asString().contains("could not respond");
 
     handler.handle(
         client,

@@ -286,6 +286,11 @@ class ErrorsOfUsersTest {
     public String getMessage() {
       throw new NullPointerException();
     }
+
+    @Override
+    public String toString() {
+      return "readable";
+    }
   }
 
   @Test

@@ -45,6 +45,7 @@ class IdleGroupsTest {
   private Predicate<Packet> isLost = packet -> false;
   private String hostWithoutClasses;
   private String hostWithHangingDisk;
+  private Runnable endOfHang;
 
   /** The connections of a host, on which the test drops some packets. */
   private final class LossyTransport extends ForwardingTransport {
@@ -106,7 +107,9 @@ class IdleGroupsTest {
 
           @Override
           public void wake() {
-            if (!id.equals(hostWithHangingDisk) || !name.endsWith("-log")) {
+            if (id.equals(hostWithHangingDisk) && name.endsWith("-log")) {
+              endOfHang = runner::wake;
+            } else {
               runner.wake();
             }
           }
@@ -282,7 +285,7 @@ class IdleGroupsTest {
         new RequestCodec<>(
             bytes -> bytes,
             bytes -> {
-              throw new IOException("no schema");
+              throw new IOException("no\nschema" + "!".repeat(10_000));
             },
             bytes -> bytes,
             bytes -> bytes);
@@ -298,8 +301,20 @@ class IdleGroupsTest {
       codec.send(new byte[1], node::propose);
       runFor(1);
     }
-    assertThat(node.status().health().problem()).contains("keep failing", "no schema");
+    assertThat(node.status().health().problem())
+        .contains("keep failing", "no schema")
+        .hasSizeLessThan(500);
     assertThat(node.events()).anyMatch(e -> e.text().contains("a request failed: the codec"));
+
+    for (String id : IDS) {
+      hosts.get(id).group("rare", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
+    }
+    for (int i = 0; i < 4; i++) {
+      runFor(15);
+      codec.send(new byte[1], node("h1", "rare")::propose);
+    }
+    runFor(2);
+    IDS.forEach(id -> assertThat(node(id, "rare").status().health().problem()).isEmpty());
   }
 
   @Test
@@ -375,6 +390,12 @@ class IdleGroupsTest {
     }
     assertThat(node("h2", "g0").status().safeToStop().reason()).contains("h1 has a disk that");
     assertThat(node("h1", "g0").status().safeToStop().ok()).isTrue();
+
+    turns.runUntil(node("h1", "g0")::isResting);
+    hostWithHangingDisk = null;
+    endOfHang.run();
+    runFor(5);
+    assertThat(node("h2", "g0").status().safeToStop().ok()).isTrue();
   }
 
   private RaftNode<?> addLearner() throws IOException {

@@ -42,7 +42,7 @@ public final class DiskMonitor {
   /** The start of the write that the previous tick saw, and its duration until then. */
   private long observed;
 
-  private long observedNanos;
+  private volatile long observedNanos;
 
   /** The same for reads, which have numbers. */
   private long observedRead;
@@ -179,6 +179,11 @@ public final class DiskMonitor {
   /** Returns whether the present write has taken an election timeout. */
   public boolean hangs() {
     return observedNanos >= timeoutNanos;
+  }
+
+  /** Returns whether a hanging write has ended since the last tick; thread-safe. */
+  public boolean hasRecovered() {
+    return hangs() && !isWriting;
   }
 
   /** Returns the used space at the latest inspection; thread-safe. */

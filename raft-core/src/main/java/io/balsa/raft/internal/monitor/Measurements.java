@@ -131,6 +131,11 @@ public final class Measurements {
     }
   }
 
+  /** A request has got a response, so that only frequent failures are a series. */
+  public void responded() {
+    failures.addSuccess();
+  }
+
   public void storageFailed() {
     storageFailures.getAndIncrement();
   }

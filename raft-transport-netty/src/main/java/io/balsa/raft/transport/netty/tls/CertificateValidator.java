@@ -5,6 +5,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
@@ -50,16 +51,22 @@ final class CertificateValidator implements X509TrustManager {
     }
   }
 
-  /** Java checks the time before the signature, but a stranger must not cause a warning. */
+  /**
+   * Java checks the time before the signature, but a stranger must not cause a warning. Uses only
+   * trusted keys, because a check with a huge key of a stranger would take minutes.
+   */
   private boolean isSignedByAuthority(X509Certificate[] chain) {
-    for (int i = 0; i < chain.length && (i == 0 || isSigned(chain[i - 1], chain[i])); i++) {
-      for (X509Certificate authority : getAcceptedIssuers()) {
-        if (isSigned(chain[i], authority)) {
-          return true;
-        }
+    List<X509Certificate> trusted = new ArrayList<>(List.of(getAcceptedIssuers()));
+    for (int i = chain.length - 1; i > 0; i--) {
+      if (chain[i].getBasicConstraints() >= 0 && isSigned(chain[i], trusted)) {
+        trusted.add(chain[i]);
       }
     }
-    return false;
+    return isSigned(chain[0], trusted);
+  }
+
+  private static boolean isSigned(X509Certificate certificate, List<X509Certificate> issuers) {
+    return issuers.stream().anyMatch(issuer -> isSigned(certificate, issuer));
   }
 
   private static boolean isSigned(X509Certificate certificate, X509Certificate issuer) {
