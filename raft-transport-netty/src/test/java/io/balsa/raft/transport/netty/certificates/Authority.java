@@ -182,6 +182,29 @@ public final class Authority {
     }
   }
 
+  /**
+   * Returns a forged certificate that begins tomorrow. A check of its signature with its own key
+   * throws an {@link ArithmeticException}; a huge key would take minutes instead.
+   */
+  public static String withHostileKey() {
+    byte[] two = Der.integer(BigInteger.TWO);
+    byte[] four = Der.integer(BigInteger.valueOf(4));
+    byte[] dsa = Der.sequence(Der.oid(1, 2, 840, 10040, 4, 1), Der.sequence(four, four, two));
+    byte[] dsaWithSha1 = Der.sequence(Der.oid(1, 2, 840, 10040, 4, 3));
+    Instant begin = Instant.now().plus(DAY);
+    byte[] body =
+        Der.sequence(
+            Der.tagged(0xa0, two),
+            two,
+            dsaWithSha1,
+            distinguished("issuer"),
+            Der.sequence(Der.time(begin), Der.time(begin.plus(DAY))),
+            distinguished("stranger"),
+            Der.sequence(dsa, Der.bits(two)),
+            Der.tagged(0xa3, Der.sequence(authority())));
+    return pem("CERTIFICATE", Der.sequence(body, dsaWithSha1, Der.bits(Der.sequence(two, two))));
+  }
+
   private static byte[] distinguished(String commonName) {
     byte[] attribute = Der.sequence(Der.oid(2, 5, 4, 3), Der.text(commonName));
     return Der.sequence(Der.tagged(0x31, attribute));

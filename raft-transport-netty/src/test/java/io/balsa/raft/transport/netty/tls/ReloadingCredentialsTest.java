@@ -25,12 +25,22 @@ class ReloadingCredentialsTest {
   private void presentEarlyCertificate(Authority issuer) throws IOException {
     Instant begin = Instant.now().plusSeconds(3600);
     String own = issuer.issue(begin, begin.plusSeconds(60), KeyDirectory.node("n2")).certificate();
+    presentEarly(own + authority.certificate());
+  }
+
+  private void presentEarly(String certificates) throws IOException {
     X509Certificate[] chain =
-        new PemFile("chain", Path.of("own.pem"), own + authority.certificate())
+        new PemFile("chain", Path.of("own.pem"), certificates)
             .certificates()
             .toArray(X509Certificate[]::new);
     assertThatThrownBy(() -> credentials.current().check(chain, false))
         .hasMessageContaining("is not valid before");
+  }
+
+  @Test
+  void computesNothingWithTheKeyOfAStranger() throws IOException {
+    presentEarly(Authority.withHostileKey().repeat(2));
+    assertThat(credentials.warning()).isEmpty();
   }
 
   /** A node with a late clock refuses all clients with new certificates. */
