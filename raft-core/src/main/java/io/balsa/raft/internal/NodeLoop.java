@@ -465,6 +465,9 @@ public final class NodeLoop {
       measurements.timedOut(timedOut, status);
     }
     health.checkProgress(ticks, status);
+    if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault
+      health.logIfUnknown(ticks, status.health());
+    }
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;

@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -126,6 +127,17 @@ class HealthMonitorTest {
     warning = "a certificate expires";
     assertThat(monitor.current().warning()).isEqualTo(warning);
     assertThat(monitor.current().state()).isEqualTo(NodeStatus.State.OK);
+  }
+
+  @Test
+  void logsALastingProblemOnceIfItsCauseHasChanged() {
+    events.warn(NodeEvent.Kind.STORAGE, "the storage failed: IOException: error at 17");
+    for (String cause : List.of("error at 18", "no thread", "no thread")) {
+      var health =
+          new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, "the storage failed: " + cause);
+      monitor.logIfUnknown(5 * BLOCKED, health);
+    }
+    assertThat(events.latest()).hasSize(2).last().asString().contains("no thread");
   }
 
   @Test

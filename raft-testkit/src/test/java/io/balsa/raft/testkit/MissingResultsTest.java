@@ -151,6 +151,37 @@ class MissingResultsTest {
     assertThat(fresh.status().health().problem()).isEmpty();
   }
 
+  /** For example, the leader has no memory to receive the commands. */
+  @Test
+  void followerSaysThatEachCommandLosesItsConnection() {
+    RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
+    String leaderId = leader.status().id().value();
+    for (int i = 0; i < 8; i++) {
+      hangs = name -> name.contains(leaderId);
+      follower.propose(TestCluster.bytes(1));
+      turns.runUntilIdle();
+      network.cut(follower.status().id().value(), leaderId);
+      network.heal();
+      resume();
+      runFor(1000);
+    }
+    assertThat(follower.status().health().problem()).contains("breaks again and again");
+  }
+
+  @Test
+  void logNamesTheNewCauseOfFailingRequests() {
+    for (String cause : List.of("first cause", "second cause")) {
+      for (int i = 0; i < 20; i++) {
+        leader.read(
+            machine -> {
+              throw new AssertionError(cause);
+            });
+        runFor(1000);
+      }
+    }
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("second cause")).hasSize(1);
+  }
+
   @Test
   void downloadDoesNotHideALag() {
     RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);

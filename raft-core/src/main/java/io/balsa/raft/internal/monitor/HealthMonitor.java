@@ -1,8 +1,11 @@
 package io.balsa.raft.internal.monitor;
 
+import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.spi.Transport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
@@ -37,6 +40,7 @@ public final class HealthMonitor {
   private long memoryTicks;
 
   private boolean blocksOften;
+  private long ticksWithProblem;
 
   /** The owner that gets no more sessions, in a sentence, or an empty string. */
   private String sessionProblem = "";
@@ -123,6 +127,26 @@ public final class HealthMonitor {
       failures.end(); // the status has a better explanation
     }
     failureProblem = logBegin(Kind.NO_RESULT, failureProblem, failures.problem());
+  }
+
+  /**
+   * Logs a lasting problem whose cause has changed since its begin, or that no event names for any
+   * other reason. Numbers are no change.
+   */
+  public void logIfUnknown(long ticks, NodeStatus.Health health) {
+    ticksWithProblem = health.problem().isEmpty() ? 0 : ticksWithProblem + ticks;
+    if (ticksWithProblem >= MEMORY * blockedTicks / 2) {
+      ticksWithProblem = 0;
+      String known =
+          events.latest().stream()
+              .map(NodeEvent::text)
+              .collect(Collectors.joining("\n"))
+              .replaceAll("\\d", "");
+      if (!Stream.of(health.problem().replaceAll("\\d", "").split("[:;] "))
+          .allMatch(known::contains)) {
+        events.warn(Kind.NODE, health.problem());
+      }
+    }
   }
 
   /** Logs a problem that is new or joins another, but no change of details. Returns the text. */
