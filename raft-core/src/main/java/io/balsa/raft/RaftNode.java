@@ -142,7 +142,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       return proposeOnce(command);
     }
     long deadline = deadline();
-    return runtime.propose(command.clone(), deadline);
+    try {
+      return runtime.propose(command.clone(), deadline);
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -158,7 +162,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the command is too large
    */
   public CompletableFuture<byte[]> proposeOnce(byte[] command) {
-    return runtime.sessions.propose(command, deadline());
+    try {
+      return runtime.sessions.propose(command, deadline());
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -174,7 +182,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {
-    return forService(runtime.sessions.open(sessionTimeout, deadline()));
+    try {
+      return forService(runtime.sessions.open(sessionTimeout, deadline()));
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -196,8 +208,12 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> read(
       Function<? super M, ? extends T> query) {
-    return runtime.submit(
-        new ReadRequest.Linearizable<>(bind(query), runtime.serviceRequests, deadline()));
+    try {
+      return runtime.submit(
+          new ReadRequest.Linearizable<>(bind(query), runtime.serviceRequests, deadline()));
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -221,8 +237,12 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> leaseRead(
       Function<? super M, ? extends T> query) {
-    return runtime.submit(
-        new ReadRequest.ByLease<>(bind(query), runtime.serviceRequests, deadline()));
+    try {
+      return runtime.submit(
+          new ReadRequest.ByLease<>(bind(query), runtime.serviceRequests, deadline()));
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -237,13 +257,17 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   public <T extends @Nullable Object> CompletableFuture<StaleRead<T>> staleRead(
       Staleness bound, Function<? super M, ? extends T> query) {
     Objects.requireNonNull(bound, "bound");
-    return runtime.submit(
-        new ReadRequest.Stale<>(
-            bound,
-            bind(query),
-            runtime.loop.stalenessTracker,
-            runtime.serviceRequests,
-            deadline()));
+    try {
+      return runtime.submit(
+          new ReadRequest.Stale<>(
+              bound,
+              bind(query),
+              runtime.loop.stalenessTracker,
+              runtime.serviceRequests,
+              deadline()));
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -280,7 +304,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> readAfter(
       ReadToken token, Function<? super M, ? extends T> query) {
-    return runtime.readAfter(token, bind(query), runtime.serviceRequests, deadline());
+    try {
+      return runtime.readAfter(token, bind(query), runtime.serviceRequests, deadline());
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   /**
@@ -304,8 +332,12 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   public <T> CompletableFuture<T> readWhen(
       String topic, Function<? super M, ? extends @Nullable T> query) {
     Objects.requireNonNull(topic, "topic");
-    return runtime.submit(
-        new ReadRequest.When<>(topic, bind(query), runtime.serviceRequests, deadline()));
+    try {
+      return runtime.submit(
+          new ReadRequest.When<>(topic, bind(query), runtime.serviceRequests, deadline()));
+    } catch (Error e) {
+      throw runtime.onErrorOfCaller(e);
+    }
   }
 
   private <T> CompletableFuture<T> forService(CompletableFuture<T> own) {

@@ -21,6 +21,7 @@ import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.LogStore;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
@@ -49,6 +50,9 @@ public final class NodeRuntime {
 
   /** The timeout of the session that all calls of {@code proposeOnce} share. */
   private static final Duration SHARED_SESSION = Duration.ofMinutes(1);
+
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> FATAL = LinkageError.class;
 
   private final NodeSettings settings;
   public final Limits limits;
@@ -269,6 +273,17 @@ public final class NodeRuntime {
     } finally {
       SERVED.set(before);
     }
+  }
+
+  /**
+   * Fails the node if a thread of the service could not load a class of its request, because all
+   * further requests would fail, too. Returns the error.
+   */
+  public Error onErrorOfCaller(Error error) {
+    if (MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error)) {
+      loop.failWith(error);
+    }
+    return error;
   }
 
   /** Counts a failed request of the node for which this thread works, if there is one. */

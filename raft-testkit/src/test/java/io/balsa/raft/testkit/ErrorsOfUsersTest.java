@@ -324,6 +324,27 @@ class ErrorsOfUsersTest {
     }
   }
 
+  /** For example, the jar was replaced before the first call. */
+  @Test
+  void nodeFailsIfACallerCannotLoadAClassOfItsRequest() throws Exception {
+    AtomicReference<Thread> broken = new AtomicReference<>();
+    Environment environment =
+        new ForwardingEnvironment(FastEnvironment.INSTANCE) {
+          @Override
+          public long nanoTime() {
+            if (broken.compareAndSet(Thread.currentThread(), null)) {
+              throw new NoClassDefFoundError("test");
+            }
+            return super.nanoTime();
+          }
+        };
+    try (RaftNode<?> node = alone(new Counter(), environment)) {
+      broken.set(Thread.currentThread());
+      assertThatThrownBy(() -> node.proposeOnce(new byte[1])).hasMessage("test");
+      awaitFailure(node, "a jar is missing or was replaced");
+    }
+  }
+
   /** For example, a class of the transport cannot be loaded. */
   @Test
   void nodeThatCannotEndItsRequestsHasFailedForAllCallers() throws Exception {
