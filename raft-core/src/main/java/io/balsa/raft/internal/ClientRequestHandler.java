@@ -113,12 +113,12 @@ final class ClientRequestHandler {
       return null;
     } else if (request instanceof ClientRequest.Read read) {
       String problem = sizeProblem(read);
-      return problem == null ? null : refused(problem);
+      return problem == null ? null : tooLarge(problem);
     } else if (request instanceof ClientRequest.Propose propose) {
       String problem =
           sessions.ownCommands.sizeProblem(Math.max(propose.size(), propose.command().length));
       if (problem != null) {
-        return refused(problem);
+        return tooLarge(problem);
       }
     }
     return reachesLeader() ? null : new ClientResponse.NotLeader(view());
@@ -197,6 +197,12 @@ final class ClientRequestHandler {
     return size <= maxBytes
         ? null
         : "query must have at most %d bytes: %d".formatted(maxBytes, size);
+  }
+
+  /** The limits depend on the heap of this node, so its operator must learn of the refusal. */
+  private ClientResponse tooLarge(String problem) {
+    refusals.accept(problem);
+    return refused(problem);
   }
 
   private static ClientResponse refused(String reason) {

@@ -12,6 +12,7 @@ import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -277,11 +278,14 @@ public final class NodeRuntime {
 
   /**
    * Fails the node if a thread of the service could not load a class of its request, because all
-   * further requests would fail, too. Returns the error.
+   * further requests would fail, too. Counts a lack of memory. Returns the error.
    */
   public Error onErrorOfCaller(Error error) {
-    if (MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error)) {
+    boolean isFatal = MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error);
+    if (isFatal && loop.status().role() != Role.STOPPED) { // otherwise, each request would log it
       loop.failWith(error);
+    } else if (error instanceof OutOfMemoryError) {
+      measurements.failed("the process has no memory for a request");
     }
     return error;
   }

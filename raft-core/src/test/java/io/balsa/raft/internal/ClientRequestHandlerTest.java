@@ -122,6 +122,13 @@ class ClientRequestHandlerTest {
     assertThat(refusals).singleElement().asString().contains("no memory");
   }
 
+  @Test
+  void reportsRequestsThatAreTooLargeForThisNode() {
+    request(new ClientRequest.Read(new byte[MAX_BYTES + 1]));
+    request(new ClientRequest.Propose(SESSION, 1, 1, new byte[MAX_BYTES + 1]));
+    assertThat(refusals).hasSize(2).allMatch(reason -> reason.contains("at most"));
+  }
+
   /** Otherwise, a healthy leader would serve no client. */
   @Test
   void missingClassOfTheLibraryFailsTheNode() {

@@ -328,17 +328,23 @@ class ErrorsOfUsersTest {
   @Test
   void nodeFailsIfACallerCannotLoadAClassOfItsRequest() throws Exception {
     AtomicReference<Thread> broken = new AtomicReference<>();
+    AtomicReference<Error> error = new AtomicReference<>(new OutOfMemoryError("test"));
     Environment environment =
         new ForwardingEnvironment(FastEnvironment.INSTANCE) {
           @Override
           public long nanoTime() {
             if (broken.compareAndSet(Thread.currentThread(), null)) {
-              throw new NoClassDefFoundError("test");
+              throw error.getAndSet(new NoClassDefFoundError("test"));
             }
             return super.nanoTime();
           }
         };
     try (RaftNode<?> node = alone(new Counter(), environment)) {
+      broken.set(Thread.currentThread());
+      assertThatThrownBy(() -> node.proposeOnce(new byte[1])).isInstanceOf(OutOfMemoryError.class);
+      assertThat(node.events()).anyMatch(e -> e.text().contains("no memory for a request"));
+      assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);
+
       broken.set(Thread.currentThread());
       assertThatThrownBy(() -> node.proposeOnce(new byte[1])).hasMessage("test");
       awaitFailure(node, "a jar is missing or was replaced");

@@ -161,6 +161,7 @@ final class ClientConnection extends AcceptedConnection {
     if (frame.readableBytes() > reactor.limits().frameBytes()) {
       String reason =
           "the response is larger than the limit of " + reactor.limits().frameBytes() + " bytes";
+      link.rateLimitedLog().warn("a request of {} failed: {}", name(), reason);
       Failure problem =
           response instanceof ClientResponse.Executed ? Failure.RESPONSE_LOST : Failure.REFUSED;
       frame =
