@@ -141,8 +141,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         > Math.min(runtime.limits.commandBytes(), runtime.limits.proposedBytes() / 2)) {
       return proposeOnce(command);
     }
-    long deadline = deadline();
     try {
+      long deadline = deadline();
       return runtime.propose(command.clone(), deadline);
     } catch (Error e) {
       throw runtime.onErrorOfCaller(e);

@@ -182,7 +182,7 @@ final class ClientRequestHandler {
         cause instanceof OutOfMemoryError && !(request instanceof ClientRequest.Read);
     return mayBeExecuted
         ? new ClientResponse.Failed(Failure.UNKNOWN, reason)
-        : refused(cause instanceof IllegalArgumentException ? reason : cause.toString());
+        : refused(cause instanceof IllegalArgumentException ? reason : Throwables.brief(cause));
   }
 
   private String sizeProblem(ClientRequest.Read read) {

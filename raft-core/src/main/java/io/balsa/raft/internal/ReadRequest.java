@@ -25,9 +25,6 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   /** The approximate memory of a waiting read, in bytes. */
   static final long BYTES = 256;
 
-  /** The causes of an exception can be a cycle. */
-  private static final int MAX_CAUSES = 8;
-
   final RequestFuture<T> future;
 
   /** Whether only a quorum can confirm this read. */
@@ -137,8 +134,10 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    */
   private void reportFault(Throwable thrown) {
     Throwable e = thrown;
-    for (int i = 0; i < MAX_CAUSES && e != null && !(e instanceof IllegalArgumentException); i++) {
-      if (!(e instanceof RuntimeException)) {
+    for (int i = 0; i < Throwables.MAX_CAUSES && e != null; i++) {
+      if (e instanceof IllegalArgumentException) {
+        return;
+      } else if (!(e instanceof RuntimeException)) {
         context.measurements().failed("a query threw " + Throwables.brief(e));
         return;
       }

@@ -6,12 +6,19 @@ import java.util.List;
 final class Throwables {
   private static final int MAX_BRIEF = 300;
 
+  /** Causes can form a cycle. */
+  static final int MAX_CAUSES = 8;
+
   private Throwables() {}
 
-  /** Returns an exception of the service, or a substitute if its description fails. */
+  /** Returns an exception of the service, or a substitute if it or a cause cannot be described. */
   static Throwable readable(Throwable thrown) {
     try {
-      var unused = List.of(thrown.toString(), message(thrown));
+      Throwable e = thrown;
+      for (int i = 0; i < MAX_CAUSES && e != null; i++) {
+        var unused = List.of(e.toString(), message(e));
+        e = e.getCause();
+      }
       return thrown;
     } catch (OutOfMemoryError e) {
       return thrown;
@@ -25,8 +32,12 @@ final class Throwables {
 
   /** Describes an exception of the service in a short line. It may quote the bytes of a client. */
   static String brief(Throwable thrown) {
-    String text = readable(thrown).toString();
-    return text.substring(0, Math.min(text.length(), MAX_BRIEF)).replaceAll("\\p{Cc}", " ");
+    try {
+      String text = thrown.toString();
+      return text.substring(0, Math.min(text.length(), MAX_BRIEF)).replaceAll("\\p{Cc}", " ");
+    } catch (Throwable e) { // for example, the message is too large for the heap
+      return thrown.getClass().getName() + " with an unreadable message";
+    }
   }
 
   /** Returns the message of an exception, or its class name if it has none. */

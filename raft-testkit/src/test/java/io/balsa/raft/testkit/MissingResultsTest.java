@@ -165,7 +165,7 @@ class MissingResultsTest {
       resume();
       runFor(1000);
     }
-    assertThat(follower.status().health().problem()).contains("breaks again and again");
+    assertThat(follower.status().health().problem()).contains("connection to the leader broke");
   }
 
   @Test

@@ -201,7 +201,7 @@ public final class Measurements {
   /** The connection to the leader broke before it responded to forwarded requests. */
   public void lostResponses(int count, NodeId leader) {
     if (count > 0) {
-      failures.add("the connection to the leader breaks again and again. See the log of " + leader);
+      failures.add("the connection to the leader broke. See the log of " + leader);
       report(
           Kind.NO_RESULT,
           0,

@@ -1,0 +1,38 @@
+package io.balsa.raft.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Test;
+
+/** An error in the description of an exception would let the query of a client fail the node. */
+class ThrowablesTest {
+  private static Throwable withMessageThatThrows(Error error) {
+    return new RuntimeException() {
+      @Override
+      public String getMessage() {
+        throw error;
+      }
+    };
+  }
+
+  @Test
+  void replacesExceptionWithUnreadableCause() {
+    Throwable cause = withMessageThatThrows(new NoClassDefFoundError("Formatter"));
+    assertThat(Throwables.readable(new CompletionException("readable", cause)).getMessage())
+        .isEqualTo("java.util.concurrent.CompletionException with an unreadable message");
+  }
+
+  @Test
+  void keepsExceptionWhoseCausesFormACycle() {
+    Throwable first = new RuntimeException("first");
+    first.initCause(new RuntimeException("second", first));
+    assertThat(Throwables.readable(first)).isSameAs(first);
+  }
+
+  @Test
+  void describesExceptionWhoseMessageExceedsTheHeap() {
+    assertThat(Throwables.brief(withMessageThatThrows(new OutOfMemoryError())))
+        .endsWith("with an unreadable message");
+  }
+}
