@@ -30,8 +30,10 @@ final class ClockMonitor {
   private final LongSupplier millisOfDay;
   private long last;
 
-  /** The highest reading so far, for which timers may wait. Small steps back add up. */
-  private long highest;
+  /** The reading that ended the latest second of progress, and the sum of steps back since then. */
+  private long progress;
+
+  private long stepsBack;
 
   /** Whether the working clock has returned the same value twice. */
   private boolean isCoarse;
@@ -49,7 +51,7 @@ final class ClockMonitor {
     this.nanoTime = nanoTime;
     this.millisOfDay = millisOfDay;
     last = nanoTime.getAsLong();
-    highest = last;
+    progress = last;
     periodNanos = last;
     periodMillis = millisOfDay.getAsLong();
   }
@@ -62,9 +64,13 @@ final class ClockMonitor {
     if (last == before && isTestDue() && !advances()) {
       return "the monotonic clock of this machine stands still";
     }
-    highest = last - highest > 0 ? last : highest;
-    return highest - last > MAX_STEP_BACK
-        ? "the monotonic clock of this machine went back by " + (highest - last) / 1_000_000 + " ms"
+    if (last - progress >= MAX_STEP_BACK) {
+      progress = last;
+      stepsBack = 0;
+    }
+    stepsBack += Math.max(0, before - last);
+    return stepsBack > MAX_STEP_BACK
+        ? "the monotonic clock of this machine went back by " + stepsBack / 1_000_000 + " ms"
         : "";
   }
 

@@ -63,6 +63,17 @@ class TransportThreadTest {
   }
 
   @Test
+  void clockThatRepeatsTheSameTimeIsAFaultButRareStepsBackAreNot() {
+    ClockMonitor monitor = new ClockMonitor(nanos::get, () -> nanos.get() / 1_000_000);
+    for (long millis : new long[] {-600, 2000, -600, 2000, 600, -600, 600}) {
+      nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+      assertThat(monitor.check()).isEmpty();
+    }
+    nanos.addAndGet(-Duration.ofMillis(600).toNanos());
+    assertThat(monitor.check()).endsWith("went back by 1200 ms");
+  }
+
+  @Test
   void coarseClockCanStandStillToo() {
     AtomicLong millis = new AtomicLong();
     ClockMonitor monitor =
