@@ -60,6 +60,6 @@ interface ClusterAccess {
    * @return a timer, which can be cancelled
    */
   default Future<?> schedule(Duration delay, Runnable task) {
-    return Timers.SHARED.schedule(delay, task, this::report);
+    return Timers.SHARED.schedule(delay, task);
   }
 }

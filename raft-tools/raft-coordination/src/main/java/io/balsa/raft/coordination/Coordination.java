@@ -79,7 +79,7 @@ public final class Coordination implements AutoCloseable {
 
   private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
     Coordination opened = new Coordination(access, sessionTimeout);
-    Timers.SHARED.addUser(opened);
+    Timers.SHARED.addUser(opened, access::report);
     return opened;
   }
 

@@ -2,10 +2,10 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -31,7 +31,9 @@ final class Timers {
 
   private final ScheduledThreadPoolExecutor clock;
   private final ThreadPoolExecutor workers;
-  private final Set<Object> users = new HashSet<>();
+
+  /** Reports a problem for each user, because one waiting task delays those of all users. */
+  private final Map<Object, Consumer<String>> users = new ConcurrentHashMap<>();
 
   /** Whether the latest start of a task has failed. Confined to the timer thread. */
   private boolean isLate;
@@ -57,10 +59,10 @@ final class Timers {
     }
   }
 
-  synchronized void addUser(Object user) {
+  synchronized void addUser(Object user, Consumer<String> report) {
     // Starts the timer thread of the JDK, so that orTimeout cannot fail and abandon a request.
     new CompletableFuture<Boolean>().completeOnTimeout(true, 0, TimeUnit.SECONDS);
-    users.add(user);
+    users.put(user, report);
     keepThreads();
   }
 
@@ -82,13 +84,13 @@ final class Timers {
    * Runs a task after a delay, and repeats it while memory is exhausted. Reports a wait for a
    * thread.
    */
-  Future<?> schedule(Duration delay, Runnable task, Consumer<String> report) {
-    Runnable start = () -> start(task, report);
+  Future<?> schedule(Duration delay, Runnable task) {
+    Runnable start = () -> start(task);
     return clock.schedule(
         () -> CallbackGuard.untilDone(RUN, start), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private void start(Runnable task, Consumer<String> report) {
+  private void start(Runnable task) {
     try {
       workers.execute(() -> CallbackGuard.untilDone(RUN, task));
       isLate = false;
@@ -97,7 +99,7 @@ final class Timers {
         LOG.warn("{}: {}", LATE, e.toString());
       }
       isLate = true;
-      report.accept(LATE);
+      users.values().forEach(report -> report.accept(LATE));
       throw e;
     }
   }

@@ -99,21 +99,23 @@ class DelayedTasksTest {
               threads.add(thread);
               return thread;
             });
-    timers.addUser(this);
+    timers.addUser(this, problem -> {});
     hasThreads.set(false);
     CountDownLatch done = new CountDownLatch(20);
     for (int i = 0; i < 20; i++) { // some find the only thread busy
-      timers.schedule(SHORT, done::countDown, problem -> {});
+      timers.schedule(SHORT, done::countDown);
     }
     assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
     CompletableFuture<String> reported = new CompletableFuture<>();
-    timers.schedule(SHORT, reported::join, reported::complete); // blocks the only thread
-    timers.schedule(SHORT, reported::join, reported::complete);
+    timers.addUser(reported, reported::complete); // has no task itself
+    timers.schedule(SHORT, reported::join); // blocks the only thread
+    timers.schedule(SHORT, reported::join);
     assertThat(reported)
         .succeedsWithin(Duration.ofMinutes(2))
         .asString()
         .contains("wait for a thread");
     timers.removeUser(this);
+    timers.removeUser(reported);
     for (Thread thread : threads) {
       thread.join(Duration.ofMinutes(2).toMillis());
     }

@@ -46,8 +46,8 @@ class TimerThreadTest {
               threads.add(thread);
               return thread;
             });
-    timers.addUser(threads);
-    timers.schedule(Duration.ofHours(1), () -> {}, problem -> {});
+    timers.addUser(threads, problem -> {});
+    timers.schedule(Duration.ofHours(1), () -> {});
     Thread timer = threads.get(0);
     while (!isWaiting(timer) || LockSupport.getBlocker(timer) == null) {
       Thread.yield();
