@@ -8,8 +8,9 @@ import java.util.Set;
  *
  * <p>The transport calls its authorizer concurrently, on separate threads. An authorizer that
  * blocks delays only connections of the same node or client. The transport reuses a decision of the
- * authorizer for up to a second. If the authorizer throws an exception or does not return within 30
- * seconds, the transport refuses the request, and interrupts the thread of the call.
+ * authorizer for one second after the call has returned. If the authorizer throws an exception or
+ * does not return within 30 seconds, the transport refuses the request, and interrupts the thread
+ * of the call.
  */
 @FunctionalInterface
 public interface Authorizer {

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * #warning}.
  *
  * <ul>
- *   <li>Each decision is valid for {@link #VALIDITY} at most, so a busy client costs one call per
- *       second.
+ *   <li>Each decision is valid for {@link #VALIDITY} after its call, so a busy client costs one
+ *       call per second, and its connection is read for that long even if the calls are slow.
  *   <li>Equal questions share one call. A call that blocks delays only connections with the same
  *       principal, because each principal has only a share of the threads. After a time limit, the
  *       answer is no, and the next question gets another call.
@@ -41,11 +41,26 @@ final class Authorizations {
 
   private record Question(Principal principal, Action action, String group) {}
 
+  /** The result of a call. */
+  private static final class Permission extends CompletableFuture<Boolean> {
+    private long decidedAt;
+
+    /** Returns false if there is a result already. */
+    boolean decide(boolean permitted) {
+      decidedAt = isDone() ? decidedAt : System.nanoTime();
+      return complete(permitted);
+    }
+
+    boolean isObsolete() {
+      return isDone() && System.nanoTime() - decidedAt >= VALIDITY.toNanos();
+    }
+  }
+
   private final Reactor reactor;
   private final Security security;
   private final Duration limit;
   private final BlockingCalls threads;
-  private final Map<Question, CompletableFuture<Boolean>> decisions = new HashMap<>();
+  private final Map<Question, Permission> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
   private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final AtomicInteger slowCalls = new AtomicInteger();
@@ -62,7 +77,7 @@ final class Authorizations {
   }
 
   private void removeObsolete() {
-    decisions.values().removeIf(CompletableFuture::isDone);
+    decisions.values().removeIf(Permission::isObsolete);
     calls.values().removeIf(Calls::removeCancelled);
   }
 
@@ -78,16 +93,18 @@ final class Authorizations {
     if (!security.isTls()) {
       return CompletableFuture.completedFuture(security.permits(principal, action, group));
     }
-    return decisions.computeIfAbsent(new Question(principal, action, group), this::ask);
+    return decisions.compute(
+        new Question(principal, action, group),
+        (question, known) -> known == null || known.isObsolete() ? ask(question) : known);
   }
 
-  private CompletableFuture<Boolean> ask(Question q) {
-    CompletableFuture<Boolean> decision = new CompletableFuture<>();
+  private Permission ask(Question q) {
+    Permission decision = new Permission();
     FutureTask<Void> call =
         new FutureTask<>(
             () -> {
               boolean permitted = security.permits(q.principal, q.action, q.group);
-              reactor.execute(() -> decision.complete(permitted));
+              reactor.execute(() -> decision.decide(permitted));
             },
             null);
     calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
@@ -104,8 +121,8 @@ final class Authorizations {
     }
   }
 
-  private void refuse(Question q, CompletableFuture<Boolean> decision, Future<?> call) {
-    if (decision.complete(false)) {
+  private void refuse(Question q, Permission decision, Future<?> call) {
+    if (decision.decide(false)) {
       call.cancel(true); // the thread is needed for other questions
       log.warn(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",

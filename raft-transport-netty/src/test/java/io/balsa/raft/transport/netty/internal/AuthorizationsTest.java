@@ -76,6 +76,23 @@ class AuthorizationsTest {
     reactor.close(Duration.ofSeconds(10));
   }
 
+  /** Otherwise, the node would hardly read the connection of a client between slow calls. */
+  @Test
+  void decisionIsValidForASecondAfterItsCall() throws Exception {
+    Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
+    ask(authorizations, reactor, "ann");
+    long releasedAt = System.nanoTime() + Authorizations.VALIDITY.toNanos() / 2;
+    reactor.execute(
+        () -> reactor.schedule(released::countDown, Authorizations.VALIDITY.dividedBy(2)));
+    while (calls.get() < 2) {
+      assertThat(ask(authorizations, reactor)).isTrue();
+    }
+    assertThat(Duration.ofNanos(System.nanoTime() - releasedAt))
+        .isGreaterThanOrEqualTo(Authorizations.VALIDITY);
+    authorizations.close();
+    reactor.close(Duration.ofSeconds(10));
+  }
+
   /** For example, the authorizer asks a directory service that lost the request. */
   @Test
   void authorizerThatNeverReturnsIsCalledAgain() throws Exception {
