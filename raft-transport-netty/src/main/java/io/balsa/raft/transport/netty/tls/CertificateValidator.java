@@ -6,7 +6,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
@@ -15,13 +14,13 @@ final class CertificateValidator implements X509TrustManager {
   /** The key type that Java reports for TLS 1.3. */
   static final String ANY_KEY = "UNKNOWN";
 
-  /** The time for which the refusal of a certificate that begins later is a warning. */
+  /** The time for which the refusal of an early or expired certificate is a warning. */
   private static final Duration NOTICE = Duration.ofMinutes(1);
 
   private final X509TrustManager delegate;
 
   /** The end of that warning. */
-  private volatile Instant earlyUntil = Instant.MIN;
+  private volatile Instant warnsUntil = Instant.MIN;
 
   CertificateValidator(X509TrustManager delegate) {
     this.delegate = delegate;
@@ -38,15 +37,16 @@ final class CertificateValidator implements X509TrustManager {
     } catch (CertificateException e) {
       Instant start = chain[0].getNotBefore().toInstant();
       Instant end = chain[0].getNotAfter().toInstant();
-      if (start.isAfter(begin) && isSignedByAuthority(chain)) {
-        earlyUntil = Collections.min(List.of(start, begin.plus(NOTICE)));
+      boolean isEarly = start.isAfter(begin);
+      boolean hasExpired = end.isBefore(Instant.now());
+      if ((isEarly || hasExpired) && isSignedByAuthority(chain)) {
+        Instant latest = begin.plus(NOTICE);
+        warnsUntil = isEarly && start.isBefore(latest) ? start : latest;
       }
       String reason =
-          end.isBefore(Instant.now())
+          hasExpired
               ? " expired at " + end + ". Renew it"
-              : start.isAfter(begin)
-                  ? " is not valid before " + start
-                  : " is not trusted: " + rootOf(e);
+              : isEarly ? " is not valid before " + start : " is not trusted: " + rootOf(e);
       throw new CertificateException("the certificate of " + nameOf(chain[0]) + reason, e);
     }
   }
@@ -78,9 +78,9 @@ final class CertificateValidator implements X509TrustManager {
     }
   }
 
-  /** Returns whether a certificate of a trusted authority was recently refused as not valid yet. */
-  boolean refusesEarlyCertificate(Instant now) {
-    return now.isBefore(earlyUntil);
+  /** Returns whether a certificate of a trusted authority was recently refused for its dates. */
+  boolean refusesForDates(Instant now) {
+    return now.isBefore(warnsUntil);
   }
 
   private static String nameOf(X509Certificate certificate) {

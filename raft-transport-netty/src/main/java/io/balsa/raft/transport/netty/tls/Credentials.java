@@ -210,9 +210,9 @@ final class Credentials {
         .containsAll(List.of(others.trust.getAcceptedIssuers()));
   }
 
-  /** Returns whether a certificate of a trusted authority was recently refused as not valid yet. */
-  boolean refusesEarlyCertificate(Instant now) {
-    return trust.refusesEarlyCertificate(now);
+  /** Returns whether a certificate of a trusted authority was recently refused for its dates. */
+  boolean refusesForDates(Instant now) {
+    return trust.refusesForDates(now);
   }
 
   /** Throws if a peer with these certificates is not trusted now. */

@@ -65,9 +65,9 @@ final class ReloadingCredentials {
       String rejection = "new keys rejected, the old ones stay in use: " + error;
       return validity.isEmpty() ? rejection : rejection + "; " + validity;
     }
-    return validity.isEmpty() && current.refusesEarlyCertificate(now)
-        ? "this node refuses a certificate that is not valid yet. See the log, and check the time of"
-            + " day of this machine and of the authority"
+    return validity.isEmpty() && current.refusesForDates(now)
+        ? "this node refuses a certificate that has expired or is not valid yet. See the log, and check"
+            + " the time of day of this machine and of the authority"
         : validity;
   }
 

@@ -25,21 +25,21 @@ class ReloadingCredentialsTest {
   private void presentEarlyCertificate(Authority issuer) throws IOException {
     Instant begin = Instant.now().plusSeconds(3600);
     String own = issuer.issue(begin, begin.plusSeconds(60), KeyDirectory.node("n2")).certificate();
-    presentEarly(own + authority.certificate());
+    present(own + authority.certificate(), "is not valid before");
   }
 
-  private void presentEarly(String certificates) throws IOException {
+  private void present(String certificates, String refusal) throws IOException {
     X509Certificate[] chain =
         new PemFile("chain", Path.of("own.pem"), certificates)
             .certificates()
             .toArray(X509Certificate[]::new);
     assertThatThrownBy(() -> credentials.current().check(chain, false))
-        .hasMessageContaining("is not valid before");
+        .hasMessageContaining(refusal);
   }
 
   @Test
   void computesNothingWithTheKeyOfAStranger() throws IOException {
-    presentEarly(Authority.withHostileKey().repeat(2));
+    present(Authority.withHostileKey().repeat(2), "is not valid before");
     assertThat(credentials.warning()).isEmpty();
   }
 
@@ -52,6 +52,20 @@ class ReloadingCredentialsTest {
 
     presentEarlyCertificate(authority);
     assertThat(credentials.warning(now)).contains("not valid yet", "time of day");
+    assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
+  }
+
+  /** A node with an early clock refuses all clients with short certificates. */
+  @Test
+  void warnsForAWhileOfARefusedCertificateThatHasExpired() throws IOException {
+    Instant now = Instant.now();
+    Instant end = now.minusSeconds(3600);
+    String name = KeyDirectory.node("n2");
+    present(new Authority("a").issue(end.minusSeconds(60), end, name).certificate(), "expired");
+    assertThat(credentials.warning(now)).as("a stranger with the same name").isEmpty();
+
+    present(authority.issue(end.minusSeconds(60), end, name).certificate(), "expired");
+    assertThat(credentials.warning(now)).contains("has expired", "time of day");
     assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
   }
 
