@@ -16,11 +16,16 @@ final class GroupLoad implements AutoCloseable {
 
   /** Adds one pending command to the group with these nodes. */
   void add(List<? extends RaftNode<?>> nodes) {
+    propose(leader(nodes), nodes);
+  }
+
+  /** Returns the leader, or any node if there is none. */
+  static RaftNode<?> leader(List<? extends RaftNode<?>> nodes) {
     RaftNode<?> leader = nodes.get(0);
     for (RaftNode<?> node : nodes) {
       leader = node.status().role() == Role.LEADER ? node : leader;
     }
-    propose(leader, nodes);
+    return leader;
   }
 
   private void propose(RaftNode<?> leader, List<? extends RaftNode<?>> nodes) {

@@ -35,10 +35,13 @@ import java.util.stream.LongStream;
  * group. Three other hosts have one group with as many pending commands as all groups together. The
  * two loads alternate, so that a change in the speed of the machine affects both.
  *
- * <p>Arguments: {@code [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5]
- * [--restart] [--timeout 1]}. With many groups, the just-in-time compiler needs half a minute to
- * reach the full speed. The last argument is the election timeout in seconds. On a busy machine, a
- * longer one shows how much processor time an idle machine needs.
+ * <p>With {@code --overload}, measures the latency of one group instead, while a second group has
+ * so many pending commands.
+ *
+ * <p>Arguments: {@code [--groups 1000] [--outstanding 8] [--overload 20000] [--warmup 40] [--rounds
+ * 5] [--seconds 5] [--restart] [--timeout 1]}. With many groups, the just-in-time compiler needs
+ * half a minute to reach the full speed. The last argument is the election timeout in seconds. On a
+ * busy machine, a longer one shows how much processor time an idle machine needs.
  */
 public final class GroupsBenchmark {
   private static final int HOSTS = 3;
@@ -105,6 +108,8 @@ public final class GroupsBenchmark {
         single.start("new group");
         benchmark.compareWith(single, flags, seconds);
         single.close();
+      } else if (flags.contains("--overload")) {
+        benchmark.measureOverload(flags, seconds);
       } else {
         benchmark.measureIdle(seconds);
         benchmark.measureLoss();
@@ -266,6 +271,48 @@ public final class GroupsBenchmark {
     System.out.printf(
         "%d groups reach %.2f of the rate of one group (median; %.2f to %.2f)%n",
         groups, ratios[ratios.length / 2], ratios[0], ratios[ratios.length - 1]);
+  }
+
+  /** For comparison, a group on other hosts has the same load, so it only takes the processors. */
+  private void measureOverload(List<String> flags, int seconds) throws Exception {
+    int outstanding = number(flags, "--overload", 20_000);
+    GroupsBenchmark others = new GroupsBenchmark(2, electionTimeout, dir.resolve("others"));
+    others.start("new groups");
+    measureLatency("warm-up", this, outstanding, number(flags, "--warmup", 40) / 2);
+    for (int i = number(flags, "--rounds", 5); i > 0; i--) {
+      measureLatency("without other load", this, 0, seconds);
+      measureLatency("overload in the same hosts", this, outstanding, seconds);
+      measureLatency("overload in other hosts", others, outstanding, seconds);
+    }
+    others.close();
+  }
+
+  private void measureLatency(String what, GroupsBenchmark busy, int outstanding, int seconds)
+      throws InterruptedException {
+    try (GroupLoad load = new GroupLoad()) {
+      List<? extends RaftNode<?>> busyNodes = nodes(busy.hosts, "g1");
+      for (int i = 0; i < outstanding; i++) {
+        load.add(busyNodes);
+      }
+      RaftNode<?> leader = GroupLoad.leader(nodes(hosts, "g0"));
+      List<Double> millis = new ArrayList<>();
+      long before = load.completed.get();
+      long start = System.nanoTime();
+      while (seconds(start) < seconds) {
+        long proposedAt = System.nanoTime();
+        leader.propose(new byte[16]).join();
+        millis.add(1000 * seconds(proposedAt));
+        TimeUnit.MILLISECONDS.sleep(5);
+      }
+      millis.sort(null);
+      System.out.printf(
+          "%s: median %.1f ms, 99th percentile %.1f ms; the busy group has %,.0f commands/s%n",
+          what,
+          millis.get(millis.size() / 2),
+          millis.get(millis.size() * 99 / 100),
+          (load.completed.get() - before) / seconds(start));
+    }
+    busy.awaitRest();
   }
 
   private GroupLoad load(int outstanding) {
