@@ -30,8 +30,8 @@ final class ClockMonitor {
   private final LongSupplier millisOfDay;
   private long last;
 
-  /** The reading that ended the latest second of progress, and the sum of steps back since then. */
-  private long progress;
+  /** The highest reading, for which timers may wait, and the sum of the steps back since then. */
+  private long highest;
 
   private long stepsBack;
 
@@ -51,7 +51,7 @@ final class ClockMonitor {
     this.nanoTime = nanoTime;
     this.millisOfDay = millisOfDay;
     last = nanoTime.getAsLong();
-    progress = last;
+    highest = last;
     periodNanos = last;
     periodMillis = millisOfDay.getAsLong();
   }
@@ -64,8 +64,8 @@ final class ClockMonitor {
     if (last == before && isTestDue() && !advances()) {
       return "the monotonic clock of this machine stands still";
     }
-    if (last - progress >= MAX_STEP_BACK) {
-      progress = last;
+    if (last - highest > 0) {
+      highest = last;
       stepsBack = 0;
     }
     stepsBack += Math.max(0, before - last);

@@ -74,6 +74,15 @@ class TransportThreadTest {
   }
 
   @Test
+  void offsetBetweenTheClocksOfTwoProcessorsIsNoFault() {
+    ClockMonitor monitor = new ClockMonitor(nanos::get, () -> nanos.get() / 1_000_000);
+    for (int i = 0; i < 1000; i++) {
+      nanos.addAndGet(Duration.ofMillis(i % 2 == 0 ? 21 : -19).toNanos());
+      assertThat(monitor.check()).isEmpty();
+    }
+  }
+
+  @Test
   void coarseClockCanStandStillToo() {
     AtomicLong millis = new AtomicLong();
     ClockMonitor monitor =
