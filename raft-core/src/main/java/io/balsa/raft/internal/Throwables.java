@@ -1,10 +1,11 @@
 package io.balsa.raft.internal;
 
-import java.util.List;
-
 /** Describes exceptions. */
 final class Throwables {
   private static final int MAX_BRIEF = 300;
+
+  /** Each future that depends on a failed one copies the text, and never ends without memory. */
+  static final int MAX_TEXT = 1 << 20;
 
   /** Causes can form a cycle. */
   static final int MAX_CAUSES = 8;
@@ -13,20 +14,32 @@ final class Throwables {
 
   /** Returns an exception of the service, or a substitute if it or a cause cannot be described. */
   static Throwable readable(Throwable thrown) {
+    if (isReadable(thrown)) {
+      return thrown;
+    }
+    try {
+      Throwable substitute =
+          new RuntimeException(
+              brief(thrown) + " (its message or that of a cause is unreadable or too long)");
+      substitute.setStackTrace(thrown.getStackTrace());
+      return substitute;
+    } catch (OutOfMemoryError e) {
+      return thrown;
+    }
+  }
+
+  private static boolean isReadable(Throwable thrown) {
     try {
       Throwable e = thrown;
       for (int i = 0; i < MAX_CAUSES && e != null; i++) {
-        var unused = List.of(e.toString(), message(e));
+        if (message(e).length() > MAX_TEXT || e.toString().length() > MAX_TEXT) {
+          return false;
+        }
         e = e.getCause();
       }
-      return thrown;
-    } catch (OutOfMemoryError e) {
-      return thrown;
+      return true;
     } catch (Throwable e) {
-      Throwable substitute =
-          new RuntimeException(thrown.getClass().getName() + " with an unreadable message");
-      substitute.setStackTrace(thrown.getStackTrace());
-      return substitute;
+      return false;
     }
   }
 
@@ -34,9 +47,10 @@ final class Throwables {
   static String brief(Throwable thrown) {
     try {
       String text = thrown.toString();
-      return text.substring(0, Math.min(text.length(), MAX_BRIEF)).replaceAll("\\p{Cc}", " ");
+      String cut = text.length() > MAX_BRIEF ? text.substring(0, MAX_BRIEF) + "..." : text;
+      return cut.replaceAll("\\p{Cc}", " ");
     } catch (Throwable e) { // for example, the message is too large for the heap
-      return thrown.getClass().getName() + " with an unreadable message";
+      return thrown.getClass().getName();
     }
   }
 

@@ -20,7 +20,7 @@ class ThrowablesTest {
   void replacesExceptionWithUnreadableCause() {
     Throwable cause = withMessageThatThrows(new NoClassDefFoundError("Formatter"));
     assertThat(Throwables.readable(new CompletionException("readable", cause)).getMessage())
-        .isEqualTo("java.util.concurrent.CompletionException with an unreadable message");
+        .startsWith("java.util.concurrent.CompletionException: readable (");
   }
 
   @Test
@@ -31,8 +31,15 @@ class ThrowablesTest {
   }
 
   @Test
-  void describesExceptionWhoseMessageExceedsTheHeap() {
-    assertThat(Throwables.brief(withMessageThatThrows(new OutOfMemoryError())))
-        .endsWith("with an unreadable message");
+  void replacesExceptionWhoseMessageExceedsTheHeap() {
+    Throwable thrown = withMessageThatThrows(new OutOfMemoryError());
+    assertThat(Throwables.readable(thrown).getClass()).isEqualTo(RuntimeException.class);
+  }
+
+  @Test
+  void shortensHugeMessage() {
+    Throwable thrown = new IllegalStateException("x".repeat(Throwables.MAX_TEXT));
+    assertThat(Throwables.readable(thrown).getMessage().length()).isLessThan(400);
+    assertThat(Throwables.brief(thrown)).endsWith("x...");
   }
 }
