@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <ul>
  *   <li>Each decision is valid for {@link #VALIDITY} after its call, so a busy client costs one
- *       call per second, and its connection is read for that long even if the calls are slow.
+ *       call per second for each action.
  *   <li>Equal questions share one call. A call that blocks delays only connections with the same
  *       principal, because each principal has only a share of the threads. After a time limit, the
- *       answer is no, and the next question gets another call.
+ *       decision is no.
  * </ul>
  */
 final class Authorizations {

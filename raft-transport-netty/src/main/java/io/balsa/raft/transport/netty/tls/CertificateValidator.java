@@ -41,7 +41,8 @@ final class CertificateValidator implements X509TrustManager {
       boolean hasExpired = end.isBefore(Instant.now());
       if ((isEarly || hasExpired) && isSignedByAuthority(chain)) {
         Instant latest = begin.plus(NOTICE);
-        warnsUntil = isEarly && start.isBefore(latest) ? start : latest;
+        Instant until = isEarly && start.isBefore(latest) ? start : latest;
+        warnsUntil = until.isAfter(warnsUntil) ? until : warnsUntil;
       }
       String reason =
           hasExpired
@@ -52,8 +53,9 @@ final class CertificateValidator implements X509TrustManager {
   }
 
   /**
-   * Java checks the time before the signature, but a stranger must not cause a warning. Uses only
-   * trusted keys, because a check with a huge key of a stranger would take minutes.
+   * Java checks the time before the signature, but a forged certificate must not cause a warning. A
+   * copy of a real one does, because TLS checks the possession of the key later. Uses only trusted
+   * keys, because a check with a huge key of a stranger would take minutes.
    */
   private boolean isSignedByAuthority(X509Certificate[] chain) {
     List<X509Certificate> trusted = new ArrayList<>(List.of(getAcceptedIssuers()));
