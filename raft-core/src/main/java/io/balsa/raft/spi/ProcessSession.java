@@ -60,6 +60,9 @@ final class ProcessSession implements Session {
   private final long secret;
   private final ProcessSessions process;
 
+  /** The service may hold the monitor of the session itself while it waits for a result. */
+  private final Object monitor = new Object();
+
   /** An {@link ArrayDeque} loses its content if it has no memory to grow. */
   private final Queue<Command> unsent = new LinkedList<>();
 
@@ -112,7 +115,7 @@ final class ProcessSession implements Session {
 
   CompletableFuture<Session> openForCaller(long deadline) {
     CompletableFuture<Session> opened = new CompletableFuture<>();
-    synchronized (this) {
+    synchronized (monitor) {
       openingDeadline = deadline;
       promised = opened;
     }
@@ -179,7 +182,7 @@ final class ProcessSession implements Session {
       failUnsent(command -> process.clock.hasPassed(command.deadline), why);
     }
     boolean continues;
-    synchronized (this) {
+    synchronized (monitor) {
       isOpening = false;
       continues = isTimeout && !unsent.isEmpty();
     }
@@ -211,7 +214,7 @@ final class ProcessSession implements Session {
 
   /** Returns whether the cluster has the session, or will have it. */
   boolean acceptsCommands() {
-    synchronized (this) {
+    synchronized (monitor) {
       if (closedBy != null) {
         return false;
       }
@@ -261,7 +264,7 @@ final class ProcessSession implements Session {
     boolean isAdded = false;
     try {
       command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
-      synchronized (this) {
+      synchronized (monitor) {
         if (closedBy != null) {
           return CompletableFuture.failedFuture(closedBy);
         }
@@ -287,7 +290,7 @@ final class ProcessSession implements Session {
    */
   void close(RaftException why) {
     boolean isOver;
-    synchronized (this) {
+    synchronized (monitor) {
       closedBy = closedBy == null ? why : closedBy;
       isOver = removeIfIdle();
     }
@@ -301,7 +304,7 @@ final class ProcessSession implements Session {
 
   /** Sends the commands for whose results the cluster has room. */
   private void sendUnsent() {
-    synchronized (this) {
+    synchronized (monitor) {
       if (isSending) {
         return; // the other thread sends all
       }
@@ -313,7 +316,7 @@ final class ProcessSession implements Session {
         send(next);
       }
     } catch (Throwable e) {
-      synchronized (this) {
+      synchronized (monitor) {
         isSending = false; // the next tick continues
       }
       throw e;
@@ -322,7 +325,7 @@ final class ProcessSession implements Session {
 
   private Command nextUnsent() {
     long deadline;
-    synchronized (this) {
+    synchronized (monitor) {
       boolean hasRoom = lastSequence - completedBelow() < ClientRequest.Propose.MAX_PENDING - 1;
       isSending = key != null && !unsent.isEmpty() && hasRoom && !hasEnded;
       if (isSending) {
@@ -373,8 +376,10 @@ final class ProcessSession implements Session {
   }
 
   /** Returns a sequence number: all commands with lower ones are completed. Never decreases. */
-  private synchronized long completedBelow() {
-    return sent.isEmpty() ? lastSequence + 1 : sent.firstKey();
+  private long completedBelow() {
+    synchronized (monitor) {
+      return sent.isEmpty() ? lastSequence + 1 : sent.firstKey();
+    }
   }
 
   private void settle(Command command, ClientResponse response, Throwable failure) {
@@ -399,14 +404,16 @@ final class ProcessSession implements Session {
     finish(command, response, failure);
   }
 
-  private synchronized boolean retryAtNextTick(Command command) {
-    return !hasEnded && retries.add(command);
+  private boolean retryAtNextTick(Command command) {
+    synchronized (monitor) {
+      return !hasEnded && retries.add(command);
+    }
   }
 
   private void finish(Command command, ClientResponse response, Throwable failure) {
     byte[] value = failure == null ? ((ClientResponse.Executed) response).response() : null;
     Throwable why = explain(command, failure);
-    synchronized (this) { // only now, because an error may have occurred
+    synchronized (monitor) { // only now, because an error may have occurred
       if (command.hasResult) {
         return;
       }
@@ -455,7 +462,7 @@ final class ProcessSession implements Session {
         command -> before - command.deadline >= 0,
         new OutcomeUnknownException("the command had no result within its timeout"));
     boolean isLate;
-    synchronized (this) {
+    synchronized (monitor) {
       isOpening &= before - openingDeadline < 0;
       isLate = promised != null && before - openingDeadline >= 0;
     }
@@ -492,7 +499,7 @@ final class ProcessSession implements Session {
   /** Fails some unsent commands. Needs no memory after their removal. */
   private void failUnsent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
-    synchronized (this) {
+    synchronized (monitor) {
       over = new ArrayList<>(unsent.size());
       unsent.removeIf(command -> isOver.test(command) && over.add(command));
     }
@@ -504,16 +511,18 @@ final class ProcessSession implements Session {
 
   private void failSent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
-    synchronized (this) {
+    synchronized (monitor) {
       over = sent.values().stream().filter(isOver).toList();
     }
     over.forEach(command -> finish(command, null, why));
   }
 
-  private synchronized List<Command> take(Queue<Command> commands) {
-    List<Command> taken = new ArrayList<>(commands);
-    commands.clear();
-    return taken;
+  private List<Command> take(Queue<Command> commands) {
+    synchronized (monitor) {
+      List<Command> taken = new ArrayList<>(commands);
+      commands.clear();
+      return taken;
+    }
   }
 
   // ---- the end
@@ -546,9 +555,11 @@ final class ProcessSession implements Session {
   }
 
   /** Returns whether the caller must end the session in the cluster. */
-  private synchronized boolean removeIfIdle() {
-    boolean isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
-    return isIdle && process.remove(this) && !hasEnded;
+  private boolean removeIfIdle() {
+    synchronized (monitor) {
+      boolean isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
+      return isIdle && process.remove(this) && !hasEnded;
+    }
   }
 
   void closeInCluster() {

@@ -10,6 +10,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.RaftObserver;
@@ -86,6 +87,17 @@ class ErrorsOfUsersTest {
     assertThat(node.status().health().problem()).contains(problem);
     assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
         .hasCauseInstanceOf(ClosedException.class);
+  }
+
+  /** A service may do this to keep its commands in order. */
+  @Test
+  void serviceCanHoldTheMonitorOfItsSession() throws Exception {
+    try (RaftNode<?> node = alone(new Counter());
+        Session session = node.openSession(Duration.ofMinutes(1)).get(2, TimeUnit.MINUTES)) {
+      synchronized (session) {
+        assertThat(session.propose(TestCluster.bytes(1))).succeedsWithin(Duration.ofMinutes(1));
+      }
+    }
   }
 
   /** Lets requests queue up during the first decision, and throws at a later one. */

@@ -182,7 +182,7 @@ public final class Coordination implements AutoCloseable {
    */
   @Override
   public void close() {
-    synchronized (this) {
+    synchronized (candidates) {
       isClosed = true;
     }
     candidates.forEach(Thread::interrupt);
@@ -213,12 +213,14 @@ public final class Coordination implements AutoCloseable {
     return isClosed;
   }
 
-  synchronized void start(Thread candidate) {
-    if (isClosed) {
-      throw closedException();
+  void start(Thread candidate) {
+    synchronized (candidates) {
+      if (isClosed) {
+        throw closedException();
+      }
+      candidates.add(candidate);
+      candidate.start();
     }
-    candidates.add(candidate);
-    candidate.start();
   }
 
   static ClosedException closedException() {

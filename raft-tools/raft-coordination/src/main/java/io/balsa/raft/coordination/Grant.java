@@ -55,6 +55,9 @@ public final class Grant implements AutoCloseable {
   /** Calls {@link #lose}. Created in advance, because memory may be exhausted at the loss. */
   final Runnable loss = this::lose;
 
+  /** The service may hold the monitor of the grant itself while it works. */
+  private final Object monitor = new Object();
+
   private final List<Runnable> lossActions = new ArrayList<>();
   private State state = State.HELD;
 
@@ -96,14 +99,16 @@ public final class Grant implements AutoCloseable {
    */
   public boolean isValid() {
     boolean isOpen = session.isOpen();
-    synchronized (this) {
+    synchronized (monitor) {
       return isOpen && state == State.HELD && nanosLeft() > 0;
     }
   }
 
   /** Returns whether the holder has closed this grant before any loss. */
-  synchronized boolean isClosed() {
-    return state == State.CLOSED;
+  boolean isClosed() {
+    synchronized (monitor) {
+      return state == State.CLOSED;
+    }
   }
 
   private long nanosLeft() {
@@ -139,7 +144,7 @@ public final class Grant implements AutoCloseable {
    *     exceptions are logged.
    */
   public void onLost(Runnable action) {
-    synchronized (this) {
+    synchronized (monitor) {
       if (state == State.HELD) {
         lossActions.add(action);
       }
@@ -173,15 +178,17 @@ public final class Grant implements AutoCloseable {
   }
 
   /** Returns false if the grant has ended before. */
-  private synchronized boolean end(State last) {
-    if (state != State.HELD) {
-      return false;
+  private boolean end(State last) {
+    synchronized (monitor) {
+      if (state != State.HELD) {
+        return false;
+      }
+      state = last;
+      if (endTimer != null) {
+        endTimer.cancel(false);
+      }
+      return true;
     }
-    state = last;
-    if (endTimer != null) {
-      endTimer.cancel(false);
-    }
-    return true;
   }
 
   /**
@@ -198,7 +205,7 @@ public final class Grant implements AutoCloseable {
     if (!isValid()) {
       return false;
     }
-    synchronized (this) {
+    synchronized (monitor) {
       if (state != State.HELD) {
         return false;
       }
@@ -225,7 +232,7 @@ public final class Grant implements AutoCloseable {
   /** The grant is not valid any more when the cluster gets the release. */
   private void loseAtLimit() {
     Future<?> late;
-    synchronized (this) {
+    synchronized (monitor) {
       if (state != State.HELD || nanosLeft() > 0) { // closed or extended at the same time
         return;
       }

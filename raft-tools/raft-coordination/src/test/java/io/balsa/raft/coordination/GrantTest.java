@@ -52,6 +52,16 @@ class GrantTest {
         .hasMessageContaining("does not belong");
   }
 
+  /** A service may use them to let only one of its threads work with the lock. */
+  @Test
+  void monitorsOfTheServiceDelayNoLoss() throws Exception {
+    Grant grant = acquire(ann);
+    synchronized (grant) {
+      assertThat(CompletableFuture.runAsync(() -> cluster.loseSession(ann))).succeedsWithin(MINUTE);
+    }
+    assertThat(losses).hasSize(1);
+  }
+
   /** Each replica of a service can try to get a lock when a job is due. */
   @Test
   void unsuccessfulAttemptsChangeNothing() throws Exception {
