@@ -6,6 +6,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
@@ -35,21 +36,34 @@ final class CertificateValidator implements X509TrustManager {
     try {
       check.run();
     } catch (CertificateException e) {
-      Instant start = chain[0].getNotBefore().toInstant();
-      Instant end = chain[0].getNotAfter().toInstant();
-      boolean isEarly = start.isAfter(begin);
-      boolean hasExpired = end.isBefore(Instant.now());
-      if ((isEarly || hasExpired) && isSignedByAuthority(chain)) {
-        Instant latest = begin.plus(NOTICE);
-        Instant until = isEarly && start.isBefore(latest) ? start : latest;
-        warnsUntil = until.isAfter(warnsUntil) ? until : warnsUntil;
+      for (int i = 0; i < chain.length; i++) {
+        checkDates(Arrays.copyOfRange(chain, i, chain.length), begin, e);
       }
-      String reason =
-          hasExpired
-              ? " expired at " + end + ". Renew it"
-              : isEarly ? " is not valid before " + start : " is not trusted: " + rootOf(e);
-      throw new CertificateException("the certificate of " + nameOf(chain[0]) + reason, e);
+      throw refusal(chain[0], " is not trusted: " + rootOf(e), e);
     }
+  }
+
+  /** Throws if the first certificate was early when the check began, or has expired since. */
+  private void checkDates(X509Certificate[] chain, Instant begin, CertificateException cause)
+      throws CertificateException {
+    Instant start = chain[0].getNotBefore().toInstant();
+    Instant end = chain[0].getNotAfter().toInstant();
+    boolean isEarly = start.isAfter(begin);
+    if (!isEarly && !end.isBefore(Instant.now())) {
+      return;
+    }
+    if (isSignedByAuthority(chain)) {
+      Instant latest = begin.plus(NOTICE);
+      Instant until = isEarly && start.isBefore(latest) ? start : latest;
+      warnsUntil = until.isAfter(warnsUntil) ? until : warnsUntil;
+    }
+    String reason = isEarly ? " is not valid before " + start : " expired at " + end + ". Renew it";
+    throw refusal(chain[0], reason, cause);
+  }
+
+  private static CertificateException refusal(
+      X509Certificate certificate, String reason, CertificateException cause) {
+    return new CertificateException("the certificate of " + nameOf(certificate) + reason, cause);
   }
 
   /**

@@ -98,6 +98,19 @@ public final class Authority {
   }
 
   /**
+   * Issues the certificate of an intermediate authority.
+   *
+   * @param intermediate the other authority
+   * @param until the end of its validity, which is a day after its start
+   * @return the text of a PEM file
+   */
+  public String certify(Authority intermediate, Instant until) {
+    return pem(
+        "CERTIFICATE",
+        signed(intermediate.name, intermediate.keys, List.of(), true, until.minus(DAY), until));
+  }
+
+  /**
    * Issues a certificate whose key has the older format of its algorithm, as cert-manager and
    * OpenSSL write it.
    *

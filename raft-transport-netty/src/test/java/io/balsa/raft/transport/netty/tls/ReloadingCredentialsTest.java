@@ -69,6 +69,18 @@ class ReloadingCredentialsTest {
     assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
   }
 
+  @Test
+  void warnsOfAnIntermediateAuthorityThatHasExpired() throws IOException {
+    Instant end = Instant.now().minusSeconds(3600);
+    Authority intermediate = new Authority("b");
+    String own = intermediate.issue(KeyDirectory.node("n2")).certificate();
+    present(own + new Authority("a").certify(intermediate, end), "CN=b issued by CN=a expired");
+    assertThat(credentials.warning()).as("a stranger with the same name").isEmpty();
+
+    present(own + authority.certify(intermediate, end), "CN=b issued by CN=a expired");
+    assertThat(credentials.warning()).contains("has expired");
+  }
+
   /** The node then refuses the certificates of all new clients. */
   @Test
   void warnsIfTheTimeOfDayWentBack() {
