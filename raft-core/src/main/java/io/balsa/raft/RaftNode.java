@@ -50,7 +50,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   private static final long FLUSH_MILLIS = 1_000;
 
   static {
-    RequestCodec.failures = NodeRuntime::reportFailure;
+    RequestCodec.failures = NodeRuntime::onCodecFailed;
+    RequestCodec.successes = NodeRuntime::onCodecSucceeded;
   }
 
   private final M stateMachine;

@@ -44,6 +44,9 @@ public final class RequestCodec<Q, R> {
   /** Tells the node of the present thread the reason that a response omits. Set by RaftNode. */
   static volatile BiConsumer<String, Exception> failures = (problem, cause) -> {};
 
+  /** Tells that node that the codec has worked. Set by RaftNode. */
+  static volatile Runnable successes = () -> {};
+
   /**
    * Converts an object to bytes.
    *
@@ -190,6 +193,7 @@ public final class RequestCodec<Q, R> {
       byte[] response = new byte[1 + encoded.length];
       response[0] = RESULT;
       System.arraycopy(encoded, 0, response, 1, encoded.length);
+      successes.run();
       return response;
     } catch (IOException | RuntimeException e) {
       failures.accept("the codec cannot encode a result", e);

@@ -291,11 +291,17 @@ public final class NodeRuntime {
   }
 
   /** Counts a failed request of the node for which this thread works, if there is one. */
-  public static void reportFailure(String problem, Exception cause) {
+  public static void onCodecFailed(String problem, Exception cause) {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.failed(problem + ": " + Throwables.brief(cause));
-      node.measurements.responded(); // a follower sees no other sign that commands get results
+      node.measurements.codecFailed(problem + ": " + Throwables.brief(cause));
+    }
+  }
+
+  public static void onCodecSucceeded() {
+    NodeRuntime node = SERVED.get();
+    if (node != null) {
+      node.measurements.codecSucceeded();
     }
   }
 

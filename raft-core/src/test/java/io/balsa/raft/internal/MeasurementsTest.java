@@ -61,6 +61,19 @@ class MeasurementsTest {
                 + " state machine 28 ms");
   }
 
+  /** The timeout of the node may be longer than that of its clients. */
+  @Test
+  void readsThatKeepTakingLongerThanTheTimeoutOfAClientAreAProblem() {
+    for (long duration : new long[] {9_000, 11_000}) {
+      assertThat(measurements.problem()).isEmpty();
+      for (int i = 0; i < 7; i++) {
+        millis += 1000;
+        measurements.completedRead(measurements.read, (millis - duration) * 1_000_000, 17);
+      }
+    }
+    assertThat(measurements.problem()).contains("reads take longer");
+  }
+
   /** The command is durable on a quorum without this node. */
   @Test
   void diskTimeEndsWithCommit() {

@@ -285,7 +285,10 @@ class IdleGroupsTest {
         new RequestCodec<>(
             bytes -> bytes,
             bytes -> {
-              throw new IOException("no\nschema" + "!".repeat(10_000));
+              if (bytes.length > 0) {
+                throw new IOException("no\nschema" + "!".repeat(10_000));
+              }
+              return bytes;
             },
             bytes -> bytes,
             bytes -> bytes);
@@ -314,6 +317,14 @@ class IdleGroupsTest {
       codec.send(new byte[1], node("h1", "rare")::propose);
     }
     runFor(2);
+    IDS.forEach(id -> assertThat(node(id, "rare").status().health().problem()).contains("schema"));
+
+    for (int i = 0; i < 4; i++) {
+      codec.send(new byte[0], node("h1", "rare")::propose);
+      runFor(15);
+      codec.send(new byte[1], node("h1", "rare")::propose);
+      runFor(2);
+    }
     IDS.forEach(id -> assertThat(node(id, "rare").status().health().problem()).isEmpty());
   }
 

@@ -25,7 +25,7 @@ public final class HealthMonitor {
   private final DiskMonitor disk;
   private final Transport.Link link;
   private final ProgressMonitor progress;
-  private final FailureSeries failures;
+  private final Measurements measurements;
 
   /** The duration of a call, in ticks, from which on the call counts as blocked. */
   private final long blockedTicks;
@@ -64,7 +64,7 @@ public final class HealthMonitor {
 
   private String lag = "";
 
-  /** The problem of {@link #failures} at the latest tick. */
+  /** The problem of {@link #measurements} at the latest tick. */
   private volatile String failureProblem = "";
 
   /**
@@ -85,7 +85,7 @@ public final class HealthMonitor {
     this.link = link;
     blockedTicks = 2 * electionTicks;
     progress = new ProgressMonitor(electionTicks);
-    failures = measurements.failures;
+    this.measurements = measurements;
   }
 
   /**
@@ -124,9 +124,9 @@ public final class HealthMonitor {
     boolean lacksLeader =
         status.leader() == null && status.lag().compareTo(status.electionTimeout()) >= 0;
     if (lacksLeader || status.health().state() != NodeStatus.State.OK) {
-      failures.end(); // the status has a better explanation
+      measurements.forgetFailures(); // the status has a better explanation
     }
-    failureProblem = logBegin(Kind.NO_RESULT, failureProblem, failures.problem());
+    failureProblem = logBegin(Kind.NO_RESULT, failureProblem, measurements.problem());
   }
 
   /**
@@ -170,7 +170,7 @@ public final class HealthMonitor {
 
   /** Returns whether {@link #current} lacks a change that needs no event. Thread-safe. */
   public boolean isOutdated() {
-    return failures.problem().isEmpty() != failureProblem.isEmpty();
+    return measurements.problem().isEmpty() != failureProblem.isEmpty();
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */

@@ -28,6 +28,13 @@ public final class Measurements {
   /** The pause between two reports, in election timeouts. */
   private static final int PAUSE = 10;
 
+  /** The default timeout of callers, in election timeouts or seconds, whichever is longer. */
+  private static final int LATE = 10;
+
+  private static final String LATE_READS =
+      "reads take longer than the default timeout of a client. Check whether queries take too long,"
+          + " or are too many";
+
   private static final String TIMEOUTS =
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
@@ -51,9 +58,14 @@ public final class Measurements {
   public final LatencyRecorder readAfter = new LatencyRecorder();
   private final LatencyRecorder snapshot = new LatencyRecorder();
 
-  final FailureSeries failures;
+  private final FailureSeries failures;
+
+  /** Separate, because a request with a failure of its codec still has a response. */
+  private final FailureSeries codecFailures;
+
   private final LongSupplier nanoTime;
   private final long slowNanos;
+  private final long lateNanos;
   private final EventRecorder events;
   private final long pauseNanos;
 
@@ -75,7 +87,9 @@ public final class Measurements {
   public Measurements(EventRecorder events, Duration electionTimeout, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     failures = new FailureSeries(nanoTime, electionTimeout);
+    codecFailures = new FailureSeries(nanoTime, electionTimeout);
     long timeout = electionTimeout.toNanos();
+    lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
     this.events = events;
     pauseNanos = PAUSE * timeout;
@@ -126,14 +140,32 @@ public final class Measurements {
 
   /** A valid request has failed for another reason than its timeout. Thread-safe. */
   public void failed(String reason) {
-    if (failures.add(reason)) {
+    add(failures, reason);
+  }
+
+  public void codecFailed(String reason) {
+    add(codecFailures, reason);
+  }
+
+  public void codecSucceeded() {
+    codecFailures.addSuccess();
+  }
+
+  private void add(FailureSeries series, String reason) {
+    if (series.add(reason)) {
       report(Kind.NO_RESULT, 0, () -> "a request failed: " + reason);
     }
   }
 
-  /** A request has got a response, so that only frequent failures are a series. */
-  public void responded() {
-    failures.addSuccess();
+  /** Returns why requests keep failing, or an empty string. Thread-safe. */
+  public String problem() {
+    String problem = failures.problem();
+    return problem.isEmpty() ? codecFailures.problem() : problem;
+  }
+
+  void forgetFailures() {
+    failures.end();
+    codecFailures.end();
   }
 
   public void storageFailed() {
@@ -184,7 +216,11 @@ public final class Measurements {
 
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
-    failures.addSuccess();
+    if (total > lateNanos) { // a client does not tell the node when it gives up
+      failures.add(LATE_READS);
+    } else {
+      failures.addSuccess();
+    }
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
