@@ -18,9 +18,12 @@ final class Throwables {
       return thrown;
     }
     try {
+      String type = thrown.getClass().getName();
+      String text = brief(thrown);
       Throwable substitute =
           new RuntimeException(
-              brief(thrown) + " (its message or that of a cause is unreadable or too long)");
+              (text.startsWith(type) ? text : type + ": " + text)
+                  + " (its message or that of a cause is unreadable or too long)");
       substitute.setStackTrace(thrown.getStackTrace());
       return substitute;
     } catch (OutOfMemoryError e) {
