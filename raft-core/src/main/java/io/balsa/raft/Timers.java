@@ -11,7 +11,8 @@ import java.time.Instant;
  * the timers of an idle group. A leader that is closed, or is asked to transfer its leadership,
  * loses less than a second. Otherwise, the delay is at most a quarter of the remaining time or 10
  * seconds, whichever is more, and never above 10 minutes. It is also at most half of the time for
- * which the lost leader has led, or one second. So timers fire even if leaders keep failing.
+ * which the lost leader has led, or one second. So timers fire even if leaders keep failing, unless
+ * each of them leads for less than a second.
  *
  * <p>Timers fire in the order of their times, soon after the log time has reached them. When a
  * timer fires, the node passes the command of the timer to {@link StateMachine#apply}, and ignores

@@ -189,7 +189,14 @@ public final class NodeLoop {
     if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
       mailbox.put(WAKE); // the periodic check needs a clock and a free thread
     }
-    return isSilent() ? statusWith(SILENT) : status;
+    if (!isSilent()) {
+      return status;
+    }
+    if (!isSilenceLogged) { // here, because the threads for callbacks may be blocked too
+      isSilenceLogged = true;
+      events.warn(Kind.NODE, SILENT.problem());
+    }
+    return statusWith(SILENT);
   }
 
   private boolean hasMissedProblem() {
@@ -247,10 +254,9 @@ public final class NodeLoop {
       mailbox.wakeReader(); // with a faulty clock, the transport would not wake and check it
     }
     BackgroundLogger.startWriter();
-    if (isSilent && !isSilenceLogged) {
-      events.warn(Kind.NODE, SILENT.problem());
+    if (!isSilent) {
+      isSilenceLogged = false;
     }
-    isSilenceLogged = isSilent;
   }
 
   /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */
@@ -464,7 +470,7 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
-    health.checkProgress(ticks, status);
+    health.checkProgress(nanoTime, ticks, status);
     if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault
       health.logIfUnknown(ticks, status.health());
     }

@@ -8,6 +8,8 @@ import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,10 @@ class HealthMonitorTest {
   private static final int BLOCKED = 10;
 
   private long nanos;
-  private final EventRecorder events = TestSettings.events();
+  private boolean permitsLines = true;
+  private final List<String> logged = new ArrayList<>();
+  private final EventRecorder events =
+      new EventRecorder("a/n1", () -> Instant.EPOCH, text -> permitsLines && logged.add(text));
   private boolean waits;
   private final UserCodeMonitor userCode =
       new UserCodeMonitor(getClass().getClassLoader(), () -> waits);
@@ -138,6 +143,19 @@ class HealthMonitorTest {
       monitor.logIfUnknown(5 * BLOCKED, health);
     }
     assertThat(events.latest()).hasSize(2).last().asString().contains("no thread");
+  }
+
+  /** A host limits the similar lines of its groups. */
+  @Test
+  void logsALastingProblemOnceAfterItsLineWasSuppressed() {
+    permitsLines = false;
+    userCode.begin("apply", 17);
+    NodeStatus.Health blocked = healthAfter(BLOCKED + 1);
+    monitor.logIfUnknown(5 * BLOCKED, blocked);
+    permitsLines = true;
+    monitor.logIfUnknown(5 * BLOCKED, blocked);
+    monitor.logIfUnknown(5 * BLOCKED, blocked);
+    assertThat(logged).containsExactly(blocked.problem());
   }
 
   @Test

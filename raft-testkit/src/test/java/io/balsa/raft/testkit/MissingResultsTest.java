@@ -350,6 +350,38 @@ class MissingResultsTest {
         () -> assertThat(followerAfter(3 - distance).status().role()).isEqualTo(Role.LEADER));
   }
 
+  /** For example, the service gives up the leadership while its database is down. */
+  @Test
+  void repeatedChangesOfTheLeaderAreAProblemUntilTheyEnd() {
+    transferRepeatedly(10, 6000);
+    transferRepeatedly(10, 500);
+    assertThat(leader.events()).noneMatch(event -> event.text().contains("keeps changing"));
+
+    transferRepeatedly(40, 500);
+    for (RaftNode<?> node : nodes) {
+      assertThat(node.status().health().problem()).contains("keeps changing");
+      assertThat(node.events()).filteredOn(e -> e.text().contains("keeps changing")).hasSize(1);
+    }
+
+    runFor(6000);
+    assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
+  }
+
+  @Test
+  void logsASilentEventLoopAlthoughAllThreadsOfTheNodeHang() {
+    hangs = name -> true;
+    turns.pause(Duration.ofSeconds(5));
+    assertThat(leader.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("does not run")).hasSize(1);
+  }
+
+  private void transferRepeatedly(int count, long pauseMillis) {
+    for (int i = 0; i < count; i++) {
+      leader.transferLeadership();
+      runFor(pauseMillis);
+    }
+  }
+
   /** The state machine is slow, but not for long enough to count as blocked. */
   private void letReadTimeOut() {
     hangs = name -> name.endsWith("-apply");

@@ -36,6 +36,7 @@ public final class EventRecorder {
   private final Map<Kind, NodeEvent> latest = new EnumMap<>(Kind.class);
   private long term;
   private NodeId leader;
+  private boolean hasSuppressed;
 
   /**
    * Creates an empty history.
@@ -59,6 +60,13 @@ public final class EventRecorder {
   public synchronized void setTerm(long newTerm, NodeId newLeader) {
     term = newTerm;
     leader = newLeader;
+  }
+
+  /** Returns whether a warning has lost its level since the previous call. */
+  synchronized boolean takeSuppressed() {
+    boolean result = hasSuppressed;
+    hasSuppressed = false;
+    return result;
   }
 
   /** Logs a line without an event. */
@@ -105,6 +113,7 @@ public final class EventRecorder {
       event =
           new NodeEvent(clock.get(), kind, isProblem, term, leader, firstIndex, lastIndex, text);
       keep(event);
+      hasSuppressed |= isLimited && isProblem;
     }
     JfrPublisher.publish(node, event);
   }

@@ -63,6 +63,7 @@ public final class HealthMonitor {
   private String stall = "";
 
   private String lag = "";
+  private String changes = "";
 
   /** The problem of {@link #measurements} at the latest tick. */
   private volatile String failureProblem = "";
@@ -116,8 +117,10 @@ public final class HealthMonitor {
   }
 
   /** Looks for missing results. Called after {@link #tick}, with the latest status. */
-  public void checkProgress(long ticks, NodeStatus status) {
+  public void checkProgress(long nanoTime, long ticks, NodeStatus status) {
     progress.tick(ticks, status);
+    progress.checkLeader(nanoTime, status);
+    changes = logBegin(Kind.NO_RESULT, changes, progress.changes());
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
     Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
@@ -130,8 +133,8 @@ public final class HealthMonitor {
   }
 
   /**
-   * Logs a lasting problem whose cause has changed since its begin, or that no event names for any
-   * other reason. Numbers are no change.
+   * Logs a lasting problem whose cause has changed since its begin, or that the log may lack for
+   * any other reason. Numbers are no change.
    */
   public void logIfUnknown(long ticks, NodeStatus.Health health) {
     ticksWithProblem = health.problem().isEmpty() ? 0 : ticksWithProblem + ticks;
@@ -142,8 +145,9 @@ public final class HealthMonitor {
               .map(NodeEvent::text)
               .collect(Collectors.joining("\n"))
               .replaceAll("\\d", "");
-      if (!Stream.of(health.problem().replaceAll("\\d", "").split("[:;] "))
-          .allMatch(known::contains)) {
+      if (events.takeSuppressed()
+          || !Stream.of(health.problem().replaceAll("\\d", "").split("[:;] "))
+              .allMatch(known::contains)) {
         events.warn(Kind.NODE, health.problem());
       }
     }
@@ -164,6 +168,7 @@ public final class HealthMonitor {
         || !callbackProblem.isEmpty()
         || !listenerProblem.isEmpty()
         || !lag.isEmpty()
+        || !changes.isEmpty()
         || !snapshotProblem.isEmpty()
         || !stall.isEmpty();
   }
@@ -238,7 +243,8 @@ public final class HealthMonitor {
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
     problem = both(both(problem, blocksOften ? BLOCKS_OFTEN : ""), both(lag, failureProblem));
-    return new NodeStatus.Health(NodeStatus.State.OK, both(disagreement, problem), link.warning());
+    problem = both(both(disagreement, problem), changes);
+    return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 
   private static String both(String first, String second) {

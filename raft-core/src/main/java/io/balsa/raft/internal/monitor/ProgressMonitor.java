@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds a node without results, for any cause. The other monitors look for known causes. Confined
- * to the event loop; all times are ticks.
+ * to the event loop; times without a unit are ticks.
  */
 public final class ProgressMonitor {
   /** The time without a commit that is a problem, in election timeouts. */
@@ -23,6 +23,17 @@ public final class ProgressMonitor {
       "this node has known no leader for five election timeouts. Check that a majority of the voters"
           + " runs and reaches this node, and that this node was not removed from the cluster";
 
+  /** The pause that ends a series of new leaders, in election timeouts. */
+  private static final int STABLE = 5;
+
+  /** The duration of such a series that is a problem, in election timeouts. */
+  private static final int UNSTABLE = 15;
+
+  private static final String CHANGES =
+      "the leader keeps changing, so requests, timers and tasks of the leader are delayed. The log"
+          + " of each new leader names the cause. Check the network, pauses of the processes, and"
+          + " calls of transferLeadership";
+
   private final long electionTicks;
 
   private long committed;
@@ -30,6 +41,14 @@ public final class ProgressMonitor {
   private String stall = "";
   private long ticksBehind;
   private boolean hasLeader;
+
+  private long leaderTerm;
+
+  /** The times of the first and the latest new leader of a series. A rest has no ticks. */
+  private long firstChangeNanos;
+
+  private long latestChangeNanos;
+  private boolean keepsChanging;
 
   ProgressMonitor(long electionTicks) {
     this.electionTicks = electionTicks;
@@ -48,6 +67,22 @@ public final class ProgressMonitor {
             && status.lag().compareTo(status.electionTimeout()) >= 0;
     ticksBehind = isBehind && hasLeader == (status.leader() != null) ? ticksBehind + ticks : 0;
     hasLeader = status.leader() != null;
+  }
+
+  void checkLeader(long nanoTime, NodeStatus status) {
+    long timeout = status.electionTimeout().toNanos();
+    boolean continues = leaderTerm > 0 && Math.abs(nanoTime - latestChangeNanos) < STABLE * timeout;
+    if (status.leader() != null && status.term() != leaderTerm) {
+      leaderTerm = status.term();
+      firstChangeNanos = continues ? firstChangeNanos : nanoTime;
+      latestChangeNanos = nanoTime;
+    }
+    keepsChanging = continues && latestChangeNanos - firstChangeNanos >= UNSTABLE * timeout;
+  }
+
+  /** Returns that no leader lasts, or an empty string. */
+  String changes() {
+    return keepsChanging ? CHANGES : "";
   }
 
   private static String describeStall(NodeStatus status) {

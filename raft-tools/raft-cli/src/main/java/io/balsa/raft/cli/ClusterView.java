@@ -97,13 +97,13 @@ record ClusterView(
         && nodes.values().stream().allMatch(n -> !isMember(n) || leader.equals(n.leader()));
   }
 
-  /** Returns false for a node that was removed, or that waits until it is added. */
   /** Returns false if a node reports that it cannot connect to another one. */
   boolean connects(NodeId from, NodeId to) {
     NodeStatus node = nodes.get(from);
     return node == null || node.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to));
   }
 
+  /** Returns false for a node that was removed, or that waits until it is added. */
   private boolean isMember(NodeStatus node) {
     return configuration.members().isEmpty() || configuration.member(node.id()) != null;
   }
