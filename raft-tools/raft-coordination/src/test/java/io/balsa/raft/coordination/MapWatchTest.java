@@ -319,15 +319,16 @@ class MapWatchTest {
   /** Has no memory for the first part of a listing behind a key. */
   private static final class SmallHeapDuringListing extends UnusedAccess {
     private final CoordinationState state = new CoordinationState();
+    private int queries;
     private int parts;
 
     @Override
     public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
       NavigableMap<String, MapTable.Entry> first = new TreeMap<>();
-      first.put("a", new MapTable.Entry("1", 1, 0, 0));
+      first.put("a", new MapTable.Entry("1".repeat(1 << 18), 1, 0, 0)); // fills a part
       @SuppressWarnings("unchecked")
       R answer = (R) new MapChanges(1, true, first);
-      return parts == 0 ? CompletableFuture.completedFuture(answer) : new CompletableFuture<>();
+      return queries++ == 0 ? CompletableFuture.completedFuture(answer) : new CompletableFuture<>();
     }
 
     @Override
@@ -340,8 +341,10 @@ class MapWatchTest {
 
   @Test
   void largeMapIsListedAlsoAfterLackOfMemory() {
-    Coordination process = new Coordination(new SmallHeapDuringListing(), Duration.ofMinutes(1));
+    SmallHeapDuringListing access = new SmallHeapDuringListing();
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
     assertThat(process.map("m").localCopy()).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(access.parts).isEqualTo(2);
   }
 
   /** A backup was restored, or a group of hosts was deleted and created again. */
