@@ -416,7 +416,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /**
    * Transfers the leadership to another node (dissertation section 3.10), for example before you
-   * shut down the leader. You can call this method on any node.
+   * shut down the leader. You can call this method on any node. Commands wait during the transfer.
+   * A target that does not take over within an election timeout is refused for the next one.
    *
    * @param target the id of a voter
    * @return a future that completes when the current leader has stepped down. The future fails with

@@ -15,6 +15,8 @@ import io.balsa.raft.model.NodeId;
  *   <li>Then the leader sends TimeoutNow, and repeats it with each heartbeat in case it is lost.
  *   <li>Each of these two steps has an election timeout. Afterwards, the transfer fails and the
  *       leader continues.
+ *   <li>Repeated requests do not stop the commands for ever. They do not extend a step, and after a
+ *       failed transfer, its target and silent voters are refused for an election timeout.
  *   <li>Every request gets exactly one result.
  * </ul>
  */
@@ -30,8 +32,16 @@ final class LeadershipTransfer {
   /** The next leader, or null while no transfer is under way. */
   private NodeId target;
 
+  /** The step and its begin. They stay if a request replaces the target. */
+  private boolean isSecondStep;
+
   private long since;
   private boolean timeoutNowSent;
+
+  /** The latest target that did not take over in time. */
+  private NodeId lateTarget;
+
+  private long refusedUntil;
 
   /**
    * The index that a preferred voter needs: the commit index of a quarter of an election timeout
@@ -57,10 +67,13 @@ final class LeadershipTransfer {
       raft.output.complete(requestId, objection);
       return;
     }
+    if (!isUnderWay()) {
+      since = leader.now();
+      isSecondStep = false;
+    }
     fail("a later request replaced this transfer with a transfer to " + chosen);
     id = requestId;
     target = chosen;
-    since = leader.now();
     timeoutNowSent = false;
     onProgress();
   }
@@ -109,8 +122,13 @@ final class LeadershipTransfer {
       return "no other voter responds";
     } else if (chosen.equals(raft.self())) {
       return chosen + " is the leader already";
+    } else if (!isVoter(chosen)) {
+      return chosen + " is not a voter";
     }
-    return isVoter(chosen) ? null : chosen + " is not a voter";
+    boolean isDoubtful = chosen.equals(lateTarget) || !leader.isActive(chosen);
+    return isDoubtful && leader.now() < refusedUntil
+        ? lateTarget + " did not take over a moment ago: try again after an election timeout"
+        : null;
   }
 
   private boolean isVoter(NodeId id) {
@@ -125,7 +143,8 @@ final class LeadershipTransfer {
     long last = raft.log.lastIndex();
     if (raft.log.commitIndex() == last && leader.matchOf(target) == last) {
       timeoutNowSent = true;
-      since = leader.now(); // the election needs a sync of its own
+      since = isSecondStep ? since : leader.now(); // the election needs a sync of its own
+      isSecondStep = true;
       leader.endLease(); // the message may cause an election however late it arrives
       raft.output.send(target, new Message.TimeoutNow(term));
     }
@@ -138,6 +157,8 @@ final class LeadershipTransfer {
     if (!isVoter(target)) {
       fail(target + " is no longer a voter");
     } else if (leader.now() - since >= raft.options.electionTicks()) {
+      lateTarget = target;
+      refusedUntil = leader.now() + raft.options.electionTicks();
       String cause = leader.lags(target) ? ", because its state lags: wait until it is ready" : "";
       fail(target + " did not take over within an election timeout" + cause);
     } else if (timeoutNowSent && leader.now() % raft.options.heartbeatTicks() == 0) {

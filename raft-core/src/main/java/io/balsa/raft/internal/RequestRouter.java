@@ -248,8 +248,8 @@ final class RequestRouter {
           ? "node " + settings.id() + " is transferring its leadership"
           : "the disk of the leader is too slow";
     } else if (leader != null && waitingFor.isEmpty()) {
-      return ("node %s could not forward the request to leader %s: a connection is missing, or"
-              + " the send queue is full")
+      return ("node %s could not forward the request to leader %s: a connection is missing, the"
+              + " send queue is full, or the leader is transferring its leadership")
           .formatted(settings.id(), leader);
     }
     return ("node " + settings.id() + " found no leader within the timeout of the request")

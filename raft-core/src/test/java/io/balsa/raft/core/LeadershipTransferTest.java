@@ -9,6 +9,8 @@ import io.balsa.raft.model.Message;
 import io.balsa.raft.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leadership transfer (section 3.10); see docs/testing.md for the ids. */
 class LeadershipTransferTest {
@@ -146,6 +148,40 @@ class LeadershipTransferTest {
     assertThat(cluster.propose("n1", "b")).isTrue();
     cluster.rounds(HB);
     assertThat(cluster.raft("n1").commitIndex()).isEqualTo(cluster.raft("n1").last().index());
+  }
+
+  /** A service asks at each tick for its preferred leaders, whose processes have ended. */
+  @ParameterizedTest
+  @ValueSource(strings = {"n5", "n4 n5"})
+  void repeatedRequestsLeaveTimeForCommands(String targets) {
+    Cluster cluster = cluster("n1", "n2", "n3", "n4", "n5");
+    cluster.partition("n4").partition("n5");
+    int accepted = 0;
+    for (int tick = 0; tick < 6 * ET; tick++) {
+      for (String target : targets.split(" ")) {
+        cluster.transfer("n1", target);
+      }
+      accepted += cluster.propose("n1", "a") ? 1 : 0;
+      cluster.rounds(1);
+    }
+    assertThat(accepted).isEqualTo(3 * ET);
+  }
+
+  /** The target has all entries and responds, but starts no election. */
+  @Test
+  void repeatedRequestsDoNotExtendTheWaitForAnElection() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    cluster.partition("n3");
+    for (int tick = 0; tick < ET; tick++) {
+      cluster.transfer("n1", "n3");
+      cluster.rounds(1);
+    }
+    cluster.drop(p -> true);
+    cluster.heal().rounds(HB);
+    assertRefused(cluster, cluster.transfer("n1", "n3"), "try again");
+    cluster.transfer("n1", "n2");
+    cluster.stabilize();
+    assertThat(cluster.node("n2").leads()).isTrue();
   }
 
   @Test
