@@ -35,7 +35,7 @@ public record NodeEvent(
     START,
     /** The node failed, was closed, or waits for a condition. */
     NODE,
-    /** The process of the node did not run for some time. */
+    /** The event loop of the node does not run, or did not run for some time. */
     PAUSE,
     /** The node changed its role. The text gives the reason. */
     ROLE,

@@ -194,7 +194,7 @@ public final class NodeLoop {
     }
     if (!isSilenceLogged) { // here, because the threads for callbacks may be blocked too
       isSilenceLogged = true;
-      events.warn(Kind.NODE, SILENT.problem());
+      events.warn(Kind.PAUSE, SILENT.problem());
     }
     return statusWith(SILENT);
   }
