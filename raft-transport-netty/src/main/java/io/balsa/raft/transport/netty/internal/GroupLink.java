@@ -57,7 +57,7 @@ public final class GroupLink implements Transport.Link {
   private final String group;
   private final NodeId id;
   private final Transport.Receiver receiver;
-  private final GroupRegistry groups;
+  final GroupRegistry groups;
   private final Reactor reactor;
   private final List<InboundConnection> inbound = new CopyOnWriteArrayList<>();
   private final Set<ClientConnection> clients = ConcurrentHashMap.newKeySet();
@@ -67,9 +67,6 @@ public final class GroupLink implements Transport.Link {
   private volatile HandshakeIdentity identity;
   private volatile Map<NodeId, Peer> peers = Map.of();
   private volatile boolean closed;
-
-  /** The latest peer whose clock was much faster than that of this node, or null. */
-  volatile Peer fastPeer;
 
   public GroupLink(
       String group,
@@ -201,6 +198,7 @@ public final class GroupLink implements Transport.Link {
     String warning = both(groups.acceptFailure, reactor.warning());
     warning = both(warning, reactor.authorizations().warning());
     warning = both(warning, groups.clients.warning());
+    Peer fastPeer = groups.fastPeer;
     warning = fastPeer == null ? warning : both(warning, fastPeer.clockWarning());
     return both(warning, reactor.security().warning());
   }

@@ -106,7 +106,7 @@ final class Peer {
 
   void onKeepAlive() {
     if (keepAlives.add(System.nanoTime())) {
-      link.fastPeer = this;
+      link.groups.fastPeer = this;
       warn(clockWarning());
     }
   }

@@ -2,7 +2,17 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.transport.netty.RecordingReceiver;
+import io.balsa.raft.transport.netty.TestNode;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeepAliveRateTest {
@@ -23,6 +33,25 @@ class KeepAliveRateTest {
   void acceptsFourIdleConnectionsAfterADelay() {
     assertThat(receive(4 * 5, 0) + receive(1000, 250)).isZero();
     assertThat(rate.isTooHigh(now)).isFalse();
+  }
+
+  /** The groups of a host have no peers of their own. */
+  @Test
+  void eachGroupOfATransportReportsASlowClock() throws IOException {
+    try (TestNode node = TestNode.named("n1")) {
+      Identity identity = new Identity(TestNode.CLUSTER, node.id(), UUID.randomUUID());
+      Transport.Link other =
+          node.transport.join("other", identity, node.address(), true, new RecordingReceiver());
+      NodeId fast = new NodeId("n2");
+      node.link.setPeers(List.of(new Member(fast, "127.0.0.1:1")));
+      GroupLink link = (GroupLink) node.link;
+      TestNode.until(() -> link.peer(fast) != null);
+      TestNode.until(
+          () -> {
+            IntStream.range(0, 100).forEach(i -> link.peer(fast).onKeepAlive());
+            return other.warning().contains("much slower than that of n2");
+          });
+    }
   }
 
   @Test
