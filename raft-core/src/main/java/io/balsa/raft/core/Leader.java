@@ -193,7 +193,7 @@ final class Leader extends RoleState {
 
   @Override
   long ticksToTransfer() {
-    return transfer.ticksToPreferredVoter();
+    return transfer.isBusy() ? 0 : transfer.ticksToPreferredVoter();
   }
 
   /**

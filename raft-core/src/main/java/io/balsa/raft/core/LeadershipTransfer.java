@@ -15,8 +15,8 @@ import io.balsa.raft.model.NodeId;
  *   <li>Then the leader sends TimeoutNow, and repeats it with each heartbeat in case it is lost.
  *   <li>Each of these two steps has an election timeout. Afterwards, the transfer fails and the
  *       leader continues.
- *   <li>Repeated requests do not stop the commands for ever. They do not extend a step, and after a
- *       failed transfer, its target and silent voters are refused for an election timeout.
+ *   <li>The leader refuses requests during a transfer, and for an election timeout after a failed
+ *       one. Otherwise, repeated requests would stop the commands for ever.
  *   <li>Every request gets exactly one result.
  * </ul>
  */
@@ -32,14 +32,8 @@ final class LeadershipTransfer {
   /** The next leader, or null while no transfer is under way. */
   private NodeId target;
 
-  /** The step and its begin. They stay if a request replaces the target. */
-  private boolean isSecondStep;
-
   private long since;
   private boolean timeoutNowSent;
-
-  /** The latest target that did not take over in time. */
-  private NodeId lateTarget;
 
   private long refusedUntil;
 
@@ -60,6 +54,11 @@ final class LeadershipTransfer {
     return target != null;
   }
 
+  /** Returns whether a transfer is under way, or has just failed. */
+  boolean isBusy() {
+    return isUnderWay() || leader.now() < refusedUntil;
+  }
+
   void request(long requestId, NodeId wanted) {
     NodeId chosen = wanted == null ? leader.bestVoter() : wanted;
     String objection = objection(chosen);
@@ -67,13 +66,9 @@ final class LeadershipTransfer {
       raft.output.complete(requestId, objection);
       return;
     }
-    if (!isUnderWay()) {
-      since = leader.now();
-      isSecondStep = false;
-    }
-    fail("a later request replaced this transfer with a transfer to " + chosen);
     id = requestId;
     target = chosen;
+    since = leader.now();
     timeoutNowSent = false;
     onProgress();
   }
@@ -84,7 +79,7 @@ final class LeadershipTransfer {
     long phase = leader.now() % period;
     if (phase == period * 3 / 4) {
       requiredIndex = raft.log.commitIndex();
-    } else if (phase == 0 && ticksToPreferredVoter() == 0) {
+    } else if (phase == 0 && !isBusy() && ticksToPreferredVoter() == 0) {
       raft.priorityPause.transferBegins();
       request(BY_PRIORITY, preferredVoter());
     }
@@ -124,11 +119,10 @@ final class LeadershipTransfer {
       return chosen + " is the leader already";
     } else if (!isVoter(chosen)) {
       return chosen + " is not a voter";
+    } else if (isUnderWay()) {
+      return "a transfer to " + target + " is under way: wait for its result";
     }
-    boolean isDoubtful = chosen.equals(lateTarget) || !leader.isActive(chosen);
-    return isDoubtful && leader.now() < refusedUntil
-        ? lateTarget + " did not take over a moment ago: try again after an election timeout"
-        : null;
+    return isBusy() ? "a transfer has just failed: try again after an election timeout" : null;
   }
 
   private boolean isVoter(NodeId id) {
@@ -143,8 +137,7 @@ final class LeadershipTransfer {
     long last = raft.log.lastIndex();
     if (raft.log.commitIndex() == last && leader.matchOf(target) == last) {
       timeoutNowSent = true;
-      since = isSecondStep ? since : leader.now(); // the election needs a sync of its own
-      isSecondStep = true;
+      since = leader.now(); // the election needs a sync of its own
       leader.endLease(); // the message may cause an election however late it arrives
       raft.output.send(target, new Message.TimeoutNow(term));
     }
@@ -157,8 +150,6 @@ final class LeadershipTransfer {
     if (!isVoter(target)) {
       fail(target + " is no longer a voter");
     } else if (leader.now() - since >= raft.options.electionTicks()) {
-      lateTarget = target;
-      refusedUntil = leader.now() + raft.options.electionTicks();
       String cause = leader.lags(target) ? ", because its state lags: wait until it is ready" : "";
       fail(target + " did not take over within an election timeout" + cause);
     } else if (timeoutNowSent && leader.now() % raft.options.heartbeatTicks() == 0) {
@@ -176,6 +167,7 @@ final class LeadershipTransfer {
     if (target != null && id != BY_PRIORITY) {
       raft.output.complete(id, reason);
     }
+    refusedUntil = leader.now() + raft.options.electionTicks();
     target = null;
   }
 

@@ -638,7 +638,8 @@ public final class Raft implements RaftView {
   /**
    * Returns the time until this leader transfers its leadership by priority.
    *
-   * @return a number of ticks, {@link Long#MAX_VALUE} if no other voter should lead
+   * @return a number of ticks, {@link Long#MAX_VALUE} if no other voter should lead; 0 during each
+   *     transfer, and during the pause after a failed one
    */
   public long ticksToTransfer() {
     return role.ticksToTransfer();

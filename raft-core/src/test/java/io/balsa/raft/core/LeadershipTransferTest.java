@@ -150,35 +150,38 @@ class LeadershipTransferTest {
     assertThat(cluster.raft("n1").commitIndex()).isEqualTo(cluster.raft("n1").last().index());
   }
 
-  /** A service asks at each tick for its preferred leaders, whose processes have ended. */
+  /** A service asks at each tick for other leaders, which respond, but start no election. */
   @ParameterizedTest
-  @ValueSource(strings = {"n5", "n4 n5"})
+  @ValueSource(strings = {"n3", "n2 n3"})
   void repeatedRequestsLeaveTimeForCommands(String targets) {
-    Cluster cluster = cluster("n1", "n2", "n3", "n4", "n5");
-    cluster.partition("n4").partition("n5");
+    Cluster cluster = cluster("n1", "n2", "n3");
     int accepted = 0;
     for (int tick = 0; tick < 6 * ET; tick++) {
       for (String target : targets.split(" ")) {
         cluster.transfer("n1", target);
       }
       accepted += cluster.propose("n1", "a") ? 1 : 0;
-      cluster.rounds(1);
+      cluster.tick("n1", 1);
+      for (int wave = 0; wave < 6; wave++) {
+        cluster.drop(p -> p.message() instanceof Message.TimeoutNow);
+        cluster.deliver();
+      }
     }
     assertThat(accepted).isEqualTo(3 * ET);
   }
 
-  /** The target has all entries and responds, but starts no election. */
+  /** A rest has no ticks, so it would extend the transfer, or the pause after it. */
   @Test
-  void repeatedRequestsDoNotExtendTheWaitForAnElection() {
+  void leaderNeedsTicksUntilItAcceptsTransfersAgain() {
     Cluster cluster = cluster("n1", "n2", "n3");
     cluster.partition("n3");
-    for (int tick = 0; tick < ET; tick++) {
-      cluster.transfer("n1", "n3");
-      cluster.rounds(1);
-    }
-    cluster.drop(p -> true);
-    cluster.heal().rounds(HB);
-    assertRefused(cluster, cluster.transfer("n1", "n3"), "try again");
+    cluster.transfer("n1", "n3");
+    assertThat(cluster.raft("n1").ticksToTransfer()).isZero();
+    cluster.rounds(2 * ET - 1);
+    assertThat(cluster.raft("n1").ticksToTransfer()).isZero();
+    assertRefused(cluster, cluster.transfer("n1", "n2"), "try again");
+    cluster.rounds(1);
+    assertThat(cluster.raft("n1").ticksToTransfer()).isPositive();
     cluster.transfer("n1", "n2");
     cluster.stabilize();
     assertThat(cluster.node("n2").leads()).isTrue();
@@ -234,15 +237,14 @@ class LeadershipTransferTest {
   }
 
   @Test
-  void laterTransferReplacesEarlierOne() {
+  void refusesSecondTransferDuringTheFirst() {
     Cluster cluster = cluster("n1", "n2", "n3");
-    cluster.cut("n1", "n2");
     long first = cluster.transfer("n1", "n2");
     long second = cluster.transfer("n1", "n3");
-    assertRefused(cluster, first, "transfer to n3");
+    assertRefused(cluster, second, "transfer to n2 is under way");
     cluster.stabilize();
-    assertThat(cluster.node("n3").leads()).isTrue();
-    assertThat(cluster.succeeded()).containsExactly(second);
+    assertThat(cluster.node("n2").leads()).isTrue();
+    assertThat(cluster.succeeded()).containsExactly(first);
   }
 
   @Test
