@@ -55,6 +55,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   private final M stateMachine;
+
+  /** The state machine of the service, and the result of each decorator. */
+  private final List<StateMachine> modules;
+
   private final NodeRuntime runtime;
   private final Shutdown shutdown;
 
@@ -62,8 +66,13 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   private final @Nullable Duration timeout;
 
   private RaftNode(
-      M stateMachine, NodeRuntime runtime, Shutdown shutdown, @Nullable Duration timeout) {
+      M stateMachine,
+      List<StateMachine> modules,
+      NodeRuntime runtime,
+      Shutdown shutdown,
+      @Nullable Duration timeout) {
     this.stateMachine = stateMachine;
+    this.modules = modules;
     this.runtime = runtime;
     this.shutdown = shutdown;
     this.timeout = timeout;
@@ -83,7 +92,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public RaftNode<M> withTimeout(Duration requestTimeout) {
-    return new RaftNode<>(stateMachine, runtime, shutdown, RequestClock.check(requestTimeout));
+    return new RaftNode<>(
+        stateMachine, modules, runtime, shutdown, RequestClock.check(requestTimeout));
   }
 
   /**
@@ -417,11 +427,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /**
    * Transfers the leadership to another node (dissertation section 3.10), for example before you
    * shut down the leader. You can call this method on any node. Commands wait during the transfer.
-   * A target that does not take over within an election timeout is refused for the next one.
+   * The leader refuses further transfers meanwhile, and for an election timeout after a failure.
    *
    * @param target the id of a voter
    * @return a future that completes when the current leader has stepped down. The future fails with
-   *     a {@link NotExecutedException} (the leader stays; the message gives the reason), an {@link
+   *     a {@link NotExecutedException} (the message gives the reason), an {@link
    *     OutcomeUnknownException} or a {@link ClosedException}.
    * @throws IllegalArgumentException if the target is not a valid id
    */
@@ -528,6 +538,17 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public NodeStatus status() {
     return runtime.loop.status();
+  }
+
+  /**
+   * Returns whether this node replicates an object. A {@linkplain Builder#decorate module} can thus
+   * check that it was given the right node.
+   *
+   * @param module a state machine, which is compared by identity
+   * @return true for the state machine of the service, and for the result of each decorator
+   */
+  public boolean replicates(StateMachine module) {
+    return modules.stream().anyMatch(own -> own == module);
   }
 
   /**
@@ -901,6 +922,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       }
       try {
         checkComplete();
+        List<StateMachine> modules = Decorators.apply(decorators, stateMachine);
         NodeRuntime runtime =
             new NodeRuntime(
                 new NodeSettings(
@@ -910,14 +932,14 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     members == null ? address : members.member(id).address(),
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
-                    environment.instrument(Decorators.apply(decorators, stateMachine)),
+                    environment.instrument(modules.get(modules.size() - 1)),
                     version,
                     storage,
                     transport,
                     callbackExecutor,
                     environment));
         started = true;
-        RaftNode<M> node = new RaftNode<>(stateMachine, runtime, new Shutdown(), null);
+        RaftNode<M> node = new RaftNode<>(stateMachine, modules, runtime, new Shutdown(), null);
         listeners.forEach(node::addListener);
         if (host != null) {
           host.started(group, node);

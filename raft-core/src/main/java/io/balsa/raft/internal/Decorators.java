@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -11,20 +12,21 @@ public final class Decorators {
   private Decorators() {}
 
   /**
-   * Returns the outermost state machine.
+   * Returns the state machine of the service and the result of each decorator, the outermost last.
    *
    * @throws IllegalArgumentException if a decorator hides a method. Without {@code appliedIndex},
    *     for example, each restart would apply commands again.
    */
-  public static StateMachine apply(
+  public static List<StateMachine> apply(
       List<UnaryOperator<StateMachine>> decorators, StateMachine service) {
-    StateMachine inner = service;
+    List<StateMachine> modules = new ArrayList<>(List.of(service));
     for (UnaryOperator<StateMachine> decorator : decorators) {
+      StateMachine inner = modules.get(modules.size() - 1);
       StateMachine outer = decorator.apply(inner);
       checkHidesNothing(outer, inner);
-      inner = outer;
+      modules.add(outer);
     }
-    return inner;
+    return modules;
   }
 
   private static void checkHidesNothing(StateMachine outer, StateMachine inner) {

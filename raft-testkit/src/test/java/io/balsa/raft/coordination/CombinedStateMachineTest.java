@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Locks beside the state machine of a service. */
@@ -117,13 +118,7 @@ class CombinedStateMachineTest {
   @Test
   void oneNodeServesBoth() throws Exception {
     CoordinationState locks = new CoordinationState();
-    try (RaftNode<Orders> node =
-            RaftNode.builder("n1", new Orders(locks))
-                .decorate(locks::beside)
-                .members("n1=memory:1")
-                .storage(TestStorage.inMemory())
-                .transport(new MemoryNetwork().transport())
-                .start();
+    try (RaftNode<Orders> node = startBeside(locks);
         Coordination coordination = Coordination.of(node, locks);
         Grant grant = coordination.lock("order").acquire()) {
       node.propose(bytes(grant.token())).join();
@@ -146,6 +141,28 @@ class CombinedStateMachineTest {
       assertThatThrownBy(() -> Coordination.of(node, locks))
           .hasMessageContaining("decorate(state::beside)");
     }
+  }
+
+  /** For example, the state belongs to another shard. Locks and watches would wait for ever. */
+  @Test
+  void refusesTheStateOfAnotherNode() throws Exception {
+    CoordinationState locks = new CoordinationState();
+    CoordinationState otherLocks = new CoordinationState();
+    try (RaftNode<Orders> node = startBeside(locks);
+        RaftNode<Orders> other = startBeside(otherLocks)) {
+      assertThatThrownBy(() -> Coordination.of(node, otherLocks))
+          .hasMessageContaining("does not have this CoordinationState");
+      Coordination.of(other.withTimeout(Duration.ofMinutes(1)), otherLocks).close();
+    }
+  }
+
+  private static RaftNode<Orders> startBeside(CoordinationState locks) throws IOException {
+    return RaftNode.builder("n1", new Orders(locks))
+        .decorate(locks::beside)
+        .members("n1=memory:1")
+        .storage(TestStorage.inMemory())
+        .transport(new MemoryNetwork().transport())
+        .start();
   }
 
   @Test

@@ -42,7 +42,7 @@ final class CombinedStateMachine implements StateMachine {
 
   @Override
   public long appliedIndex() {
-    return coordination.appliedIndex();
+    return IN_MEMORY;
   }
 
   @Override

@@ -66,13 +66,13 @@ public final class Coordination implements AutoCloseable {
    *     this object is closed
    * @param state the state of this node
    * @return the object
-   * @throws IllegalArgumentException if no node has this state
+   * @throws IllegalArgumentException if the node does not have this state
    */
   public static Coordination of(RaftNode<?> node, CoordinationState state) {
-    if (!state.isReplicated()) {
+    if (!node.replicates(state.module())) {
       throw new IllegalArgumentException(
-          "no node has this CoordinationState. Build the node with decorate(state::beside),"
-              + " because the state machine of the service cannot execute commands for locks");
+          ("node " + node.status().id() + " does not have this CoordinationState.")
+              + " Build each node with decorate(state::beside) of a new state, and pass that state");
     }
     return of(node, service -> state);
   }

@@ -41,7 +41,8 @@ public final class CoordinationState implements StateMachine {
   /** The log time in milliseconds of the latest timer that this object has scheduled. */
   private long timer;
 
-  private volatile boolean isReplicated;
+  /** The state machine that a node gets: this one, or the result of {@link #beside}. */
+  private volatile StateMachine module = this;
 
   /** Creates an empty state. */
   public CoordinationState() {}
@@ -69,7 +70,9 @@ public final class CoordinationState implements StateMachine {
    * @throws IllegalArgumentException if the service keeps its state on disk
    */
   public StateMachine beside(StateMachine service) {
-    return new CombinedStateMachine(this, service);
+    StateMachine combined = new CombinedStateMachine(this, service);
+    module = combined;
+    return combined;
   }
 
   /**
@@ -102,16 +105,8 @@ public final class CoordinationState implements StateMachine {
     return value == null ? 0 : value;
   }
 
-  /** Each node calls this method at its start. */
-  @Override
-  public long appliedIndex() {
-    isReplicated = true;
-    return IN_MEMORY;
-  }
-
-  /** Returns whether a node has this state. */
-  boolean isReplicated() {
-    return isReplicated;
+  StateMachine module() {
+    return module;
   }
 
   /** Returns whether the state equals that of a new object. */
