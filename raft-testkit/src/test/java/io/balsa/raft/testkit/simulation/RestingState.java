@@ -58,6 +58,8 @@ final class RestingState {
           "HostLink.silentTicks",
           "SharedLink.peers",
           "SharedLink.remotes",
+          // the state machine and its decorators
+          "RaftNode.modules",
           // the kinds of log lines of one minute
           "LogLimiter.counts",
           // snapshots of interrupted backups, for a minute
