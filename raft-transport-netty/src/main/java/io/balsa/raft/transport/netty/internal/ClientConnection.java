@@ -110,6 +110,7 @@ final class ClientConnection extends AcceptedConnection {
     if (refusalReason == null) {
       link.onRequest(client, asked.request(), response -> respond(asked.id(), response));
     } else {
+      link.rateLimitedLog().warn("refused a request of a client: {}", refusalReason);
       respond(asked.id(), new ClientResponse.Failed(Failure.REFUSED, refusalReason));
     }
   }
