@@ -156,6 +156,17 @@ class CombinedStateMachineTest {
     }
   }
 
+  /** The new node would apply its log a second time, and diverge. */
+  @Test
+  void refusesTheStateOfAnEarlierNode() throws Exception {
+    CoordinationState locks = new CoordinationState();
+    try (RaftNode<Orders> node = startBeside(locks);
+        Coordination coordination = Coordination.of(node, locks)) {
+      coordination.counter("c").add(1).join();
+    }
+    assertThatThrownBy(() -> locks.beside(new Orders(locks))).hasMessageContaining("a new one");
+  }
+
   private static RaftNode<Orders> startBeside(CoordinationState locks) throws IOException {
     return RaftNode.builder("n1", new Orders(locks))
         .decorate(locks::beside)

@@ -68,8 +68,13 @@ public final class CoordinationState implements StateMachine {
    * @param service the state machine of the service, which must not keep its state on disk
    * @return the state machine for {@code RaftNode.Builder.decorate}
    * @throws IllegalArgumentException if the service keeps its state on disk
+   * @throws IllegalStateException if another node has changed this state
    */
   public StateMachine beside(StateMachine service) {
+    if (!isUnused()) {
+      throw new IllegalStateException(
+          "another node has used this CoordinationState: create a new one for each node");
+    }
     StateMachine combined = new CombinedStateMachine(this, service);
     module = combined;
     return combined;
