@@ -79,6 +79,12 @@ public sealed interface Event {
   record Execute(long id, Operation operation) implements Event {}
 
   /**
+   * This node must stop leading, because it closes or its state machine is stuck. An earlier
+   * transfer of the leadership fails, so that the leader accepts the next one at once.
+   */
+  record MustLeave() implements Event {}
+
+  /**
    * A peer has identified its incarnation. All later messages from that id come from this
    * incarnation.
    *

@@ -192,6 +192,16 @@ final class Leader extends RoleState {
   }
 
   @Override
+  boolean refusesTransfers() {
+    return transfer.isBusy();
+  }
+
+  @Override
+  void onMustLeave() {
+    transfer.onMustLeave();
+  }
+
+  @Override
   long ticksToTransfer() {
     return transfer.isBusy() ? 0 : transfer.ticksToPreferredVoter();
   }

@@ -163,6 +163,11 @@ final class LeadershipTransfer {
     }
   }
 
+  void onMustLeave() {
+    fail("the leader must leave its office now, and chooses the next leader itself");
+    refusedUntil = 0;
+  }
+
   private void fail(String reason) {
     if (target != null && id != BY_PRIORITY) {
       raft.output.complete(id, reason);

@@ -158,6 +158,8 @@ public final class Raft implements RaftView {
   private void stepMembership(Event event) {
     if (event instanceof Event.Execute e) {
       role.onExecute(e);
+    } else if (event instanceof Event.MustLeave) {
+      role.onMustLeave();
     } else if (event instanceof Event.PeerIdentified e) {
       boolean again = knownIncarnations.put(e.peer(), e.incarnation()) != null;
       role.onPeerIdentified(e.peer(), again);
@@ -636,10 +638,19 @@ public final class Raft implements RaftView {
   }
 
   /**
+   * Returns whether this leader refuses to transfer its leadership at the moment.
+   *
+   * @return true during a transfer, and during the pause after a failed one
+   */
+  public boolean refusesTransfers() {
+    return role.refusesTransfers();
+  }
+
+  /**
    * Returns the time until this leader transfers its leadership by priority.
    *
-   * @return a number of ticks, {@link Long#MAX_VALUE} if no other voter should lead; 0 during each
-   *     transfer, and during the pause after a failed one
+   * @return a number of ticks, {@link Long#MAX_VALUE} if no other voter should lead; 0 while it
+   *     {@link #refusesTransfers}
    */
   public long ticksToTransfer() {
     return role.ticksToTransfer();

@@ -39,6 +39,12 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
     return 0;
   }
 
+  boolean refusesTransfers() {
+    return false;
+  }
+
+  void onMustLeave() {}
+
   /** Returns the ticks until the leadership is transferred by priority. */
   long ticksToTransfer() {
     return Long.MAX_VALUE;

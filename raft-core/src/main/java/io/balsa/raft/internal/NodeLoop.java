@@ -371,7 +371,7 @@ public final class NodeLoop {
       drained = m.drained();
       if (log.leads()) {
         handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
-        log.execute(new LoopEvent.Execute(new Operation.TransferLeadership(null), handover));
+        leaveLeadership(null, handover);
       }
     } else if (event instanceof LoopEvent.Close) {
       close();
@@ -492,8 +492,13 @@ public final class NodeLoop {
     NodeId next = isStuck ? replicas.successor(open.raft) : null;
     if (next != null) {
       leaveLeadershipAt = now + options.electionTicks();
-      log.execute(new LoopEvent.Execute(new Operation.TransferLeadership(next), Completion.NONE));
+      leaveLeadership(next, Completion.NONE);
     }
+  }
+
+  private void leaveLeadership(NodeId next, Completion completion) {
+    log.step(new Event.MustLeave());
+    log.execute(new LoopEvent.Execute(new Operation.TransferLeadership(next), completion));
   }
 
   // ---- effects

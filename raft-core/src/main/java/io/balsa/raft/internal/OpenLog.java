@@ -321,7 +321,7 @@ final class OpenLog extends LogState {
     } else if (request.operation() instanceof Operation.SetVersion operation) {
       replicas.setVersion(this, operation, request.completion());
     } else {
-      if (request.operation() instanceof Operation.TransferLeadership) {
+      if (request.operation() instanceof Operation.TransferLeadership && !raft.refusesTransfers()) {
         replicas.beforeTransfer(this);
       }
       undecided.execute(request);
@@ -331,6 +331,7 @@ final class OpenLog extends LogState {
   @Override
   void transferLeadership(long now) {
     if (leads()) {
+      step(new Event.MustLeave());
       // Without another entry, because this node cannot wait until a follower has it.
       undecided.execute(
           new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));

@@ -375,6 +375,50 @@ class MissingResultsTest {
     assertThat(leader.events()).filteredOn(e -> e.text().contains("does not run")).hasSize(1);
   }
 
+  /** Asks again and again for a leader whose process has ended. Returns the remaining follower. */
+  private RaftNode<?> askForAClosedLeader(long millis) {
+    List<RaftNode<?>> followers = nodes.stream().filter(node -> node != leader).toList();
+    followers.get(0).close();
+    for (long passed = 0; passed < millis; passed += 5) {
+      leader.transferLeadership(followers.get(0).status().id().value());
+      runFor(5);
+    }
+    return followers.get(1);
+  }
+
+  @Test
+  void refusedTransfersWriteNoEntries() {
+    long before = leader.status().lastIndex();
+    hangs = name -> name.endsWith("-apply"); // the applied log time stays old
+    askForAClosedLeader(1800);
+    assertThat(leader.status().lastIndex() - before).isLessThan(5);
+  }
+
+  @Test
+  void blockedLeaderLeavesAlthoughOtherTransfersKeepFailing() {
+    String id = leader.status().id().value();
+    List<Role> roles = new ArrayList<>();
+    beforeCommand.put(
+        id,
+        count -> {
+          hangs = name -> name.endsWith(id + "-apply"); // this thread is busy
+          roles.add(askForAClosedLeader(8000).status().role());
+          hangs = name -> false;
+        });
+    leader.propose(TestCluster.bytes(1));
+    runFor(100);
+    assertThat(roles).containsExactly(Role.LEADER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 1500})
+  void closedLeaderHandsOverDuringAndAfterAFailingTransfer(int millis) {
+    RaftNode<?> follower = askForAClosedLeader(millis);
+    leader.close();
+    runFor(100);
+    assertThat(follower.events()).anyMatch(event -> event.kind() == NodeEvent.Kind.TRANSFER);
+  }
+
   private void transferRepeatedly(int count, long pauseMillis) {
     for (int i = 0; i < count; i++) {
       leader.transferLeadership();
