@@ -42,6 +42,16 @@ class PriorityTest {
   }
 
   @Test
+  void waitsForThePauseAfterAFailedTransfer() {
+    cluster.elect("n1").rounds(28 * ET + ET / 2).partition("n3");
+    long id = cluster.transfer("n1", "n3");
+    cluster.rounds(2 * ET - 1);
+    assertThat(cluster.node("n1").leads()).isTrue();
+    cluster.roundsUntil(2 * ET, () -> cluster.node("n2").leads());
+    assertThat(cluster.refused()).singleElement().matches(refusal -> refusal.id() == id);
+  }
+
+  @Test
   void doesNotWaitForMissingPreferredVoter() {
     cluster.partition("n2").elect("n1").rounds(35 * ET);
     assertThat(transferCount()).isZero();
