@@ -50,9 +50,11 @@ final class SnapshotScheduler {
   /** The time after which a snapshot that does not grow is reported, in election timeouts. */
   private static final int STALL = 30;
 
+  private static final long MIN_GROWTH = 1 << 20;
+
   private static final String STALLED =
-      ("a snapshot has not grown for " + STALL + " election timeouts, and the log grows meanwhile.")
-          + " If a thread dump shows that the SnapshotWriter does not return, restart the node";
+      ("a snapshot has not grown by 1 MiB for " + STALL + " election timeouts, and the log grows")
+          + " meanwhile. If a thread dump shows that the SnapshotWriter does not return, restart the node";
 
   /**
    * A log of this many times the due size is compacted even if a follower is loading the latest
@@ -106,7 +108,7 @@ final class SnapshotScheduler {
   private boolean capturesImage;
   private boolean capturing;
 
-  /** The bytes of all snapshots that were written, and the tick at which they last changed. */
+  /** The bytes of all snapshots that were written, and the tick at which they last grew enough. */
   private final AtomicLong written = new AtomicLong();
 
   private long writtenBefore;
@@ -267,7 +269,7 @@ final class SnapshotScheduler {
   /** The state machine may never return from the method that writes its state. */
   private void reportStall(long now) {
     long present = written.get();
-    if (present != writtenBefore) {
+    if (present - writtenBefore >= MIN_GROWTH) {
       writtenBefore = present;
       grewAt = now;
       problem = problem.equals(STALLED) ? "" : problem;

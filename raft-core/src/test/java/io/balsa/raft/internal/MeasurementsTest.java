@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The election timeout is one second. */
 class MeasurementsTest {
@@ -100,6 +102,32 @@ class MeasurementsTest {
             "the command at index 17 took 501 ms, forwarded to leader n2",
             "this node was paused for 501 ms. Check the garbage collection of the process, and the"
                 + " load of the machine");
+  }
+
+  private void pause(long runMillis, long pauseMillis) {
+    millis += runMillis + pauseMillis;
+    measurements.resumed(pauseMillis * 1_000_000);
+  }
+
+  @Test
+  void longPausesInARowAreAProblem() {
+    for (int i = 0; i < 3; i++) {
+      assertThat(measurements.problem()).isEmpty();
+      pause(9000, 60_000);
+    }
+    millis += 9000;
+    assertThat(measurements.problem()).contains("paused again and again");
+    millis += 1000;
+    assertThat(measurements.problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, 60000", "100, 2000"})
+  void rareOrShortPausesAreNoProblem(long runMillis, long pauseMillis) {
+    for (int i = 0; i < 10; i++) {
+      pause(runMillis, pauseMillis);
+      assertThat(measurements.problem()).isEmpty();
+    }
   }
 
   @Test

@@ -310,15 +310,16 @@ class SnapshotSchedulerTest {
   }
 
   @Test
-  void reportsOnceThatSnapshotDoesNotGrow() {
+  void reportsOnceThatSnapshotHardlyGrows() {
     assertThat(isCapturedAfter(DUE)).isTrue();
     for (int timeouts = 0; timeouts < 1000; timeouts++) {
       assertThat(events.latest()).hasSize(timeouts < 30 ? 0 : 1);
+      take.written().addAndGet(1000);
       now += ELECTION_TICKS;
       snapshotScheduler.advance(now);
     }
     assertThat(snapshotScheduler.problem()).contains("has not grown");
-    take.written().addAndGet(1);
+    take.written().addAndGet(1 << 20);
     snapshotScheduler.advance(now);
     assertThat(snapshotScheduler.problem()).isEmpty();
   }
@@ -327,7 +328,7 @@ class SnapshotSchedulerTest {
   void largeSnapshotIsNoProblem() {
     assertThat(isCapturedAfter(DUE)).isTrue();
     for (int timeouts = 0; timeouts < 1000; timeouts++) {
-      take.written().addAndGet(1);
+      take.written().addAndGet(50_000);
       now += ELECTION_TICKS;
       snapshotScheduler.advance(now);
     }

@@ -18,6 +18,7 @@ import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.SecureNodes;
 import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.Tls;
+import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,12 +38,17 @@ class RaftClientAccessTest {
   private static final byte[] COMMAND = {1, 2, 3};
 
   /** A one-node cluster that returns each command or query as its result. */
-  private record Echo(NettyTransport transport) implements Transport.Receiver, AutoCloseable {
+  private record Echo(NettyTransport transport, List<Transport.Link> links)
+      implements Transport.Receiver, AutoCloseable {
     static Echo on(NettyTransport transport) {
-      Echo echo = new Echo(transport);
+      Echo echo = new Echo(transport, new ArrayList<>());
       Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), new UUID(1, 1));
-      transport.join(TestNode.GROUP, identity, transport.address(), true, echo);
+      echo.links.add(transport.join(TestNode.GROUP, identity, transport.address(), true, echo));
       return echo;
+    }
+
+    String warning() {
+      return links.get(0).warning();
     }
 
     @Override
@@ -133,14 +139,16 @@ class RaftClientAccessTest {
     try (Echo node = secured(readers);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
+      assertThat(node.warning()).isEmpty();
       assertThat(failure(client.withTimeout(LONG).propose(COMMAND)))
           .isInstanceOf(NotExecutedException.class)
           .hasMessageContaining("raft://orders/client/shop");
+      assertThat(node.warning()).contains("Authorizer of this node refuses");
     }
   }
 
   @Test
-  void se02_rejectsClientWithoutPermissions() throws Exception {
+  void se02_warnsOfClientsWithoutPermissionsOrTrust() throws Exception {
     Authorizer peersOnly = (principal, action, group) -> action == Authorizer.Action.PEER;
     try (Echo node = secured(peersOnly);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
@@ -149,6 +157,14 @@ class RaftClientAccessTest {
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
+      assertThat(node.warning()).contains("Authorizer of this node refuses");
+
+      Tls foreign = KeyDirectory.of(new Authority("another"), KeyDirectory.client("shop")).tls();
+      try (RaftClient distrustful = builder(node).tls(foreign).open()) {
+        distrustful.withTimeout(LONG).read(COMMAND);
+        client.withTimeout(LONG).read(COMMAND);
+        TestNode.until(() -> node.warning().matches("clients or peers refuse.*Authorizer.*"));
+      }
     }
   }
 
@@ -162,7 +178,7 @@ class RaftClientAccessTest {
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
       Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), new UUID(1, 1));
-      b.transport.join("served", identity, b.address(), true, new Echo(b.transport));
+      b.transport.join("served", identity, b.address(), true, new Echo(b.transport, List.of()));
       try (RaftClient client = RaftClient.builder(b.address()).group("served").insecure().open()) {
         AtomicInteger responses = new AtomicInteger();
         for (int i = 0; i < 20; i++) {

@@ -39,6 +39,13 @@ public final class Measurements {
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
 
+  /** The number of long pauses in a row that is a problem. */
+  private static final int MANY_PAUSES = 3;
+
+  private static final String PAUSES =
+      "this node is paused again and again for seconds, so requests are late and sessions may"
+          + " expire. Check the garbage collection, the load and the clock of the machine";
+
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLongArray leaderChanges = new AtomicLongArray(LeaderLoss.values().length);
   private final AtomicLong storageFailures = new AtomicLong();
@@ -73,6 +80,11 @@ public final class Measurements {
   private final AtomicLong nextSlowAt;
 
   private final AtomicLong nextFailureAt;
+
+  /** The number of long pauses in a row, and the end of the latest one. */
+  private volatile int longPauses;
+
+  private volatile long resumedAt;
 
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
@@ -157,8 +169,11 @@ public final class Measurements {
     }
   }
 
-  /** Returns why requests keep failing, or an empty string. Thread-safe. */
+  /** Returns why requests keep failing or are late, or an empty string. Thread-safe. */
   public String problem() {
+    if (longPauses >= MANY_PAUSES && now() - resumedAt < lateNanos) {
+      return PAUSES;
+    }
     String problem = failures.problem();
     return problem.isEmpty() ? codecFailures.problem() : problem;
   }
@@ -272,6 +287,10 @@ public final class Measurements {
           ("this node was paused for %d ms. Check the garbage collection of the process, and the"
                   + " load of the machine")
               .formatted(millis(nanos)));
+    }
+    if (nanos > lateNanos / 5) {
+      longPauses = now() - nanos - resumedAt < lateNanos ? longPauses + 1 : 1;
+      resumedAt = now();
     }
   }
 

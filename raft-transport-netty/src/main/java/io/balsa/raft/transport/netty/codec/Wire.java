@@ -99,6 +99,9 @@ public final class Wire {
     return shortened.replaceAll("[^ -~]", "?");
   }
 
+  /** A part of the description of a failed handshake. */
+  public static final String DISTRUSTED = "the other side refused the certificate of this process";
+
   /** Returns a short description of a failure, never "null". */
   public static String describe(Throwable failure) {
     Throwable cause =
@@ -115,11 +118,7 @@ public final class Wire {
       String reason = printable(rootOf(cause));
       boolean isRefused = reason.matches(".*fatal alert.*certificate.*");
       return "TLS handshake failed: "
-          + (isRefused
-              ? "the other side refused the certificate of this process. Its log names the reason ("
-                  + reason
-                  + ")"
-              : reason);
+          + (isRefused ? DISTRUSTED + ". Its log names the reason (" + reason + ")" : reason);
     }
     if (cause instanceof UnknownHostException) {
       return "unknown host: " + cause.getMessage();

@@ -10,7 +10,9 @@ import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Decides which clients may connect to the groups of a transport.
@@ -33,8 +35,8 @@ final class ClientAdmission {
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
 
-  private volatile long warnedAt;
-  private volatile String warning = "";
+  /** The time of each recent warning. Several can last, and one must not hide another. */
+  private final Map<String, Long> warnedAt = new ConcurrentSkipListMap<>();
 
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
@@ -52,9 +54,23 @@ final class ClientAdmission {
             permitted ->
                 permitted
                     ? admit(hello, principal, channel, link)
-                    : Decision.refuse(
-                        Refusal.NOT_PERMITTED,
-                        principal + " may neither read nor write in group " + link.group()));
+                    : refuse(principal, link.group()));
+  }
+
+  private Decision refuse(Principal principal, String group) {
+    onDenied();
+    return Decision.refuse(
+        Refusal.NOT_PERMITTED, principal + " may neither read nor write in group " + group);
+  }
+
+  /** A client lacks a permission. */
+  void onDenied() {
+    warn("the Authorizer of this node refuses clients; the log names them");
+  }
+
+  /** The other side of an inbound connection does not trust this node. */
+  void onDistrusted() {
+    warn("clients or peers refuse the certificate of this node; the log has their addresses");
   }
 
   private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {
@@ -83,13 +99,16 @@ final class ClientAdmission {
   }
 
   private void warn(String text) {
-    warnedAt = System.nanoTime();
-    warning = text;
+    warnedAt.put(text, System.nanoTime());
   }
 
-  /** Returns a recent lack of places or of memory, or an empty string. Thread-safe. */
+  /** Returns why clients were recently not served, or an empty string. Thread-safe. */
   String warning() {
-    return System.nanoTime() - warnedAt < WARNING_NANOS ? warning : "";
+    if (warnedAt.isEmpty()) {
+      return "";
+    }
+    warnedAt.values().removeIf(time -> System.nanoTime() - time >= WARNING_NANOS);
+    return String.join("; ", warnedAt.keySet());
   }
 
   /** Returns the authenticated identity of a client, or its address without the port. */

@@ -130,12 +130,13 @@ final class ClientConnection extends AcceptedConnection {
     return reactor
         .authorizations()
         .permits(principal, action, link.group())
-        .thenApply(
-            permitted ->
-                permitted
-                    ? null
-                    : "%s has no permission for %s in group %s: the Authorizer of the node refuses it"
-                        .formatted(principal, action, link.group()));
+        .thenApply(permitted -> permitted ? null : deny(action));
+  }
+
+  private String deny(Authorizer.Action action) {
+    link.groups.clients.onDenied();
+    return "%s has no permission for %s in group %s: the Authorizer of the node refuses it"
+        .formatted(principal, action, link.group());
   }
 
   private static Authorizer.Action action(ClientRequest request) {

@@ -174,6 +174,9 @@ final class InboundHandshake extends FrameHandler {
   void close(String reason, boolean isFault) {
     if (!done) {
       done = true;
+      if (reason.contains(Wire.DISTRUSTED)) {
+        groups.clients.onDistrusted();
+      }
       if (hasData && isFault) {
         groups
             .rateLimitedLog()
