@@ -414,7 +414,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     if (!status.configuration().isSimple()) {
       return CompletableFuture.failedFuture(
           new NotExecutedException(
-              "another change of the configuration is in progress; try again when it is complete"));
+              "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node"));
     }
     Configuration target =
         Objects.requireNonNull(

@@ -103,6 +103,13 @@ public sealed interface Event {
   record LagReported(NodeId peer, boolean lags) implements Event {}
 
   /**
+   * A member has told the leader that it repeatedly fails to store the snapshot that it needs.
+   *
+   * @param peer the member
+   */
+  record DownloadFailed(NodeId peer) implements Event {}
+
+  /**
    * The data of a save and of all earlier saves is durable.
    *
    * @param token the token of the {@link Effects.Save}

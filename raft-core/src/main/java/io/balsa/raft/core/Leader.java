@@ -617,6 +617,11 @@ final class Leader extends RoleState {
     }
   }
 
+  @Override
+  void onDownloadFailed(NodeId peer) {
+    reconfiguration.onDownloadFailed(peer);
+  }
+
   boolean lags(NodeId id) {
     Progress p = progress.get(id);
     return p != null && p.lags();

@@ -166,6 +166,8 @@ public final class Raft implements RaftView {
       acknowledgements.onPeerIdentified(e.peer());
     } else if (event instanceof Event.LagReported e) {
       role.onLagReported(e.peer(), e.lags());
+    } else if (event instanceof Event.DownloadFailed e) {
+      role.onDownloadFailed(e.peer());
     } else {
       throw new AssertionError("unhandled " + event);
     }

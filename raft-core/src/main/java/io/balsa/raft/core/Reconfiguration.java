@@ -281,6 +281,13 @@ final class Reconfiguration {
     return !isOverdue(newVoter.since);
   }
 
+  /** A download has no time limit, so a new voter with a full disk would block all changes. */
+  void onDownloadFailed(NodeId id) {
+    if (newVoters.containsKey(id)) {
+      abort("new voter " + id + " cannot store the snapshot: its status names the cause");
+    }
+  }
+
   private boolean isOverdue(long since) {
     return leader.now() - since >= (long) STALL_TIMEOUTS * raft.options.electionTicks();
   }

@@ -71,6 +71,8 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
 
   void onLagReported(NodeId peer, boolean lags) {}
 
+  void onDownloadFailed(NodeId peer) {}
+
   void onAccepted(NodeId from, Message.AppendEntriesAccepted m) {}
 
   void onRejected(NodeId from, Message.AppendEntriesRejected m) {}

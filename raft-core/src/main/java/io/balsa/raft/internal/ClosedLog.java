@@ -54,7 +54,7 @@ final class ClosedLog extends LogState {
       int version = context.settings().version();
       context
           .link()
-          .send(from, new Packet.ReplicaReport(version, 0, 0, true, List.of(), true, false));
+          .send(from, new Packet.ReplicaReport(version, 0, 0, true, List.of(), true, false, false));
     }
   }
 

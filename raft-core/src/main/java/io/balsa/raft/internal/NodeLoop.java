@@ -393,6 +393,9 @@ public final class NodeLoop {
     } else if (packet instanceof Packet.ReplicaReport m) {
       replicas.onReport(from, m);
       log.step(new Event.LagReported(from, m.lags()));
+      if (m.downloadFails()) {
+        log.step(new Event.DownloadFailed(from));
+      }
     } else if (packet instanceof Packet.Rest m) {
       rest.receive(from, m, log);
     } else {

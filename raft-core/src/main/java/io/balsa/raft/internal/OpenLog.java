@@ -110,6 +110,10 @@ final class OpenLog extends LogState {
     return raft.othersHaveLeader();
   }
 
+  boolean takeDownloadFailures() {
+    return download.takeFailures();
+  }
+
   @Override
   String snapshotProblem() {
     return download.problem().isEmpty() ? snapshotScheduler.problem() : download.problem();

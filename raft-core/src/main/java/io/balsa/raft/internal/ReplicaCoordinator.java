@@ -179,7 +179,8 @@ final class ReplicaCoordinator {
         false,
         snapshots,
         log.mayLag(),
-        context.disk().hangs());
+        context.disk().hangs(),
+        log.takeDownloadFailures());
   }
 
   /** Returns the members that have reported a divergence to this leader. */

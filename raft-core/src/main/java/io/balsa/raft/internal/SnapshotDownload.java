@@ -27,6 +27,9 @@ final class SnapshotDownload {
   /** The pause after a failure, in election timeouts. */
   private static final long PAUSE = 3;
 
+  /** The number of failures after which the leader no longer waits for a new voter. */
+  private static final int ATTEMPTS = 3;
+
   /**
    * The maximum timeout for a piece, in election timeouts. The leader keeps the snapshot for
    * longer.
@@ -62,6 +65,7 @@ final class SnapshotDownload {
 
   private long timeout;
   private long retryAt;
+  private int failures;
 
   private String problem = "";
 
@@ -230,6 +234,7 @@ final class SnapshotDownload {
       events.warn(Kind.SNAPSHOT, text);
     }
     problem = text;
+    failures++;
     retryAt = now + PAUSE * minTimeout;
     current = null;
     complete = false;
@@ -241,7 +246,17 @@ final class SnapshotDownload {
       current = null;
       complete = false;
     }
-    problem = index >= neededIndex ? "" : problem;
+    if (index >= neededIndex) {
+      problem = "";
+      failures = 0;
+    }
+  }
+
+  /** Returns true once for each series of failures, because the next attempt may succeed. */
+  boolean takeFailures() {
+    boolean areMany = failures >= ATTEMPTS;
+    failures = areMany ? 0 : failures;
+    return areMany;
   }
 
   /** Looks for a download that does not grow. Called periodically. */

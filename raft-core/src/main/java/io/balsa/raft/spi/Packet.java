@@ -79,6 +79,7 @@ public sealed interface Packet
    * @param snapshots the snapshots that the member can send to other members, at most one
    * @param lags whether the member's state is so far behind that the member should not lead
    * @param diskHangs whether a write of the member's log has taken an election timeout
+   * @param downloadFails whether the member has repeatedly failed to store the snapshot it needs
    */
   record ReplicaReport(
       int version,
@@ -87,7 +88,8 @@ public sealed interface Packet
       boolean diverged,
       List<SnapshotMetadata> snapshots,
       boolean lags,
-      boolean diskHangs)
+      boolean diskHangs,
+      boolean downloadFails)
       implements Packet {}
 
   /**

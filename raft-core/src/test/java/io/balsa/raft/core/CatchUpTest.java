@@ -105,6 +105,16 @@ class CatchUpTest {
     assertThat(cluster.raft("n1").configuration()).isEqualTo(THREE);
   }
 
+  @Test
+  void cm11_failedDownloadOfAnotherMemberDoesNotAbortTheChange() {
+    Cluster cluster = cluster(THREE);
+    cluster.partition("n4");
+    cluster.change("n1", FOUR);
+    cluster.stabilize();
+    cluster.step(cluster.node("n1"), new Event.DownloadFailed(id("n3")));
+    assertThat(cluster.raft("n1").configuration().isPrepared()).isTrue();
+  }
+
   private static boolean hasEntries(Message message) {
     return message instanceof Message.AppendEntries m && !m.entries().isEmpty();
   }

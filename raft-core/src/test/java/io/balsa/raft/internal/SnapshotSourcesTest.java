@@ -81,7 +81,8 @@ class SnapshotSourcesTest {
 
   private void report(long hash, SnapshotMetadata... snapshots) {
     Packet.ReplicaReport report =
-        new Packet.ReplicaReport(1, LATEST.index(), hash, false, List.of(snapshots), false, false);
+        new Packet.ReplicaReport(
+            1, LATEST.index(), hash, false, List.of(snapshots), false, false, false);
     sources.onReport(N2, report, LATEST, LATEST.index());
   }
 
@@ -120,7 +121,7 @@ class SnapshotSourcesTest {
     assertThat(offer(0)).as("the next entries are removed").isEqualTo(OWN);
     sources.onReport(
         N2,
-        new Packet.ReplicaReport(1, 34, 7, false, List.of(snapshot(6, 1, 33)), false, false),
+        new Packet.ReplicaReport(1, 34, 7, false, List.of(snapshot(6, 1, 33)), false, false, false),
         new Checkpoint(0, 34, 7, true),
         34);
     assertThat(offer(0)).as("not committed").isEqualTo(OWN);
@@ -131,7 +132,7 @@ class SnapshotSourcesTest {
     report(LATEST.hash(), OTHER);
     request(OTHER, 0);
     sources.onReport(
-        N2, new Packet.ReplicaReport(1, 0, 0, true, List.of(), true, false), LATEST, 28);
+        N2, new Packet.ReplicaReport(1, 0, 0, true, List.of(), true, false, false), LATEST, 28);
     assertThat(offer(0)).isEqualTo(OWN);
     assertThat(request(OTHER, 0)).isNull();
   }

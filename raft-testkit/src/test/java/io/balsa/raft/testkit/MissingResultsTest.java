@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.LeaderTask;
@@ -124,14 +125,36 @@ class MissingResultsTest {
     turns.runUntil(() -> turns.nanoTime() >= end);
   }
 
-  @Test
-  void newNodeSaysWhyItsSnapshotDoesNotArrive() throws IOException {
+  private void compactLogs() {
     for (int i = 0; i < 2; i++) { // the second snapshot removes the start of the log
       leader.propose(TestCluster.bytes(1));
       runFor(500);
       nodes.forEach(RaftNode::snapshot);
       runFor(500);
     }
+  }
+
+  @Test
+  void newVoterWithoutRoomForTheSnapshotDoesNotBlockOtherChanges() throws IOException {
+    compactLogs();
+    SmallDisk disk = new SmallDisk(TestStorage.inMemory());
+    start(builder("n4").storage(disk).joinExistingCluster("memory:4"));
+    CompletableFuture<?> change = leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
+    runFor(5000);
+    assertThat(change).as("after two failures").isNotDone();
+    runFor(5000);
+    assertThat(change).isCompletedExceptionally();
+    assertThatThrownBy(change::join).hasMessageContaining("n4 cannot store the snapshot");
+
+    disk.isFull = false;
+    CompletableFuture<?> next = leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
+    turns.runUntil(next::isDone);
+    next.join();
+  }
+
+  @Test
+  void newNodeSaysWhyItsSnapshotDoesNotArrive() throws IOException {
+    compactLogs();
     hangs = name -> name.endsWith("n4-snapshot");
     RaftNode<?> fresh = start(builder("n4").joinExistingCluster("memory:4"));
     leader.changeConfiguration(c -> c.withLearner("n4=memory:4"));

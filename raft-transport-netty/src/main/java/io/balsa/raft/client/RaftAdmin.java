@@ -153,7 +153,7 @@ public final class RaftAdmin implements AutoCloseable {
             status -> {
               if (!status.configuration().isSimple()) {
                 throw new NotExecutedException(
-                    "another change of the members is in progress: try again when it is complete");
+                    "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node");
               }
               Configuration target = change.apply(status.configuration());
               return execute(
