@@ -473,7 +473,7 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
-    health.checkProgress(nanoTime, ticks, status);
+    health.checkProgress(nanoTime, ticks, status, context.applier().state.timerDelay());
     if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault
       health.logIfUnknown(ticks, status.health());
     }

@@ -16,6 +16,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -188,6 +189,11 @@ final class ReplicatedStateMachine {
 
   boolean hasOverdueTimers() {
     return timers.nextDue() < logTime;
+  }
+
+  /** Returns the log time for which the first timer has been due; thread-safe. */
+  Duration timerDelay() {
+    return Duration.ofMillis(Math.max(0, logTime - timers.nextDue()));
   }
 
   private void fireTimers(long index) {

@@ -113,16 +113,16 @@ class MeasurementsTest {
   void longPausesInARowAreAProblem() {
     for (int i = 0; i < 3; i++) {
       assertThat(measurements.problem()).isEmpty();
-      pause(9000, 60_000);
+      pause(29_000, 60_000);
     }
-    millis += 9000;
+    millis += 29_000;
     assertThat(measurements.problem()).contains("paused again and again");
     millis += 1000;
     assertThat(measurements.problem()).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"10000, 60000", "100, 2000"})
+  @CsvSource({"30000, 60000", "100, 2000"})
   void rareOrShortPausesAreNoProblem(long runMillis, long pauseMillis) {
     for (int i = 0; i < 10; i++) {
       pause(runMillis, pauseMillis);

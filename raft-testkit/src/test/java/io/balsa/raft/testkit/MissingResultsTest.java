@@ -39,6 +39,7 @@ class MissingResultsTest {
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final Map<String, Runner> runners = new HashMap<>();
   private Predicate<String> hangs = name -> false;
+  private int timersToSchedule;
   private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
   private RaftNode<?> leader;
 
@@ -93,6 +94,9 @@ class MissingResultsTest {
           @Override
           public byte[] apply(CommandContext context, byte[] command) {
             beforeCommand.getOrDefault(id, count -> {}).accept(value());
+            for (int i = 0; value() == 0 && i < timersToSchedule; i++) {
+              context.timers().schedule("t" + i, context.time(), command);
+            }
             return super.apply(context, command);
           }
         };
@@ -335,6 +339,60 @@ class MissingResultsTest {
         });
     resume();
     assertThat(node.status().health().problem()).doesNotContain("threw");
+  }
+
+  @Test
+  void lagIsAProblemAlthoughTheNodeLosesItsLeaderMeanwhile() {
+    RaftNode<?> slow = followerAfter(1);
+    whileStateLags(
+        slow,
+        () -> {
+          network.cut(slow.status().id().value(), leader.status().id().value());
+          turns.runUntil(() -> slow.status().leader() == null);
+          runFor(200);
+          network.heal();
+        },
+        () -> assertThat(slow.status().health().problem()).contains("has lagged"));
+  }
+
+  /** Each entry executes 500 timers of 1 ms, so the state neither blocks nor lags. */
+  @Test
+  void overdueTimersAreAProblem() {
+    timersToSchedule = 9000;
+    String id = leader.status().id().value();
+    List<String> problems = new ArrayList<>();
+    beforeCommand.put(
+        id,
+        count -> {
+          hangs = name -> name.endsWith(id + "-apply"); // this thread is busy
+          runFor(count % 10 == 0 ? 10 : 0);
+          hangs = name -> false;
+          runners.values().forEach(Runner::wake);
+          problems.add(leader.status().health().problem());
+        });
+    leader.propose(TestCluster.bytes(1));
+    turns.runUntil(() -> problems.size() > timersToSchedule);
+    assertThat(problems.get(4000)).isEmpty();
+    assertThat(problems.get(8000)).startsWith("timers of the state machine are overdue");
+    runFor(1000);
+    assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
+  }
+
+  @Test
+  void leaderSaysThatAChangeWaitsForItsNewVoter() throws IOException {
+    compactLogs();
+    hangs = name -> name.endsWith("n4-snapshot");
+    RaftNode<?> fresh = start(builder("n4").joinExistingCluster("memory:4"));
+    leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
+    runFor(19_000);
+    assertThat(leader.status().health().problem()).isEmpty();
+    runFor(2000);
+    assertThat(leader.status().health().problem()).contains("waits for its new voters");
+
+    nodes.forEach(node -> network.cut("n4", node.status().id().value()));
+    runFor(12_000);
+    assertThat(leader.status().configuration().member(fresh.status().id())).isNull();
+    assertThat(leader.status().health().problem()).isEmpty();
   }
 
   private RaftNode<?> followerAfter(int distance) {

@@ -148,7 +148,7 @@ class RaftClientAccessTest {
   }
 
   @Test
-  void se02_warnsOfClientsWithoutPermissionsOrTrust() throws Exception {
+  void se02_rejectsClientWithoutPermissions() throws Exception {
     Authorizer peersOnly = (principal, action, group) -> action == Authorizer.Action.PEER;
     try (Echo node = secured(peersOnly);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
@@ -157,14 +157,18 @@ class RaftClientAccessTest {
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
-      assertThat(node.warning()).contains("Authorizer of this node refuses");
+      client.withTimeout(LONG).read(COMMAND);
+      TestNode.until(() -> node.warning().contains("new connections to this node fail"));
+    }
+  }
 
-      Tls foreign = KeyDirectory.of(new Authority("another"), KeyDirectory.client("shop")).tls();
-      try (RaftClient distrustful = builder(node).tls(foreign).open()) {
-        distrustful.withTimeout(LONG).read(COMMAND);
-        client.withTimeout(LONG).read(COMMAND);
-        TestNode.until(() -> node.warning().matches("clients or peers refuse.*Authorizer.*"));
-      }
+  @Test
+  void se02_warnsOfClientsOfAnotherAuthority() throws Exception {
+    Tls foreign = KeyDirectory.of(new Authority("another"), KeyDirectory.client("shop")).tls();
+    try (Echo node = secured(Authorizer.DEFAULT);
+        RaftClient client = builder(node).tls(foreign).open()) {
+      client.withTimeout(LONG).read(COMMAND);
+      TestNode.until(() -> node.warning().contains("new connections to this node fail"));
     }
   }
 

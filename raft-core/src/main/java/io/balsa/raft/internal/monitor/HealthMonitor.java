@@ -4,6 +4,7 @@ import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.spi.Transport;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -117,15 +118,14 @@ public final class HealthMonitor {
   }
 
   /** Looks for missing results. Called after {@link #tick}, with the latest status. */
-  public void checkProgress(long nanoTime, long ticks, NodeStatus status) {
-    progress.tick(ticks, status);
+  public void checkProgress(long nanoTime, long ticks, NodeStatus status, Duration timerDelay) {
+    progress.tick(ticks, status, timerDelay);
     progress.checkLeader(nanoTime, status);
     changes = logBegin(Kind.NO_RESULT, changes, progress.changes());
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
     Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
-    boolean lacksLeader =
-        status.leader() == null && status.lag().compareTo(status.electionTimeout()) >= 0;
+    boolean lacksLeader = status.leader() == null && !progress.lag().isEmpty();
     if (lacksLeader || status.health().state() != NodeStatus.State.OK) {
       measurements.forgetFailures(); // the status has a better explanation
     }

@@ -42,6 +42,9 @@ public final class Measurements {
   /** The number of long pauses in a row that is a problem. */
   private static final int MANY_PAUSES = 3;
 
+  /** The time without a long pause that ends the row, in default timeouts of callers. */
+  private static final int PAUSE_MEMORY = 3;
+
   private static final String PAUSES =
       "this node is paused again and again for seconds, so requests are late and sessions may"
           + " expire. Check the garbage collection, the load and the clock of the machine";
@@ -171,7 +174,7 @@ public final class Measurements {
 
   /** Returns why requests keep failing or are late, or an empty string. Thread-safe. */
   public String problem() {
-    if (longPauses >= MANY_PAUSES && now() - resumedAt < lateNanos) {
+    if (longPauses >= MANY_PAUSES && now() - resumedAt < PAUSE_MEMORY * lateNanos) {
       return PAUSES;
     }
     String problem = failures.problem();
@@ -289,7 +292,7 @@ public final class Measurements {
               .formatted(millis(nanos)));
     }
     if (nanos > lateNanos / 5) {
-      longPauses = now() - nanos - resumedAt < lateNanos ? longPauses + 1 : 1;
+      longPauses = now() - nanos - resumedAt < PAUSE_MEMORY * lateNanos ? longPauses + 1 : 1;
       resumedAt = now();
     }
   }

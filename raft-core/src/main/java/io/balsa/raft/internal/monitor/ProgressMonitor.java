@@ -1,6 +1,8 @@
 package io.balsa.raft.internal.monitor;
 
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.model.Role;
+import java.time.Duration;
 import java.util.stream.Collectors;
 
 /**
@@ -34,13 +36,26 @@ public final class ProgressMonitor {
           + " of each new leader names the cause. Check the network, pauses of the processes, and"
           + " calls of transferLeadership";
 
+  private static final String LATE_TIMERS =
+      "timers of the state machine are overdue, so locks and entries of maps also expire late."
+          + " Schedule fewer timers, or make their commands shorter";
+
+  /** The duration of a change of the members that is a problem, in election timeouts. */
+  private static final int LONG_CHANGE = 20;
+
+  private static final String MEMBERS_WAIT =
+      "a change of the members waits for its new voters, and the leader refuses other changes"
+          + " meanwhile. See the status of the new voters. To cancel the change, stop one of them";
+
   private final long electionTicks;
 
   private long committed;
   private long ticksStalled;
   private String stall = "";
   private long ticksBehind;
-  private boolean hasLeader;
+  private long ticksWithoutLeader;
+  private long ticksOverdue;
+  private long ticksPrepared;
 
   private long leaderTerm;
 
@@ -54,7 +69,7 @@ public final class ProgressMonitor {
     this.electionTicks = electionTicks;
   }
 
-  void tick(long ticks, NodeStatus status) {
+  void tick(long ticks, NodeStatus status, Duration timerDelay) {
     boolean waits =
         status.leaderCommitIndex() == committed && status.lastIndex() > status.leaderCommitIndex();
     committed = status.leaderCommitIndex();
@@ -65,8 +80,16 @@ public final class ProgressMonitor {
     boolean isBehind =
         status.health().state() == NodeStatus.State.OK
             && status.lag().compareTo(status.electionTimeout()) >= 0;
-    ticksBehind = isBehind && hasLeader == (status.leader() != null) ? ticksBehind + ticks : 0;
-    hasLeader = status.leader() != null;
+    boolean hasNewStart = status.leader() != null && lacksLeader(); // unlike after a short loss
+    ticksBehind = isBehind && !hasNewStart ? ticksBehind + ticks : 0;
+    ticksWithoutLeader = status.leader() == null ? ticksWithoutLeader + ticks : 0;
+    ticksOverdue = timerDelay.compareTo(status.electionTimeout()) >= 0 ? ticksOverdue + ticks : 0;
+    boolean isPrepared = status.role() == Role.LEADER && status.configuration().isPrepared();
+    ticksPrepared = isPrepared ? ticksPrepared + ticks : 0;
+  }
+
+  private boolean lacksLeader() {
+    return ticksWithoutLeader >= LAG * electionTicks;
   }
 
   void checkLeader(long nanoTime, NodeStatus status) {
@@ -80,9 +103,13 @@ public final class ProgressMonitor {
     keepsChanging = continues && latestChangeNanos - firstChangeNanos >= UNSTABLE * timeout;
   }
 
-  /** Returns that no leader lasts, or an empty string. */
+  /**
+   * Returns that no leader lasts, or that a change of the members lasts long, or an empty string.
+   */
   String changes() {
-    return keepsChanging ? CHANGES : "";
+    return keepsChanging
+        ? CHANGES
+        : ticksPrepared < LONG_CHANGE * electionTicks ? "" : MEMBERS_WAIT;
   }
 
   private static String describeStall(NodeStatus status) {
@@ -102,8 +129,13 @@ public final class ProgressMonitor {
     return stall;
   }
 
-  /** Returns that the state does not keep up with the cluster, or an empty string. */
+  /** Returns that the state does not keep up with the cluster or its timers, or an empty string. */
   String lag() {
-    return ticksBehind < LAG * electionTicks ? "" : hasLeader ? BEHIND : NO_LEADER;
+    if (ticksBehind >= LAG * electionTicks && lacksLeader()) {
+      return NO_LEADER;
+    } else if (ticksBehind >= (ticksWithoutLeader == 0 ? LAG : 2 * LAG) * electionTicks) {
+      return BEHIND; // later without a leader, because the lag begins before the loss is noticed
+    }
+    return ticksOverdue < LAG * electionTicks ? "" : LATE_TIMERS;
   }
 }

@@ -99,9 +99,6 @@ public final class Wire {
     return shortened.replaceAll("[^ -~]", "?");
   }
 
-  /** A part of the description of a failed handshake. */
-  public static final String DISTRUSTED = "the other side refused the certificate of this process";
-
   /** Returns a short description of a failure, never "null". */
   public static String describe(Throwable failure) {
     Throwable cause =
@@ -116,9 +113,16 @@ public final class Wire {
     }
     if (cause instanceof SSLException) {
       String reason = printable(rootOf(cause));
+      if (reason.equals("Empty client certificate chain")) {
+        return "TLS handshake failed: the other side has no certificate of an authority that this process trusts";
+      }
       boolean isRefused = reason.matches(".*fatal alert.*certificate.*");
       return "TLS handshake failed: "
-          + (isRefused ? DISTRUSTED + ". Its log names the reason (" + reason + ")" : reason);
+          + (isRefused
+              ? "the other side refused the certificate of this process. Its log names the reason ("
+                  + reason
+                  + ")"
+              : reason);
     }
     if (cause instanceof UnknownHostException) {
       return "unknown host: " + cause.getMessage();

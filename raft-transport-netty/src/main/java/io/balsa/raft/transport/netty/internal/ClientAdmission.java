@@ -38,6 +38,8 @@ final class ClientAdmission {
   /** The time of each recent warning. Several can last, and one must not hide another. */
   private final Map<String, Long> warnedAt = new ConcurrentSkipListMap<>();
 
+  private long failedAt = System.nanoTime() - WARNING_NANOS;
+
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
     this.memory =
@@ -54,23 +56,23 @@ final class ClientAdmission {
             permitted ->
                 permitted
                     ? admit(hello, principal, channel, link)
-                    : refuse(principal, link.group()));
+                    : Decision.refuse(
+                        Refusal.NOT_PERMITTED,
+                        principal + " may neither read nor write in group " + link.group()));
   }
 
-  private Decision refuse(Principal principal, String group) {
-    onDenied();
-    return Decision.refuse(
-        Refusal.NOT_PERMITTED, principal + " may neither read nor write in group " + group);
-  }
-
-  /** A client lacks a permission. */
+  /** A client lacks the permission for a request. */
   void onDenied() {
-    warn("the Authorizer of this node refuses clients; the log names them");
+    warn("the Authorizer of this node refuses requests; the log names them");
   }
 
-  /** The other side of an inbound connection does not trust this node. */
-  void onDistrusted() {
-    warn("clients or peers refuse the certificate of this node; the log has their addresses");
+  /** An inbound connection was refused or has failed. A single one may come from a port scan. */
+  void onFailedHandshake() {
+    long now = System.nanoTime();
+    if (now - failedAt < WARNING_NANOS) {
+      warn("new connections to this node fail; the log names their addresses and the cause");
+    }
+    failedAt = now;
   }
 
   private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {

@@ -129,6 +129,7 @@ final class InboundHandshake extends FrameHandler {
       // Clients search for their group, and report the refusal themselves.
       boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
       if (welcome.refusal().needsWarning() && !isSearch) {
+        groups.clients.onFailedHandshake();
         groups
             .rateLimitedLog()
             .warn(
@@ -174,10 +175,8 @@ final class InboundHandshake extends FrameHandler {
   void close(String reason, boolean isFault) {
     if (!done) {
       done = true;
-      if (reason.contains(Wire.DISTRUSTED)) {
-        groups.clients.onDistrusted();
-      }
       if (hasData && isFault) {
+        groups.clients.onFailedHandshake();
         groups
             .rateLimitedLog()
             .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);
