@@ -138,8 +138,8 @@ final class DiskReader {
       }
     } catch (Throwable e) {
       events.warn(Kind.SNAPSHOT, "could not read a snapshot for " + task.receiver + ": " + e);
-      if (task.isForPeer() && !(e instanceof CorruptDataException)) { // a new snapshot follows
-        disk.setReadFailure("other nodes cannot load the snapshot of this node: " + e);
+      if (!(e instanceof CorruptDataException)) { // a new snapshot follows
+        disk.setReadFailure("other nodes and backups cannot load the snapshot of this node: " + e);
       }
       task.result.completeExceptionally(
           new NotExecutedException("could not read the snapshot: " + Throwables.message(e)));

@@ -84,6 +84,22 @@ class DiskReaderTest {
   }
 
   @Test
+  void failedReadForABackupIsAProblem() {
+    Corrupt store =
+        new Corrupt() {
+          @Override
+          public byte[] read(UUID id, long offset, int maxBytes) {
+            throw new OutOfMemoryError("no heap");
+          }
+        };
+    Packet.SnapshotRequest first = new Packet.SnapshotRequest(store.latest().id(), 0);
+    tasks.put(
+        new DiskReader.Piece(NoStore.with(store), "client", first, new CompletableFuture<>()));
+    reader.poll();
+    assertThat(problemAfter(1)).contains("backups cannot load the snapshot");
+  }
+
+  @Test
   void rt01_survivesErrorOfSnapshotRead() {
     request(
         new Corrupt() {

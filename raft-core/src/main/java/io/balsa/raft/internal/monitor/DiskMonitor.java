@@ -119,7 +119,10 @@ public final class DiskMonitor {
     read = 0;
   }
 
-  /** Sets why the latest read of a snapshot for another node has failed, or an empty string. */
+  /**
+   * Sets why the latest read of a snapshot for another node or a backup has failed, or an empty
+   * string.
+   */
   public void setReadFailure(String failure) {
     readFailedAt = nanoTime.getAsLong();
     readFailure = failure;

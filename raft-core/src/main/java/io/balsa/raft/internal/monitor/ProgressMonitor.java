@@ -56,6 +56,7 @@ public final class ProgressMonitor {
   private long ticksWithoutLeader;
   private long ticksOverdue;
   private long ticksPrepared;
+  private long ticksUnprepared;
 
   private long leaderTerm;
 
@@ -85,7 +86,9 @@ public final class ProgressMonitor {
     ticksWithoutLeader = status.leader() == null ? ticksWithoutLeader + ticks : 0;
     ticksOverdue = timerDelay.compareTo(status.electionTimeout()) >= 0 ? ticksOverdue + ticks : 0;
     boolean isPrepared = status.role() == Role.LEADER && status.configuration().isPrepared();
-    ticksPrepared = isPrepared ? ticksPrepared + ticks : 0;
+    ticksUnprepared = isPrepared ? 0 : ticksUnprepared + ticks;
+    boolean continues = ticksUnprepared < STALL * electionTicks; // a readmission begins again
+    ticksPrepared = isPrepared ? ticksPrepared + ticks : continues ? ticksPrepared : 0;
   }
 
   private boolean lacksLeader() {

@@ -265,6 +265,14 @@ class TlsPeersTest {
   }
 
   @Test
+  void se04_warnsOfMemberThatTheAuthorizerDenies() throws IOException {
+    try (TestNode host = hostWith((who, action, group) -> false)) {
+      host.link.setPeers(List.of(new Member(new NodeId("n2"), "127.0.0.1:1")));
+      TestNode.until(() -> host.link.warning().contains("does not permit a peer"));
+    }
+  }
+
+  @Test
   void se04_exceptionInAuthorizerDeniesAccess() throws IOException {
     Authorizer failing =
         (who, action, group) -> {

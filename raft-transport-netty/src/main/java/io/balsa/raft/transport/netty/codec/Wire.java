@@ -74,8 +74,10 @@ public final class Wire {
 
   /** Returns whether the other side has closed the connection or has disappeared. */
   public static boolean isDisconnect(Throwable failure) {
-    return failure instanceof IOException
-        && !(failure instanceof SSLException || failure instanceof MalformedFrameException);
+    if (failure instanceof SSLException) { // the JDK cannot read the alert that cancels a handshake
+      return rootOf(failure).startsWith("Insufficient buffer remaining for AEAD");
+    }
+    return failure instanceof IOException && !(failure instanceof MalformedFrameException);
   }
 
   /** Returns the most specific message: that of a certificate error, or of the innermost cause. */

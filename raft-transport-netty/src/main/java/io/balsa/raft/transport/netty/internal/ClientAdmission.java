@@ -9,10 +9,7 @@ import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Decides which clients may connect to the groups of a transport.
@@ -28,25 +25,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class ClientAdmission {
   static final int MAX_CLIENTS = 1024;
   static final int MAX_ADMINS = 64;
-  private static final long WARNING_NANOS = Duration.ofSeconds(15).toNanos();
 
   private final Reactor reactor;
   private final ClientMemoryBudget memory;
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
+  private final RecentWarnings warnings;
 
-  /** The time of each recent warning. Several can last, and one must not hide another. */
-  private final Map<String, Long> warnedAt = new ConcurrentSkipListMap<>();
-
-  private long failedAt = System.nanoTime() - WARNING_NANOS;
-
-  ClientAdmission(Reactor reactor) {
+  ClientAdmission(Reactor reactor, RecentWarnings warnings) {
+    this.warnings = warnings;
     this.reactor = reactor;
     this.memory =
         new ClientMemoryBudget(
             reactor.limits().clientBytes(),
             () ->
-                warn("this node disconnects clients that use too much memory; the log names them"));
+                warnings.add(
+                    "this node disconnects clients that use too much memory; the log names them"));
   }
 
   CompletableFuture<Decision> decide(
@@ -59,20 +53,6 @@ final class ClientAdmission {
                     : Decision.refuse(
                         Refusal.NOT_PERMITTED,
                         principal + " may neither read nor write in group " + link.group()));
-  }
-
-  /** A client lacks the permission for a request. */
-  void onDenied() {
-    warn("the Authorizer of this node refuses requests; the log names them");
-  }
-
-  /** An inbound connection was refused or has failed. A single one may come from a port scan. */
-  void onFailedHandshake() {
-    long now = System.nanoTime();
-    if (now - failedAt < WARNING_NANOS) {
-      warn("new connections to this node fail; the log names their addresses and the cause");
-    }
-    failedAt = now;
   }
 
   private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {
@@ -91,26 +71,13 @@ final class ClientAdmission {
     Shares places = hello.role() == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
-      warn("this node refuses clients that have too many connections; the log names them");
+      warnings.add("this node refuses clients that have too many connections; the log names them");
       return Decision.refuse(Refusal.FULL, full + ": close unused ones");
     }
     channel.closeFuture().addListener(closed -> places.release(client, 1));
     return new Decision(
         Welcome.accepted(hello.commonVersion(), link.identity()),
         new ClientConnection(channel, link, principal, client, reactor, memory));
-  }
-
-  private void warn(String text) {
-    warnedAt.put(text, System.nanoTime());
-  }
-
-  /** Returns why clients were recently not served, or an empty string. Thread-safe. */
-  String warning() {
-    if (warnedAt.isEmpty()) {
-      return "";
-    }
-    warnedAt.values().removeIf(time -> System.nanoTime() - time >= WARNING_NANOS);
-    return String.join("; ", warnedAt.keySet());
   }
 
   /** Returns the authenticated identity of a client, or its address without the port. */

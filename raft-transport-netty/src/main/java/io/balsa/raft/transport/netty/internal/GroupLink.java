@@ -197,7 +197,7 @@ public final class GroupLink implements Transport.Link {
   public String warning() {
     String warning = both(groups.acceptFailure, reactor.warning());
     warning = both(warning, reactor.authorizations().warning());
-    warning = both(warning, groups.clients.warning());
+    warning = both(warning, groups.warnings.text());
     Peer fastPeer = groups.fastPeer;
     warning = fastPeer == null ? warning : both(warning, fastPeer.clockWarning());
     return both(warning, reactor.security().warning());

@@ -45,7 +45,8 @@ public final class GroupRegistry {
 
   private final Reactor reactor;
   private final RateLimitedLog rateLimitedLog;
-  final ClientAdmission clients;
+  private final ClientAdmission clients;
+  final RecentWarnings warnings = new RecentWarnings();
 
   /**
    * Creates a registry without groups.
@@ -55,7 +56,7 @@ public final class GroupRegistry {
   public GroupRegistry(Reactor reactor, RateLimitedLog rateLimitedLog) {
     this.reactor = reactor;
     this.rateLimitedLog = rateLimitedLog;
-    this.clients = new ClientAdmission(reactor);
+    this.clients = new ClientAdmission(reactor, warnings);
   }
 
   RateLimitedLog rateLimitedLog() {

@@ -129,7 +129,7 @@ final class InboundHandshake extends FrameHandler {
       // Clients search for their group, and report the refusal themselves.
       boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
       if (welcome.refusal().needsWarning() && !isSearch) {
-        groups.clients.onFailedHandshake();
+        groups.warnings.onFailedHandshake();
         groups
             .rateLimitedLog()
             .warn(
@@ -176,7 +176,7 @@ final class InboundHandshake extends FrameHandler {
     if (!done) {
       done = true;
       if (hasData && isFault) {
-        groups.clients.onFailedHandshake();
+        groups.warnings.onFailedHandshake();
         groups
             .rateLimitedLog()
             .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);

@@ -78,6 +78,7 @@ final class OutboundLane implements NodeConnection.User {
     if (closed || connection != null || retry != null) {
       return; // another attempt has started since the question
     } else if (!isPermitted) {
+      warn("the Authorizer of this node does not permit a peer; the log names it");
       onDisconnected("the Authorizer of this node does not permit " + peer.id() + " as a peer");
       return;
     }
@@ -149,6 +150,9 @@ final class OutboundLane implements NodeConnection.User {
   /** Schedules the next attempt. */
   @Override
   public void onDisconnected(String reason) {
+    if (reason.contains("Too many open files")) {
+      warn("this node cannot open connections to peers: the process has too many open files");
+    }
     boolean wasOpen = sender != null;
     if (wasOpen) {
       sender.close();
@@ -160,6 +164,10 @@ final class OutboundLane implements NodeConnection.User {
     connection = null;
     retry = reactor.schedule(this::connect, Duration.ofNanos(backoff.next()));
     peer.closed(this, wasOpen, reason);
+  }
+
+  private void warn(String ownFault) {
+    peer.link().groups.warnings.add(ownFault);
   }
 
   /** Closes the open connection. A new attempt follows. */

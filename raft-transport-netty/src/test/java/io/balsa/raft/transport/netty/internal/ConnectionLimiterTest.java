@@ -148,7 +148,7 @@ class ConnectionLimiterTest {
         other.say("GET / HTTP/1.0".getBytes(StandardCharsets.US_ASCII)).bytesUntilTheEnd();
       }
       assertThat(lines).singleElement().asString().startsWith("warn ");
-      assertThat(groups.clients.warning()).as("after a single stranger").isEmpty();
+      assertThat(groups.warnings.text()).as("after a single stranger").isEmpty();
     }
 
     @Override
