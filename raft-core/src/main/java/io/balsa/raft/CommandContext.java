@@ -17,9 +17,16 @@ import java.util.function.Consumer;
  * @param version the active version of the state machine
  * @param timers schedules commands for a later log time
  * @param topics gets the topics that the command has changed; see {@link #changed}
+ * @param problems gets the problems that the command has found; see {@link #reportProblem}
  */
 public record CommandContext(
-    long index, Instant time, long session, int version, Timers timers, Consumer<String> topics) {
+    long index,
+    Instant time,
+    long session,
+    int version,
+    Timers timers,
+    Consumer<String> topics,
+    Consumer<String> problems) {
   private static final Timers NO_TIMERS =
       new Timers() {
         @Override
@@ -41,6 +48,18 @@ public record CommandContext(
   }
 
   /**
+   * Reports a problem that needs an operator, for example that the state is full and the command
+   * was refused. Each node names the latest problem in its {@linkplain NodeStatus.Health health}
+   * for ten seconds or ten election timeouts, whichever is longer, and logs its begin. The node
+   * stays ready. The call does not block, and changes neither the state nor the result.
+   *
+   * @param problem the problem and the next step, in a sentence
+   */
+  public void reportProblem(String problem) {
+    problems.accept(problem);
+  }
+
+  /**
    * Creates a context for unit tests of a state machine, with time {@link Instant#EPOCH}, no
    * session, version 1, timers that never fire, and no waiting queries.
    *
@@ -48,6 +67,6 @@ public record CommandContext(
    * @return the context
    */
   public static CommandContext of(long index) {
-    return new CommandContext(index, Instant.EPOCH, 0, 1, NO_TIMERS, topic -> {});
+    return new CommandContext(index, Instant.EPOCH, 0, 1, NO_TIMERS, topic -> {}, problem -> {});
   }
 }

@@ -473,6 +473,10 @@ public final class NodeLoop {
     if (timedOut > 0) {
       measurements.timedOut(timedOut, status);
     }
+    String reported = context.applier().state.takeProblem();
+    if (reported != null && status.ready().ok()) { // else the command may be old
+      measurements.reported(reported);
+    }
     health.checkProgress(nanoTime, ticks, status, context.applier().state.timerDelay());
     if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault
       health.logIfUnknown(ticks, status.health());

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -64,6 +65,8 @@ final class ReplicatedStateMachine {
 
   private final TimerQueue timers;
   private final Consumer<String> topics;
+  private final AtomicReference<String> problem = new AtomicReference<>();
+  private final Consumer<String> problems = problem::set;
   private volatile SessionTable sessions;
   private volatile long lastExecuted;
   private volatile int version = 1;
@@ -191,6 +194,11 @@ final class ReplicatedStateMachine {
     return timers.nextDue() < logTime;
   }
 
+  /** Returns the latest problem that a command has reported since the last call, or null. */
+  String takeProblem() {
+    return problem.getAndSet(null);
+  }
+
   /** Returns the log time for which the first timer has been due; thread-safe. */
   Duration timerDelay() {
     return Duration.ofMillis(Math.max(0, logTime - timers.nextDue()));
@@ -224,7 +232,7 @@ final class ReplicatedStateMachine {
   }
 
   private CommandContext context(long index, long session) {
-    return new CommandContext(index, instant, session, version, timers, topics);
+    return new CommandContext(index, instant, session, version, timers, topics, problems);
   }
 
   private void setLogTime(long millis) {

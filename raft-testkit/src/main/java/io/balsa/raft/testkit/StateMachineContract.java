@@ -139,7 +139,8 @@ public abstract class StateMachineContract<M extends StateMachine> {
       time = time.plusMillis(random.nextInt(4) == 0 ? random.nextInt(10_000) : 0);
       steps.add(
           new Step(
-              new CommandContext(index, time, random.nextInt(3), 1, NO_TIMERS, topic -> {}),
+              new CommandContext(
+                  index, time, random.nextInt(3), 1, NO_TIMERS, topic -> {}, problem -> {}),
               command(random)));
     }
     return steps;
@@ -158,7 +159,13 @@ public abstract class StateMachineContract<M extends StateMachine> {
     RecordedTimers timers = new RecordedTimers(new TreeMap<>());
     CommandContext recording =
         new CommandContext(
-            context.index(), context.time(), context.session(), 1, timers, topic -> {});
+            context.index(),
+            context.time(),
+            context.session(),
+            1,
+            timers,
+            topic -> {},
+            problem -> {});
     String response = text(machine.apply(recording, step.command.clone()));
     return timers.changes.isEmpty() ? response : response + " and the timers " + timers.changes;
   }

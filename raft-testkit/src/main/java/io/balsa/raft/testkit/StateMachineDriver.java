@@ -120,7 +120,8 @@ public final class StateMachineDriver<M extends StateMachine> {
   }
 
   private CommandContext context(long session) {
-    return new CommandContext(++index, time, session, version, new DriverTimers(), topic -> {});
+    return new CommandContext(
+        ++index, time, session, version, new DriverTimers(), topic -> {}, problem -> {});
   }
 
   private final class DriverTimers implements Timers {

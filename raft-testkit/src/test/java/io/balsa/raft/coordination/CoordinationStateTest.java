@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.raft.CommandContext;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
@@ -20,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -188,8 +190,11 @@ class CoordinationStateTest {
     assertThat((long) written * large.length()).isBetween(60L << 20, (long) Limit.MAP_BYTES.max());
     CoordinationResult refused = put(ann, "k" + written, large, ANY);
     List<String> reports = new ArrayList<>();
+    state.apply(
+        new CommandContext(1000, Instant.EPOCH, 0, 1, null, null, reports::add),
+        CoordinationCommand.CODEC.encode(write("k" + written, large, ANY, Lifetime.UNLIMITED)));
 
-    assertThat(catchThrowable(() -> refused.checkLimit(reports::add)))
+    assertThat(catchThrowable(refused::checkLimit))
         .hasMessage(reports.get(0))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContaining("limit of 67,108,864 bytes in maps; remove entries");

@@ -31,7 +31,11 @@ class GrantSessionTest {
             Proxy.newProxyInstance(
                 Session.class.getClassLoader(), new Class<?>[] {Session.class}, calls);
     Duration timeout = Duration.ofSeconds(10);
-    GrantSession grants = new GrantSession(new RequestSender(null, timeout), session, timeout);
+    Class<?>[] type = {ClusterAccess.class};
+    ClusterAccess access =
+        (ClusterAccess)
+            Proxy.newProxyInstance(type[0].getClassLoader(), type, (proxy, nanoTime, none) -> 0L);
+    GrantSession grants = new GrantSession(new RequestSender(access, timeout), session, timeout);
     Grant grant = new Grant(grants, "lock", 1, 1);
     grants.add(grant);
     AtomicBoolean isLost = new AtomicBoolean();

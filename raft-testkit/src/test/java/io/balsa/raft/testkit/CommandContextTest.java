@@ -85,7 +85,10 @@ class CommandContextTest {
   private static List<CommandContext> contexts(TestCluster cluster, String id) {
     return ((Recorder) cluster.counters.get(id))
         .contexts.stream()
-            .map(c -> new CommandContext(c.index(), c.time(), c.session(), c.version(), null, null))
+            .map(
+                c ->
+                    new CommandContext(
+                        c.index(), c.time(), c.session(), c.version(), null, null, null))
             .toList();
   }
 }

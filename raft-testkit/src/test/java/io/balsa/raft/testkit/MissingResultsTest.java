@@ -97,6 +97,9 @@ class MissingResultsTest {
             for (int i = 0; value() == 0 && i < timersToSchedule; i++) {
               context.timers().schedule("t" + i, context.time(), command);
             }
+            if (TestCluster.number(command) < 0) {
+              context.reportProblem("the counter is full");
+            }
             return super.apply(context, command);
           }
         };
@@ -379,6 +382,32 @@ class MissingResultsTest {
   }
 
   @Test
+  void allNodesNameTheProblemOfACommandForSomeTime() {
+    for (int i = 0; i < 20; i++) {
+      leader.propose(TestCluster.bytes(-1));
+      runFor(100);
+    }
+    runFor(9000);
+    for (RaftNode<?> node : nodes) {
+      assertThat(node.status().health().problem()).isEqualTo("the counter is full");
+      assertThat(node.status().ready().ok()).isTrue();
+      assertThat(node.events()).filteredOn(e -> e.text().contains("is full")).hasSize(1);
+    }
+    runFor(2000);
+    assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
+  }
+
+  @Test
+  void changesThatKeepFailingCountAsOneLongChange() {
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture<?> change = leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
+      turns.runUntil(change::isDone);
+      runFor(1000);
+    }
+    assertThat(leader.status().health().problem()).contains("waits for its new voters");
+  }
+
+  @Test
   void leaderSaysThatAChangeWaitsForItsNewVoter() throws IOException {
     compactLogs();
     hangs = name -> name.endsWith("n4-snapshot");
@@ -390,7 +419,7 @@ class MissingResultsTest {
     assertThat(leader.status().health().problem()).contains("waits for its new voters");
 
     nodes.forEach(node -> network.cut("n4", node.status().id().value()));
-    runFor(12_000);
+    runFor(15_000);
     assertThat(leader.status().configuration().member(fresh.status().id())).isNull();
     assertThat(leader.status().health().problem()).isEmpty();
   }

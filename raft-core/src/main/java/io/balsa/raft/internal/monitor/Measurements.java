@@ -89,6 +89,11 @@ public final class Measurements {
 
   private volatile long resumedAt;
 
+  /** The latest problem that the state machine has reported, and its time. */
+  private volatile String reported = "";
+
+  private volatile long reportedAt;
+
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
 
@@ -158,6 +163,12 @@ public final class Measurements {
     add(failures, reason);
   }
 
+  /** The state machine has reported a problem. */
+  public void reported(String problem) {
+    reportedAt = now();
+    reported = problem;
+  }
+
   public void codecFailed(String reason) {
     add(codecFailures, reason);
   }
@@ -178,7 +189,10 @@ public final class Measurements {
       return PAUSES;
     }
     String problem = failures.problem();
-    return problem.isEmpty() ? codecFailures.problem() : problem;
+    problem = problem.isEmpty() ? codecFailures.problem() : problem;
+    return problem.isEmpty() && !reported.isEmpty() && now() - reportedAt < lateNanos
+        ? reported
+        : problem;
   }
 
   void forgetFailures() {

@@ -97,8 +97,7 @@ final class Acquisition {
             case DONE -> grant(session, claim, claim);
             case WAITING -> awaitTurn(session, claim);
             case CONFLICT -> result.complete(null);
-            case FULL ->
-                result.completeExceptionally(response.limitException(sender.access()::report));
+            case FULL -> result.completeExceptionally(response.limitException());
           }
         });
     session.execute(command, executed);

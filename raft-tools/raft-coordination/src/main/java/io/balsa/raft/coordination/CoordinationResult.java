@@ -3,7 +3,6 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.NotExecutedException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
-import java.util.function.Consumer;
 
 /**
  * The result of a {@link CoordinationCommand}.
@@ -63,25 +62,26 @@ record CoordinationResult(Status status, long value) {
    *
    * @throws NotExecutedException if a limit has refused the command
    */
-  CoordinationResult checkLimit(Consumer<String> report) {
+  CoordinationResult checkLimit() {
     if (status == Status.FULL) {
-      throw limitException(report);
+      throw limitException();
     }
     return this;
   }
 
-  /** Returns the exception for a command that was refused because of a limit, and reports it. */
-  NotExecutedException limitException(Consumer<String> report) {
+  /** Returns the exception for a command that was refused because of a limit. */
+  NotExecutedException limitException() {
+    return NotExecutedException.overload(describeLimit());
+  }
+
+  String describeLimit() {
     Limit limit = LIMITS[(int) value];
-    String reason =
-        String.format(
-            Locale.ROOT,
-            "the cluster has reached its limit of %,d %s; %s",
-            limit.max,
-            limit.resource,
-            limit.remedy);
-    report.accept(reason);
-    return NotExecutedException.overload(reason);
+    return String.format(
+        Locale.ROOT,
+        "the cluster has reached its limit of %,d %s; %s",
+        limit.max,
+        limit.resource,
+        limit.remedy);
   }
 
   byte[] encode() {

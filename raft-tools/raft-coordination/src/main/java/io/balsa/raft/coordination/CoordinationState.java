@@ -150,6 +150,9 @@ public final class CoordinationState implements StateMachine {
         command,
         decoded -> {
           CoordinationResult result = execute(context, decoded);
+          if (result.status() == CoordinationResult.Status.FULL) {
+            context.reportProblem(result.describeLimit());
+          }
           schedule(context);
           return result;
         });

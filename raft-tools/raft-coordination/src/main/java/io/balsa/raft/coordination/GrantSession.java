@@ -77,6 +77,7 @@ final class GrantSession {
           lost.get(0));
     }
     sender.sessionEnded();
+    sender.sessionLost();
   }
 
   /** Returns false if the session has ended. */

@@ -150,7 +150,13 @@ public final class LocalCoordination {
       result =
           command.apply(
               new CommandContext(
-                  ++lastIndex, logTime, session, 1, new StateTimers(), changed::add));
+                  ++lastIndex,
+                  logTime,
+                  session,
+                  1,
+                  new StateTimers(),
+                  changed::add,
+                  problem -> {}));
       waiting.removeIf(
           query -> {
             Runnable completion = changed.contains(query.topic) ? query.execute(state) : null;

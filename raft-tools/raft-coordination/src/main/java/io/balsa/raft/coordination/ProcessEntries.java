@@ -94,7 +94,7 @@ final class ProcessEntries {
     return compose(
         open.execute(new Write(entry.get(0), List.of(expecting(change, expected)))),
         result -> {
-          if (result.checkLimit(sender.access()::report).status() == Status.CONFLICT) {
+          if (result.checkLimit().status() == Status.CONFLICT) {
             sessions.remove(open.id()); // a later change of this process has this session
             return resolve(entry, change, sessions);
           }

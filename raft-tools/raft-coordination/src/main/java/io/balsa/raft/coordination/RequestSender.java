@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class RequestSender {
   static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
+  /** The time in which the loss of another session is a repetition, in session timeouts. */
+  private static final int LOSS_MEMORY = 6;
+
   private final ClusterAccess access;
   private final Duration sessionTimeout;
   private @Nullable CompletableFuture<GrantSession> session;
@@ -29,6 +32,7 @@ final class RequestSender {
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosed;
+  private volatile @Nullable Long lostAt;
 
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
@@ -158,7 +162,7 @@ final class RequestSender {
 
   /** Executes a command that needs no session of this process. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
-    return map(command.send(access::propose), result -> result.checkLimit(access::report));
+    return map(command.send(access::propose), CoordinationResult::checkLimit);
   }
 
   /** Executes the changes of a map. */
@@ -190,7 +194,7 @@ final class RequestSender {
         .then(
             executed,
             result -> {
-              record(write, result.checkLimit(access::report));
+              record(write, result.checkLimit());
               if (!open.isOpen()) { // perhaps before the entry was recorded
                 sessionEnded();
               }
@@ -204,6 +208,19 @@ final class RequestSender {
       processEntries.written(write, result.value());
     }
     return result;
+  }
+
+  /** A single loss is normal after a long pause. A repeated one lets no lock or election last. */
+  void sessionLost() {
+    long now = access.nanoTime();
+    Long before = lostAt;
+    lostAt = now;
+    if (!isClosed && before != null && now - before < LOSS_MEMORY * sessionTimeout.toNanos()) {
+      failures.report(
+          "this process loses its session again and again, so its locks and elections do not last",
+          "check the latency of commands, and pauses of the process",
+          null);
+    }
   }
 
   void sessionEnded() {
