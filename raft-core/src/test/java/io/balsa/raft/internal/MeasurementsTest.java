@@ -104,6 +104,24 @@ class MeasurementsTest {
                 + " load of the machine");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3300, false", "3400, true"})
+  void commandsThatEndangerSessionsAreAProblem(long latency, boolean isProblem) {
+    Proposal command = commit(1, 2, 3);
+    for (millis = 10_000; millis < 25_000; millis += 7000) {
+      measurements.executed(true, (millis - latency) * 1_000_000, command.times, 17);
+    }
+    assertThat(measurements.problem().contains("lose their sessions")).isEqualTo(isProblem);
+  }
+
+  @Test
+  void logsAReportedProblemThatFollowsAnother() {
+    for (String problem : List.of("1 full", "2 full", "broken")) {
+      measurements.reported(problem);
+    }
+    assertThat(texts()).containsExactly("broken");
+  }
+
   private void pause(long runMillis, long pauseMillis) {
     millis += runMillis + pauseMillis;
     measurements.resumed(pauseMillis * 1_000_000);

@@ -35,6 +35,10 @@ public final class Measurements {
       "reads take longer than the default timeout of a client. Check whether queries take too long,"
           + " or are too many";
 
+  private static final String LATE_COMMANDS =
+      "commands take so long that clients can lose their sessions and locks. The log names the slow"
+          + " part";
+
   private static final String TIMEOUTS =
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
@@ -165,8 +169,15 @@ public final class Measurements {
 
   /** The state machine has reported a problem. */
   public void reported(String problem) {
+    if (!problem().isEmpty() && !withoutNumbers(problem).equals(withoutNumbers(reported))) {
+      report(Kind.NO_RESULT, 0, () -> problem); // the health logs only the first of its problems
+    }
     reportedAt = now();
     reported = problem;
+  }
+
+  private static String withoutNumbers(String text) {
+    return text.replaceAll("\\d", "");
   }
 
   public void codecFailed(String reason) {
@@ -207,12 +218,16 @@ public final class Measurements {
   /** This leader has executed a command of its own service, or of another node. */
   public void executed(boolean isOwn, long startedAt, CommitTimes times, long index) {
     long now = now();
-    failures.addSuccess();
     queue.record(times.appendedAt - startedAt);
     leaderDisk.record(times.syncedAt - times.appendedAt);
     replication.record(times.committedAt - times.appendedAt);
     apply.record(now - times.committedAt);
     long total = now - startedAt;
+    if (total > lateNanos / 3) { // a keep-alive has a third of the session timeout to spare
+      failures.add(LATE_COMMANDS);
+    } else {
+      failures.addSuccess();
+    }
     if (isOwn) {
       commit.record(total);
     }

@@ -101,6 +101,7 @@ public final class NodeConnection {
       return;
     }
     if (failure != null) {
+      reactor.endIfFatal(failure); // also reports a lack of threads
       disconnect(Wire.describe(failure));
       return;
     }

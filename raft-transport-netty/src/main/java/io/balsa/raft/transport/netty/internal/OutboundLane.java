@@ -6,8 +6,11 @@ import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.MalformedFrameException;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.Welcome;
+import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.UUID;
 
@@ -150,9 +153,6 @@ final class OutboundLane implements NodeConnection.User {
   /** Schedules the next attempt. */
   @Override
   public void onDisconnected(String reason) {
-    if (reason.contains("Too many open files")) {
-      warn("this node cannot open connections to peers: the process has too many open files");
-    }
     boolean wasOpen = sender != null;
     if (wasOpen) {
       sender.close();
@@ -164,6 +164,16 @@ final class OutboundLane implements NodeConnection.User {
     connection = null;
     retry = reactor.schedule(this::connect, Duration.ofNanos(backoff.next()));
     peer.closed(this, wasOpen, reason);
+    checkDescriptors();
+  }
+
+  /** The reason of a failure does not show this cause: a look-up then reports an unknown host. */
+  private void checkDescriptors() {
+    try {
+      SocketChannel.open().close();
+    } catch (IOException e) {
+      warn("this node cannot open connections to peers: " + Wire.describe(e));
+    }
   }
 
   private void warn(String ownFault) {
