@@ -49,9 +49,9 @@ public record CommandContext(
 
   /**
    * Reports a problem that needs an operator, for example that the state is full and the command
-   * was refused. Each node names the latest problem in its {@linkplain NodeStatus.Health health}
-   * for ten seconds or ten election timeouts, whichever is longer, and logs its begin. The node
-   * stays ready. The call does not block, and changes neither the state nor the result.
+   * was refused. Each ready node names the latest problem in its {@linkplain NodeStatus.Health
+   * health} for ten seconds or ten election timeouts, whichever is longer, and logs its begin. The
+   * node stays ready. The call does not block, and changes neither the state nor the result.
    *
    * @param problem the problem and the next step, in a sentence
    */
