@@ -22,6 +22,9 @@ final class ClockMonitor {
   /** The number of wrong periods in a row for a warning. A suspended machine has only one. */
   private static final int WRONG_PERIODS = 3;
 
+  /** The number of wrong periods among the latest 32 for a warning: the time of day steps often. */
+  private static final int FREQUENT_PERIODS = 8;
+
   private static final String WRONG_SPEED =
       "the speeds of the monotonic clock and the time of day differ by more than 20 %, so timeouts"
           + " may be wrong, and leases and locks not safe. Check the clocks of this machine";
@@ -45,6 +48,8 @@ final class ClockMonitor {
   private long periodMillis;
 
   private long periodNanos;
+
+  /** One bit for each of the latest periods, set if it was wrong. The lowest is the latest. */
   private volatile int wrongPeriods;
 
   ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
@@ -79,10 +84,11 @@ final class ClockMonitor {
     long monotonicMillis = (last - periodNanos) / 1_000_000;
     if (Math.abs(millis) >= 1000 || monotonicMillis >= 1000) {
       boolean isWrong = Math.abs(monotonicMillis - millis) > millis / 5;
-      wrongPeriods = isWrong ? wrongPeriods + 1 : 0;
+      boolean hasWarned = !warning().isEmpty();
+      wrongPeriods = wrongPeriods << 1 | (isWrong ? 1 : 0);
       periodMillis += millis;
       periodNanos = last;
-      if (wrongPeriods == WRONG_PERIODS) {
+      if (!hasWarned && !warning().isEmpty()) {
         LOG.warn(WRONG_SPEED);
       }
     }
@@ -90,7 +96,9 @@ final class ClockMonitor {
 
   /** Returns that the clock is too slow or too fast, or an empty string. */
   String warning() {
-    return wrongPeriods >= WRONG_PERIODS ? WRONG_SPEED : "";
+    int wrong = wrongPeriods;
+    boolean isLasting = Integer.numberOfTrailingZeros(~wrong) >= WRONG_PERIODS;
+    return isLasting || Integer.bitCount(wrong) >= FREQUENT_PERIODS ? WRONG_SPEED : "";
   }
 
   private boolean isTestDue() {

@@ -13,7 +13,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
 import java.security.cert.CertificateException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -35,6 +37,7 @@ final class InboundHandshake extends FrameHandler {
   private final Consumer<InboundHandshake> onProgress;
   private Future<?> timeout;
   private boolean hasData;
+  private boolean isOverdue;
   private boolean deciding;
   private boolean done;
 
@@ -54,18 +57,34 @@ final class InboundHandshake extends FrameHandler {
    * byte: connections without data cost little.
    */
   void start() {
-    timeout =
-        reactor.schedule(
-            () -> fail("the handshake was not complete in time"),
-            reactor.limits().handshakeTimeout());
+    timeout = reactor.schedule(this::onTimeout, reactor.limits().handshakeTimeout());
     channel.closeFuture().addListener(closed -> end());
     channel.pipeline().addLast(new FirstData());
+  }
+
+  /** Java ignores a failure to watch a socket, so only a read tells this fault from a probe. */
+  private void onTimeout() {
+    isOverdue = true;
+    try {
+      if (!hasData && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+        socket.read();
+      }
+    } finally {
+      fail("the handshake was not complete in time");
+    }
   }
 
   private final class FirstData extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       hasData = true;
+      if (isOverdue) {
+        ReferenceCountUtil.release(message);
+        fail(
+            "the operating system has not reported its data in time. On Linux, check the limit"
+                + " fs.epoll.max_user_watches");
+        return;
+      }
       reactor.security().protect(channel, false);
       Wire.prepare(ctx.pipeline(), InboundHandshake.this);
       ctx.fireChannelRead(message);

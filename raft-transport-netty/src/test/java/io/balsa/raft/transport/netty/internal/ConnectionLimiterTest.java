@@ -123,6 +123,7 @@ class ConnectionLimiterTest {
     final GroupRegistry groups;
     final ConnectionLimiter limiter;
     final InetSocketAddress address;
+    volatile boolean isWatching = true;
 
     Port(boolean tls) throws IOException {
       KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
@@ -136,7 +137,12 @@ class ConnectionLimiterTest {
       address =
           (InetSocketAddress)
               reactor
-                  .listen(new InetSocketAddress("127.0.0.1", 0), limiter::accept)
+                  .listen(
+                      new InetSocketAddress("127.0.0.1", 0),
+                      channel -> {
+                        channel.config().setAutoRead(isWatching);
+                        limiter.accept(channel);
+                      })
                   .syncUninterruptibly()
                   .channel()
                   .localAddress();
@@ -171,6 +177,25 @@ class ConnectionLimiterTest {
         assertThat(silent.bytesUntilTheEnd()).isZero();
       }
       port.assertLogsOnlyAnotherProtocol();
+    }
+  }
+
+  /** Java ignores that Linux has no epoll watch left for a connection. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void warnsOfDataThatTheSelectorDoesNotReport(boolean tls) throws IOException {
+    try (Port port = new Port(tls)) {
+      port.isWatching = false;
+      TestNode.until(
+          () -> {
+            try (RawConnection client = RawConnection.with(port.address.getPort())) {
+              assertThat(client.say(new byte[1]).bytesUntilTheEnd()).isZero();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            return port.groups.warnings.text().contains("new connections to this node fail");
+          });
+      assertThat(port.lines).first().asString().contains("fs.epoll.max_user_watches");
     }
   }
 

@@ -117,4 +117,20 @@ class TransportThreadTest {
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     assertThat(thread.warning()).isEmpty();
   }
+
+  /** Each step costs the log time of a resting group a period, so its timers are late. */
+  @Test
+  void frequentStepsOfTheTimeOfDayAreAWarning() {
+    AtomicLong millis = new AtomicLong();
+    ClockMonitor monitor = new ClockMonitor(nanos::get, millis::get);
+    List<String> warnings = new ArrayList<>();
+    for (int second = 0; second < 120; second++) {
+      nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+      millis.addAndGet(second < 60 && second % 3 == 0 ? -1000 : 1000);
+      assertThat(monitor.check()).isEmpty();
+      warnings.add(monitor.warning());
+    }
+    assertThat(warnings.subList(30, 60)).doesNotContain("");
+    assertThat(warnings.subList(90, 120)).containsOnly("");
+  }
 }
