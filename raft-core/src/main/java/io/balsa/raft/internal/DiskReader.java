@@ -86,6 +86,9 @@ final class DiskReader {
   /** For each peer, the snapshot whose first piece it requested last. */
   private final Map<Object, UUID> firstPieces = new HashMap<>();
 
+  /** The latest snapshot that a client has read to its end, or null. */
+  private UUID backedUp;
+
   /** The latest verification, or null. */
   private Verification verification;
 
@@ -130,6 +133,9 @@ final class DiskReader {
       Packet.SnapshotPiece piece = read(task);
       if (piece != null) {
         task.result.complete(piece);
+        if (!task.isForPeer()) {
+          verifyAfterRepeatedBackup(task.log, piece);
+        }
       } else {
         task.result.completeExceptionally(
             new NotExecutedException(
@@ -168,6 +174,23 @@ final class DiskReader {
         loop.put(new LoopEvent.SnapshotCorrupt(task.log, latest, e));
       }
       throw e;
+    }
+  }
+
+  /** The first backup may have failed. A verification before the end could exceed its timeout. */
+  private void verifyAfterRepeatedBackup(LogStore log, Packet.SnapshotPiece piece)
+      throws IOException {
+    SnapshotMetadata latest = log.snapshots().latest();
+    if (latest == null
+        || !latest.id().equals(piece.id())
+        || piece.offset() + piece.bytes().length < latest.bytes()) {
+      return;
+    }
+    CorruptDataException corruption =
+        piece.id().equals(backedUp) ? findCorruption(log.snapshots(), latest) : null;
+    backedUp = piece.id();
+    if (corruption != null) {
+      loop.put(new LoopEvent.SnapshotCorrupt(log, latest, corruption));
     }
   }
 

@@ -326,4 +326,19 @@ class DiskReaderTest {
     }
     assertThat(other.verified).isOne();
   }
+
+  /** An idle node takes no other snapshot, so each backup would fail. */
+  @Test
+  void repeatedBackupFindsACorruptSnapshot() {
+    Corrupt store = new Corrupt();
+    Packet.SnapshotRequest whole = new Packet.SnapshotRequest(store.latest().id(), 0);
+    for (String client : List.of("first", "second")) {
+      assertThat(loop.take()).isEmpty();
+      CompletableFuture<Packet.SnapshotPiece> piece = new CompletableFuture<>();
+      tasks.put(new DiskReader.Piece(NoStore.with(store), client, whole, piece));
+      reader.poll();
+      assertThat(piece).as("waits for no verification").isCompleted();
+    }
+    assertThat(loop.take()).singleElement().isInstanceOf(LoopEvent.SnapshotCorrupt.class);
+  }
 }
