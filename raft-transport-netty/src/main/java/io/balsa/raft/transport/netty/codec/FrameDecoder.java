@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Decodes frames between nodes. {@link RecordCodec} reads most packets, and special code reads the
- * frequent ones: entries, proposals and outcomes.
+ * frequent ones: entries, their acknowledgements, proposals and outcomes.
  *
  * <ul>
  *   <li>For a malformed frame, the decoder throws a {@link MalformedFrameException} and never
@@ -95,6 +95,9 @@ public final class FrameDecoder {
   private Object read(Class<?> type) throws IOException {
     if (type == Message.AppendEntries.class) {
       return appendEntries();
+    } else if (type == Message.AppendEntriesAccepted.class) {
+      readFields();
+      return new Message.AppendEntriesAccepted(numbers[1], numbers[2], numbers[3]);
     } else if (type == Packet.Proposals.class) {
       return new Packet.Proposals(items(this::proposal));
     } else if (type == Packet.Outcomes.class) {
@@ -140,6 +143,11 @@ public final class FrameDecoder {
   /** Reads the fields of an entry, proposal or outcome: some numbers and a byte array. */
   private void readItem() throws IOException {
     int outer = RecordCodec.enter(in);
+    readFields();
+    in.popLimit(outer);
+  }
+
+  private void readFields() throws IOException {
     Arrays.fill(numbers, 0);
     data = EMPTY;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
@@ -155,7 +163,6 @@ public final class FrameDecoder {
         RecordCodec.skip(in, tag);
       }
     }
-    in.popLimit(outer);
   }
 
   /** A sender that keeps the rules of docs/releasing.md never sends an unknown type. */

@@ -105,7 +105,10 @@ public final class OutboundFrame {
 
   /** Encodes frames with their length fields, one after the other. */
   public static ByteBuf encode(List<OutboundFrame> frames, ByteBufAllocator allocator) {
-    int size = Math.toIntExact(frames.stream().mapToLong(OutboundFrame::maxSize).sum());
+    int size = 0;
+    for (OutboundFrame frame : frames) {
+      size = Math.toIntExact(size + frame.maxSize);
+    }
     ByteBuf buffer = allocator.ioBuffer(size, size);
     MessageWriter out = new MessageWriter(buffer.nioBuffer(0, size));
     for (int i = frames.size() - 1; i >= 0; i--) {
@@ -142,6 +145,10 @@ public final class OutboundFrame {
       out.number(5, m.commitIndex());
       out.number(4, m.previous().index());
       out.number(3, m.previous().term());
+      out.number(2, m.round());
+      out.number(1, m.term());
+    } else if (content instanceof Message.AppendEntriesAccepted m) {
+      out.number(3, m.matchIndex());
       out.number(2, m.round());
       out.number(1, m.term());
     } else if (content instanceof Packet.Proposals p) {

@@ -39,6 +39,11 @@ import java.util.stream.Stream;
 public final class RecordCodec {
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
   private static final int MAX_TEXT_LENGTH = 4096;
+  private static final int MAX_COPY = 128 << 10;
+
+  /** Protobuf 4 would copy each frame into a new array. Decoded values do not refer to this one. */
+  private static final ThreadLocal<byte[]> COPIES =
+      ThreadLocal.withInitial(() -> new byte[MAX_COPY]);
 
   /**
    * The type of a record or of a sealed interface.
@@ -195,16 +200,25 @@ public final class RecordCodec {
 
   /** Reads all bytes of a frame. Memory is allocated only for bytes that have arrived. */
   static <T> T decode(ByteBuf frame, Decoder<T> decoder) throws MalformedFrameException {
-    ByteBuffer bytes = frame.nioBuffer();
-    CodedInputStream in = CodedInputStream.newInstance(bytes);
+    CodedInputStream in = open(frame);
     try {
-      in.pushLimit(bytes.remaining());
+      in.pushLimit(frame.readableBytes());
       return decoder.decode(in);
     } catch (MalformedFrameException e) {
       throw e;
     } catch (IOException | IllegalArgumentException e) {
       throw new MalformedFrameException(Wire.printable(Wire.describe(e)));
     }
+  }
+
+  private static CodedInputStream open(ByteBuf frame) {
+    int length = frame.readableBytes();
+    if (length > MAX_COPY) {
+      return CodedInputStream.newInstance(frame.nioBuffer());
+    }
+    byte[] copy = COPIES.get();
+    frame.getBytes(frame.readerIndex(), copy, 0, length);
+    return CodedInputStream.newInstance(copy, 0, length);
   }
 
   /** Starts to read a nested message. {@code popLimit} ends it. */
