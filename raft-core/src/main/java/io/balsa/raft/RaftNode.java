@@ -532,7 +532,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Returns the status of this node, even after the node has failed or was closed.
+   * Returns the status of this node, even after the node has failed or was closed. In a {@link
+   * RaftHost}, its indexes, sizes and version can be a fifth of an election timeout old.
    *
    * @return the latest status
    */

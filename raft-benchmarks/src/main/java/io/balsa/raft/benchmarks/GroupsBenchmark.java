@@ -291,10 +291,14 @@ public final class GroupsBenchmark {
       throws InterruptedException {
     try (GroupLoad load = new GroupLoad()) {
       List<? extends RaftNode<?>> busyNodes = nodes(busy.hosts, "g1");
+      // With the same leader, both groups also share the queues of the connections.
+      RaftNode<?> leader = nodes(hosts, "g0").get(busyNodes.indexOf(GroupLoad.leader(busyNodes)));
+      if (leader.status().role() != Role.LEADER) {
+        leader.transferLeadership(leader.status().id().value()).join();
+      }
       for (int i = 0; i < outstanding; i++) {
         load.add(busyNodes);
       }
-      RaftNode<?> leader = GroupLoad.leader(nodes(hosts, "g0"));
       List<Double> millis = new ArrayList<>();
       long before = load.completed.get();
       long start = System.nanoTime();

@@ -29,6 +29,9 @@ final class ConfigurationHistory {
 
   private final List<Item> items = new ArrayList<>();
 
+  /** The configuration of the last item, which each message needs. */
+  private Configuration current;
+
   ConfigurationHistory(Configuration initial, SnapshotMetadata snapshot, RecoveredLog log) {
     if (snapshot == null) {
       add(0, initial);
@@ -43,7 +46,7 @@ final class ConfigurationHistory {
   }
 
   Configuration current() {
-    return items.get(items.size() - 1).configuration;
+    return current;
   }
 
   /** Returns the index of the entry that holds the current configuration. */
@@ -92,6 +95,7 @@ final class ConfigurationHistory {
 
   void add(long index, Configuration configuration) {
     items.add(new Item(index, configuration));
+    current = configuration;
   }
 
   /** Replaces all configurations by the configuration of a snapshot. */
@@ -125,6 +129,7 @@ final class ConfigurationHistory {
     boolean changed = false;
     while (currentIndex() >= index) {
       items.remove(items.size() - 1);
+      current = items.get(items.size() - 1).configuration;
       changed = true;
     }
     return changed;

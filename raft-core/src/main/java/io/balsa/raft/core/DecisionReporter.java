@@ -22,7 +22,7 @@ final class DecisionReporter {
   }
 
   void endStep(RaftView after) {
-    if (decisions.isEmpty()) {
+    if (observer == null) {
       return;
     }
     for (Decision decision : decisions) {

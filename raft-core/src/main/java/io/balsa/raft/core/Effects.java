@@ -105,4 +105,13 @@ public record Effects(
    * @param mayBeExecuted whether a failed operation may still succeed under another leader
    */
   public record Completed(long id, String failure, boolean mayBeExecuted) {}
+
+  /**
+   * Returns whether the node has kept its role, and no operation has ended.
+   *
+   * @return true if the effects concern only entries and reads
+   */
+  public boolean isRoutine() {
+    return notable.isEmpty() && completed.isEmpty() && fetch == null && failure == null;
+  }
 }

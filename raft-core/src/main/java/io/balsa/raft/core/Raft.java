@@ -769,6 +769,12 @@ public final class Raft implements RaftView {
         && log.contains(position);
   }
 
+  /** Returns the size of the uncommitted entries, or {@link Long#MAX_VALUE} if it is unknown. */
+  public long uncommittedBytes() {
+    long first = log.commitIndex() + 1;
+    return log.sizes().knows(first) ? log.sizes().bytes(first, log.lastIndex()) : Long.MAX_VALUE;
+  }
+
   /** Returns whether this node repeats its last acknowledgements to a peer that has connected. */
   public boolean repeatsAcknowledgements() {
     return acknowledgements.areNeeded();

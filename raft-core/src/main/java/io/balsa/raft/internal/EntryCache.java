@@ -17,7 +17,7 @@ import java.util.List;
  */
 final class EntryCache {
   private final long maxBytes;
-  private Entry[] ring = new Entry[1 << 10];
+  private Entry[] ring = new Entry[1 << 5];
   private long firstIndex;
   private long lastIndex;
   private long bytes;
@@ -77,10 +77,17 @@ final class EntryCache {
     return bytes > maxBytes;
   }
 
-  /** Removes the entries up to an index, which must be durable. */
+  /** Removes the entries up to an index, which must be durable. Reads only the remaining ones. */
   void removeUpTo(long index) {
+    if (index < firstIndex) {
+      return;
+    }
     while (firstIndex <= Math.min(index, lastIndex)) {
-      remove(firstIndex++);
+      ring[slot(firstIndex++)] = null;
+    }
+    bytes = 0;
+    for (long i = firstIndex; i <= lastIndex; i++) {
+      bytes += ring[slot(i)].size();
     }
   }
 

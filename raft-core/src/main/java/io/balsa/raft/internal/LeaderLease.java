@@ -34,6 +34,9 @@ final class LeaderLease {
   private final long nanos;
   final Deque<Sent> rounds = new ArrayDeque<>();
 
+  /** The round at the latest update, or 0 if this node does not lead. */
+  private long lastRound;
+
   /** The end of the lease, or null. */
   private volatile Long heldUntil;
 
@@ -54,11 +57,12 @@ final class LeaderLease {
       end();
       return;
     }
-    if (rounds.isEmpty() || rounds.peekLast().round < round) {
+    if (lastRound < round) {
       rounds.addLast(new Sent(round, environment.nanoTime()));
-    }
-    if (rounds.size() > MAX_ROUNDS) {
-      rounds.removeFirst();
+      lastRound = round;
+      if (rounds.size() > MAX_ROUNDS) {
+        rounds.removeFirst();
+      }
     }
     long confirmed = raft.leaseRound();
     if (confirmed == 0) {
@@ -76,9 +80,10 @@ final class LeaderLease {
   }
 
   void end() {
-    if (!rounds.isEmpty()) { // a write to a volatile field is slow, and followers call this often
+    if (lastRound > 0) { // a write to a volatile field is slow, and followers call this often
       heldUntil = null;
       rounds.clear();
+      lastRound = 0;
     }
   }
 

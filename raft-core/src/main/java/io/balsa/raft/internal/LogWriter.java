@@ -101,7 +101,9 @@ final class LogWriter {
 
   private void work() {
     queue.addAll(tasks.take());
-    queue.removeIf(task -> closing && !(task instanceof Task.MarkDiverged));
+    if (closing) {
+      queue.removeIf(task -> !(task instanceof Task.MarkDiverged));
+    }
     List<Effects.Save> saves = new ArrayList<>();
     long bytes = 0;
     long discardable = 0;

@@ -19,7 +19,10 @@ public final class Mailbox<T> {
   private static final int MAX_SIZE = 1 << 17;
 
   private final Runner reader;
-  private List<T> items = new ArrayList<>();
+
+  /** Null without items, so that the writer finds a new list in the cache of its processor. */
+  private List<T> items;
+
   private boolean closed;
   private boolean gathering;
 
@@ -48,8 +51,11 @@ public final class Mailbox<T> {
   private boolean add(T item, int limit, boolean canWait) {
     boolean waits;
     synchronized (this) {
-      if (closed || items.size() >= limit) {
+      if (closed || items != null && items.size() >= limit) {
         return false;
+      }
+      if (items == null) {
+        items = new ArrayList<>(4);
       }
       items.add(item);
       waits = canWait && gathering;
@@ -62,9 +68,12 @@ public final class Mailbox<T> {
 
   /** Called by the reader, which must be sure that another event will wake it. */
   void setGathering(boolean on) {
+    if (gathering == on) {
+      return;
+    }
     boolean hasMissed;
     synchronized (this) {
-      hasMissed = gathering && !on && !items.isEmpty();
+      hasMissed = !on && items != null;
       gathering = on;
     }
     if (hasMissed) {
@@ -88,15 +97,12 @@ public final class Mailbox<T> {
   }
 
   synchronized boolean isEmpty() {
-    return items.isEmpty();
+    return items == null;
   }
 
   synchronized List<T> take() {
-    if (items.isEmpty()) {
-      return List.of();
-    }
-    List<T> taken = items;
-    items = new ArrayList<>();
+    List<T> taken = items == null ? List.of() : items;
+    items = null;
     return taken;
   }
 

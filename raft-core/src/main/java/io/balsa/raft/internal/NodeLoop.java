@@ -32,6 +32,7 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,8 @@ import java.util.concurrent.RejectedExecutionException;
  * <ul>
  *   <li>One {@link #poll} handles all waiting events. Therefore, many proposals share a step, a
  *       message and a sync under load.
+ *   <li>In a host, a poll that only replicates entries leaves the status, the members and the
+ *       snapshots to the next tick. Their data for all groups exceeds the caches of a processor.
  *   <li>{@code log} is a {@link ClosedLog} while the storage is not open.
  * </ul>
  */
@@ -87,6 +90,8 @@ public final class NodeLoop {
   private final ListenerNotifier listeners;
   private final HealthMonitor health;
   private final GroupRest rest;
+  private final boolean isInHost;
+  private final long tickNanos;
 
   /** The number of ticks that this node handles at once. In a host, many groups have ticks. */
   private final int ticksAtOnce;
@@ -100,11 +105,15 @@ public final class NodeLoop {
   private LogState log;
   private long lastTickAt;
 
+  /** Whether this node has only served requests and replicated entries since the latest status. */
+  private boolean isRoutine;
+
   /** The time of the event loop, in ticks. It stands still while the group rests. */
   private long now;
 
   private long reopenAt = Long.MAX_VALUE;
   private NodeId lastLeader;
+  private Configuration lastConfiguration;
   private boolean lostConnectionToLeader;
   private long leaderKnownAt;
   private CompletableFuture<Void> drained;
@@ -135,7 +144,8 @@ public final class NodeLoop {
     settings = context.settings();
     events = context.events();
     measurements = context.measurements();
-    boolean isInHost = context.link().reportsSilence();
+    tickNanos = settings.tickNanos();
+    isInHost = context.link().reportsSilence();
     options = isInHost ? settings.raftOptions().inHost() : settings.raftOptions();
     environment = settings.environment();
     electionTimeouts = new SplittableRandom(environment.random().nextLong())::nextInt;
@@ -287,20 +297,30 @@ public final class NodeLoop {
   }
 
   void poll() {
-    if (rest.isResting()) {
+    if (!isRoutine && rest.isResting()) {
       publishedAt = environment.nanoTime(); // the rest, which may end now, was no silence
     }
     Throwable thrown = error;
     boolean hasEnded = log.hasEnded();
+    isRoutine &= thrown == null;
     if (thrown != null && !hasEnded) {
       fail(describe(thrown), thrown);
     }
     handleEvents();
-    leaveServiceIfDiverged();
+    if (!isRoutine) {
+      leaveServiceIfDiverged();
+    }
     requests.route(log);
     tick();
     perform();
     context.outcomes().send();
+    mailbox.setGathering(log.gathers());
+    if (!isRoutine) {
+      endPoll(thrown, hasEnded);
+    }
+  }
+
+  private void endPoll(Throwable thrown, boolean hasEnded) {
     publish();
     if (thrown != null) {
       if (hasEnded) {
@@ -308,13 +328,20 @@ public final class NodeLoop {
       }
       error = null; // only now, because the status names it
     }
-    mailbox.setGathering(log.gathers());
     if (drained != null && isDrained()) {
       drained.complete(null);
     }
     if (rest.isResting()) {
       mailbox.rest(rest.nanos());
+    } else {
+      isRoutine = isInHost && drained == null && log instanceof OpenLog open && isStable(open);
     }
+  }
+
+  /** Returns whether a commit changes neither the members nor the leadership. */
+  private static boolean isStable(OpenLog open) {
+    return open.raft.commitIndex() >= open.raft.configurationIndex()
+        && (!open.leads() || open.leadershipTerm() > 0);
   }
 
   // ---- events
@@ -335,7 +362,8 @@ public final class NodeLoop {
   }
 
   private void handle(LoopEvent event) {
-    if (rest.endsBy(event, log)) {
+    isRoutine &= isRoutine(event);
+    if (!isRoutine && rest.endsBy(event, log)) {
       lastTickAt = environment.nanoTime(); // the group was at rest, so it missed no ticks
     }
     if (event instanceof Proposal proposal) {
@@ -356,6 +384,17 @@ public final class NodeLoop {
     } else {
       handleLifecycleEvent(event);
     }
+  }
+
+  private static boolean isRoutine(LoopEvent event) {
+    if (event instanceof LoopEvent.PacketReceived m) {
+      return m.packet() instanceof Packet.Raft
+          || m.packet() instanceof Packet.Proposals
+          || m.packet() instanceof Packet.Outcomes;
+    }
+    return event instanceof Proposal
+        || event instanceof LoopEvent.Persisted
+        || event instanceof ReadRequest;
   }
 
   private void handleLifecycleEvent(LoopEvent event) {
@@ -420,6 +459,10 @@ public final class NodeLoop {
    */
   private void tick() {
     long nanoTime = environment.nanoTime();
+    if (isRoutine && Math.abs(nanoTime - lastTickAt) < ticksAtOnce * tickNanos) {
+      return;
+    }
+    isRoutine = false;
     if (rest.endsByTime(nanoTime, log)) {
       lastTickAt = nanoTime;
     } else if (rest.isResting()) {
@@ -427,11 +470,11 @@ public final class NodeLoop {
       return;
     }
     long passed = nanoTime - lastTickAt;
-    long behind = passed / settings.tickNanos();
+    long behind = passed / tickNanos;
     if (Math.abs(behind) < ticksAtOnce || LogClock.isJitter(passed)) {
       return;
     }
-    lastTickAt += behind * settings.tickNanos();
+    lastTickAt += behind * tickNanos;
     long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (log.hasEnded()) {
@@ -518,6 +561,16 @@ public final class NodeLoop {
 
   private void perform(OpenLog open) {
     Effects effects = open.perform(now);
+    isRoutine &=
+        effects.isRoutine()
+            && open.configuration() == lastConfiguration
+            && Objects.equals(open.leader(), lastLeader);
+    if (isRoutine) {
+      return;
+    }
+    if (effects.failure() == null) {
+      open.advanceSnapshots(now);
+    }
     membership.update(open.raft, now);
     effects.notable().forEach(d -> decisions.write(d, open.leader()));
     NodeId leader = open.leader();
@@ -536,6 +589,7 @@ public final class NodeLoop {
       events.debug(Kind.LEADER, "lost the leader, node " + lastLeader);
     }
     lastLeader = leader;
+    lastConfiguration = open.configuration();
     lostConnectionToLeader = false;
     if (isNew) {
       leaderKnownAt = now;
@@ -612,7 +666,7 @@ public final class NodeLoop {
           Kind.STORAGE,
           ("the storage failed: %s. The node does not vote or acknowledge entries until the storage"
                   + " works; it tries to open the storage again every %d ms")
-              .formatted(cause, options.electionTicks() * settings.tickNanos() / 1_000_000),
+              .formatted(cause, options.electionTicks() * tickNanos / 1_000_000),
           cause);
     }
     onReopenFailed(cause);

@@ -46,6 +46,8 @@ final class OpenLog extends LogState {
   final Raft raft;
   private final LogStore store;
   private final NodeContext context;
+  private final boolean isInHost;
+  private final Applier applier;
   private final Limits limits;
   private final ReadDispatcher reads;
   private final ReplicaCoordinator replicas;
@@ -76,6 +78,8 @@ final class OpenLog extends LogState {
     this.raft = raft;
     this.store = store;
     this.context = context;
+    isInHost = context.link().reportsSilence();
+    applier = context.applier();
     this.reads = reads;
     this.replicas = replicas;
     snapshotSources = replicas.snapshotSources;
@@ -91,7 +95,7 @@ final class OpenLog extends LogState {
     snapshotScheduler = new SnapshotScheduler(raft, store, context);
     download = new SnapshotDownload(store, context, raft.electionTicks());
     stopAdvisor = new StopAdvisor(context.link(), raft.electionTicks());
-    context.applier().resetSubmittedIndex();
+    applier.resetSubmittedIndex();
     reads.advanceCommitIndex(raft.commitIndex());
   }
 
@@ -169,7 +173,7 @@ final class OpenLog extends LogState {
   /** Returns the time until this leader must append a timer entry. */
   long millisToTimer() {
     long now = logTime();
-    return context.applier().state.nextTimer(clock.ledSince()) - now;
+    return applier.state.nextTimer(clock.ledSince()) - now;
   }
 
   @Override
@@ -208,7 +212,6 @@ final class OpenLog extends LogState {
   }
 
   private boolean isApplyingMuch() {
-    Applier applier = context.applier();
     SnapshotMetadata snapshot = raft.snapshot();
     return readingForApply
         || lags(1)
@@ -227,7 +230,7 @@ final class OpenLog extends LogState {
 
   /** Returns whether the state has been behind, or blocked, for a number of election timeouts. */
   boolean lags(int timeouts) {
-    long ticks = Math.max(readiness.lag(), context.applier().userCode.ticksBlocked());
+    long ticks = Math.max(readiness.lag(), applier.userCode.ticksBlocked());
     return ticks >= (long) timeouts * raft.electionTicks();
   }
 
@@ -240,7 +243,7 @@ final class OpenLog extends LogState {
         && raft.announcedCommitIndex() == last
         && !raft.repeatsAcknowledgements()
         && raft.configuration().isSimple()
-        && context.applier().appliedIndex() == last
+        && applier.appliedIndex() == last
         && undecided.isEmpty()
         && snapshotScheduler.isIdle()
         && download.status() == null
@@ -282,12 +285,15 @@ final class OpenLog extends LogState {
    *   <li>A few proposals wait while the leader {@linkplain #gathers gathers}.
    *   <li>A quorum may commit without this node's disk. If that disk is slower, proposals would
    *       otherwise fill the memory. One large save would also look like a disk that hangs.
+   *   <li>In a host, the uncommitted entries fill at most one sync. So an overload waits here, and
+   *       not in the connections and the log of all groups.
    * </ul>
    */
   int countProposable(List<Proposal> waiting) {
     int count = 0;
     long bytes = 0;
-    while (!diskIsBehind && bytes < limits.syncBytes() && count < waiting.size()) {
+    long room = limits.syncBytes() - (isInHost ? raft.uncommittedBytes() : 0);
+    while (!diskIsBehind && bytes < room && count < waiting.size()) {
       bytes += waiting.get(count++).command.length + Entry.OVERHEAD;
     }
     return bytes < limits.batchBytes() && gathers() ? 0 : count;
@@ -355,18 +361,32 @@ final class OpenLog extends LogState {
     if (effects.failure() != null) {
       return effects;
     }
-    long nanoTime = environment.nanoTime();
     reads.advanceCommitIndex(raft.announcedCommitIndex());
-    pending.advance(raft.persistedIndex(), raft.commitIndex(), nanoTime);
+    if (!pending.isEmpty()) {
+      pending.advance(raft.persistedIndex(), raft.commitIndex(), environment.nanoTime());
+    }
     undecided.complete(effects);
     sendAndSave(effects, now);
     receiveSnapshots(effects, now);
     submitCommitted();
-    snapshotScheduler.advance(now);
+    if (applier.bytesSinceSnapshot >= limits.snapshotBytes()) {
+      advanceSnapshots(now);
+    }
     completeReads(effects);
+    if (isInHost && !leads()) {
+      cache.removeUpTo(lastUnneededIndex());
+    }
     diskIsBehind = cache.trim(raft.persistedIndex());
-    pending.abandon(leads() ? raft.term() : 0, this::lost);
+    if (!effects.isRoutine()) {
+      pending.abandon(leads() ? raft.term() : 0, this::lost);
+    }
     return effects;
+  }
+
+  /** Begins the snapshots that are due, and ends a download that the log has overtaken. */
+  void advanceSnapshots(long now) {
+    download.advanceCommitIndex(raft.commitIndex());
+    snapshotScheduler.advance(now);
   }
 
   private RaftException lost(LogPosition first, long last) {
@@ -414,7 +434,6 @@ final class OpenLog extends LogState {
     if (effects.fetch() != null && isSettled() && download.fetch(effects.fetch(), now)) {
       raft.step(new Event.SnapshotReceived(effects.fetch().snapshot()));
     }
-    download.advanceCommitIndex(raft.commitIndex());
   }
 
   private void completeReads(Effects effects) {
@@ -460,7 +479,9 @@ final class OpenLog extends LogState {
   // ---- entries for the state machine
 
   private void submitCommitted() {
-    Applier applier = context.applier();
+    if (applier.submittedIndex() >= raft.commitIndex()) {
+      return;
+    }
     if (lacksSnapshot()) {
       if (!isSettled()) {
         return;
@@ -486,14 +507,12 @@ final class OpenLog extends LogState {
   /** A state machine with a durable state must not get ahead of the durable log. */
   private long applicableIndex() {
     long committed = raft.commitIndex();
-    return context.applier().state.isOnDisk()
-        ? Math.min(committed, raft.persistedIndex())
-        : committed;
+    return applier.state.isOnDisk() ? Math.min(committed, raft.persistedIndex()) : committed;
   }
 
   private void onReadForApply(List<Entry> entries) {
     readingForApply = false;
-    boolean isNext = entries.get(0).index() == context.applier().submittedIndex() + 1;
+    boolean isNext = entries.get(0).index() == applier.submittedIndex() + 1;
     if (isNext && !lacksSnapshot()) { // otherwise, a snapshot was installed meanwhile
       submitCommitted(entries);
     }
@@ -502,7 +521,7 @@ final class OpenLog extends LogState {
   /** The absence of entries is an error, unless a snapshot covers them. */
   private Throwable onNotInLog(LoopEvent.NotInLog event) {
     readingForApply = false;
-    boolean isCovered = lacksSnapshot() || event.first() != context.applier().submittedIndex() + 1;
+    boolean isCovered = lacksSnapshot() || event.first() != applier.submittedIndex() + 1;
     return isCovered ? null : event.cause();
   }
 
@@ -516,11 +535,11 @@ final class OpenLog extends LogState {
 
   private boolean lacksSnapshot() {
     SnapshotMetadata snapshot = raft.snapshot();
-    return snapshot != null && context.applier().submittedIndex() < snapshot.index();
+    return snapshot != null && applier.submittedIndex() < snapshot.index();
   }
 
   private void submitCommitted(List<Entry> entries) {
-    snapshotScheduler.onSubmitted(context.applier().apply(entries, pending.match(entries)));
+    snapshotScheduler.onSubmitted(applier.apply(entries, pending.match(entries)));
   }
 
   // ---- snapshots
@@ -569,7 +588,7 @@ final class OpenLog extends LogState {
   @Override
   void tick(long now) {
     replicas.tick(this, now);
-    long applied = context.applier().appliedIndex();
+    long applied = applier.appliedIndex();
     readiness.tick(raft, applied, now);
     stopAdvisor.tick(raft, replicas.diverged(), replicas::defect, now);
     snapshotScheduler.tick();
@@ -580,14 +599,17 @@ final class OpenLog extends LogState {
     followerMonitor.tick(raft);
     unreachablePeers = context.link().unreachablePeers();
     unreachablePeers.forEach(peer -> replicationTimes.forgetMessage(peer.id()));
-    if (context.link().reportsSilence()) { // full caches of all groups would fill the heap
+    if (isInHost) { // full caches of all groups would fill the heap
       cache.removeUpTo(lastUnneededIndex());
     }
   }
 
   /** Returns the index up to which no disk, state machine or streaming follower needs entries. */
   private long lastUnneededIndex() {
-    long index = Math.min(raft.persistedIndex(), context.applier().submittedIndex());
+    long index = Math.min(raft.persistedIndex(), applier.submittedIndex());
+    if (!leads()) {
+      return index;
+    }
     for (NodeStatus.Follower follower : followerMonitor.followers()) {
       if (follower.replication() == NodeStatus.Replication.STREAMING) {
         index = Math.min(index, follower.matchIndex());
@@ -615,15 +637,15 @@ final class OpenLog extends LogState {
         raft.lastIndex(),
         raft.commitIndex(),
         raft.announcedCommitIndex(),
-        context.applier().appliedIndex(),
+        applier.appliedIndex(),
         Duration.ofNanos(readiness.lag() * context.settings().tickNanos()),
         raft.snapshot() == null ? 0 : raft.snapshot().index(),
         download.status(),
         followerMonitor.followers(),
         unreachablePeers,
         context.budget().taken(),
-        context.applier().bytesAhead(),
-        context.applier().state.version(),
+        applier.bytesAhead(),
+        applier.state.version(),
         raft.configurationIndex(),
         raft.configuration(),
         context.settings().electionTimeout());

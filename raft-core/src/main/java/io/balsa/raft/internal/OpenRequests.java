@@ -24,6 +24,9 @@ final class OpenRequests {
     if (future.isOpen) {
       return;
     }
+    while (last != null && last.isDone() && !last.isCompletedExceptionally()) {
+      unlinkLast(); // at the next tick, the cache of the processor would no longer have it
+    }
     if (size >= mostBeforeCleanup) {
       removeIf(RequestFuture::isDone);
       mostBeforeCleanup = Math.max(FEW, 2 * size);
@@ -36,6 +39,14 @@ final class OpenRequests {
     future.previous = last;
     last = future;
     size++;
+  }
+
+  private void unlinkLast() {
+    RequestFuture<?> future = last;
+    last = future.previous;
+    future.previous = null;
+    future.isOpen = false;
+    size--;
   }
 
   private void removeIf(Predicate<RequestFuture<?>> isOver) {

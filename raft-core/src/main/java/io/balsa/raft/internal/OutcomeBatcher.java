@@ -20,6 +20,7 @@ final class OutcomeBatcher {
   private final Transport.Link link;
   private final Limits limits;
   private Map<NodeId, Batch> byOrigin = new HashMap<>();
+  private volatile boolean hasOutcomes;
 
   OutcomeBatcher(Transport.Link link, Limits limits) {
     this.link = link;
@@ -53,6 +54,7 @@ final class OutcomeBatcher {
       }
       batch.outcomes.add(outcome);
       batch.bytes += outcome.size();
+      hasOutcomes = true;
     }
     if (full != null) {
       link.send(origin, new Packet.Outcomes(full.outcomes));
@@ -61,13 +63,14 @@ final class OutcomeBatcher {
 
   /** Sends the collected outcomes. */
   void send() {
+    if (!hasOutcomes) {
+      return;
+    }
     Map<NodeId, Batch> ready;
     synchronized (this) {
-      if (byOrigin.isEmpty()) {
-        return;
-      }
       ready = byOrigin;
       byOrigin = new HashMap<>();
+      hasOutcomes = false;
     }
     ready.forEach((origin, batch) -> link.send(origin, new Packet.Outcomes(batch.outcomes)));
   }

@@ -51,6 +51,10 @@ final class PendingProposals {
     batches.addLast(new Batch(first, proposals, nanoTime));
   }
 
+  boolean isEmpty() {
+    return batches.isEmpty();
+  }
+
   /** Removes the batch that was added last, because the log does not contain it. */
   void removeLast() {
     batches.removeLast();

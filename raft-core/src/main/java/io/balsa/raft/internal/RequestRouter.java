@@ -169,7 +169,9 @@ final class RequestRouter {
       }
       isRefused = !proposals.isEmpty();
     }
-    reads.route(log, membership.clusterId() != null);
+    if (!reads.isEmpty()) {
+      reads.route(log, membership.clusterId() != null);
+    }
   }
 
   /** Routes the waiting requests again, for a new leader and at each tick. */
@@ -246,7 +248,7 @@ final class RequestRouter {
     if (log.leads()) {
       return isRefused
           ? "node " + settings.id() + " is transferring its leadership"
-          : "the disk of the leader is too slow";
+          : "the leader or its followers store earlier commands too slowly";
     } else if (leader != null && waitingFor.isEmpty()) {
       return ("node %s could not forward the request to leader %s: a connection is missing, the"
               + " send queue is full, or the leader is transferring its leadership")

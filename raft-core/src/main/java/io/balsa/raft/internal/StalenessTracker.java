@@ -27,7 +27,7 @@ final class StalenessTracker {
 
   private final Environment environment;
   private final Deque<Point> points = new ArrayDeque<>();
-  private long commitIndex;
+  private volatile long commitIndex;
 
   StalenessTracker(Environment environment) {
     this.environment = environment;
@@ -47,12 +47,15 @@ final class StalenessTracker {
     points.addLast(new Point(index, requestedAt));
   }
 
-  synchronized void advanceCommitIndex(long index) {
-    commitIndex = Math.max(commitIndex, index);
+  /** Called by the event loop, like {@link #minIndex}. */
+  void advanceCommitIndex(long index) {
+    if (index > commitIndex) {
+      commitIndex = index;
+    }
   }
 
   /** Returns the index that a read with this limit must wait for. */
-  synchronized long minIndex(Staleness bound) {
+  long minIndex(Staleness bound) {
     return commitIndex - Math.min(bound.maxEntries(), commitIndex);
   }
 

@@ -24,6 +24,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
       throw new IllegalArgumentException(
           "node id must have 1 to 64 letters, digits, '.', '_' or '-': \"" + value + "\"");
     }
+    value = value.intern(); // each group of a host has its own ids, and each message compares them
   }
 
   // The generated methods are slow until they are compiled, and each message needs them.

@@ -69,4 +69,16 @@ class EntryCacheTest {
     assertThat(cache.has(20)).isFalse();
     assertThat(cache.has(21)).isTrue();
   }
+
+  @Test
+  void removedEntriesUseNoMemory() {
+    EntryCache cache = new EntryCache(10 * 65, 0);
+    cache.add(entries(30, 1));
+    cache.removeUpTo(19);
+    assertThat(cache.has(19)).isFalse();
+    assertThat(cache.trim(0)).as("11 entries exceed the limit").isTrue();
+    cache.removeUpTo(20);
+    assertThat(cache.trim(0)).isFalse();
+    assertThat(cache.get(21, 30, LARGE)).hasSize(10);
+  }
 }

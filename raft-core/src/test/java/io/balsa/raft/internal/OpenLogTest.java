@@ -223,8 +223,10 @@ class OpenLogTest {
   void sn09_snapshotHasIndexOfItsCapture() {
     OpenLog log = start(restored());
     log.perform(0);
+    log.advanceSnapshots(0);
     log.handle(new LoopEvent.Captured(store, 30, out -> {}), 0);
     log.perform(0);
+    log.advanceSnapshots(0);
     assertThat(applier.appliedIndex()).isNotEqualTo(30);
     assertThat(snapshots.take())
         .singleElement()

@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +25,20 @@ class OpenRequestsTest {
   @Test
   void overloadDelaysNoTimeoutForLong() {
     assertThat(checksIn100Ticks(100_000)).isEqualTo(10);
+  }
+
+  @Test
+  void newRequestRemovesOnlySuccessfulOnes() {
+    OpenRequests open = new OpenRequests();
+    RequestFuture<Void> timedOut = new RequestFuture<>(Runnable::run, 10, false);
+    RequestFuture<Void> successful = new RequestFuture<>(Runnable::run, 10, false);
+    open.add(timedOut);
+    open.add(successful);
+    timedOut.completeExceptionally(new TimeoutException());
+    successful.complete(null);
+    open.add(new RequestFuture<>(Runnable::run, 10, false));
+    assertThat(successful.isOpen).isFalse();
+    assertThat(open.expire(0)).as("the timeout of the caller counts").isEqualTo(1);
+    assertThat(open.expire(10)).isEqualTo(1);
   }
 }

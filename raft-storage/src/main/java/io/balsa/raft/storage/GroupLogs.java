@@ -90,7 +90,7 @@ final class GroupLogs {
                   location.offset(),
                   "the record does not continue the log of its group"));
         }
-        if (group.name() != null) {
+        if (!GroupRecord.hasEntries(record.type())) {
           names.put(group.name(), group);
         }
       }

@@ -6,9 +6,12 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.Staleness;
+import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
@@ -22,12 +25,14 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -483,5 +488,78 @@ class IdleGroupsTest {
     assertThat(leaders()).isEqualTo(before);
     runFor(5);
     assertThat(allRest()).isTrue();
+  }
+
+  /** Returns the leader of a group after a command, which ends the rest. */
+  private RaftNode<?> awakeLeader() {
+    RaftNode<?> leader = node(leader("g0"), "g0");
+    turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
+    turns.runUntilIdle();
+    return leader;
+  }
+
+  @Test
+  void statusShowsCommandsAtTheNextTick() {
+    RaftNode<?> leader = awakeLeader();
+    runFor(1.5);
+    for (int i = 0; i < 10; i++) {
+      long before = leader.status().appliedIndex();
+      turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
+      runFor(0.2);
+      assertThat(leader.status().appliedIndex()).isGreaterThan(before);
+    }
+  }
+
+  /** No time passes in this test, so no tick helps. */
+  @Test
+  void listenersLearnOfANewLeaderWithoutATick() {
+    RaftNode<?> leader = awakeLeader();
+    String next = leader("g0").equals("h1") ? "h2" : "h1";
+    AtomicBoolean leads = new AtomicBoolean();
+    node(next, "g0")
+        .addListener(
+            new RaftListener() {
+              @Override
+              public void leadershipGained(long term) {
+                leads.set(true);
+              }
+            });
+    leader.transferLeadership(next);
+    turns.runUntilIdle();
+    assertThat(leads).isTrue();
+    assertThat(IDS).allMatch(id -> new NodeId(next).equals(node(id, "g0").status().leader()));
+  }
+
+  @Test
+  void statusShowsNewMembersWithoutATick() {
+    awakeLeader().changeConfiguration(c -> c.withLearner("h4=h4:1"));
+    turns.runUntilIdle();
+    assertThat(IDS).allMatch(id -> node(id, "g0").status().configuration().members().size() == 4);
+  }
+
+  /** Otherwise, the commands of all other groups would wait behind megabytes. */
+  @Test
+  void overloadWaitsInItsGroupAndNotInTheConnections() {
+    RaftNode<?> leader = awakeLeader();
+    AtomicLong sent = new AtomicLong();
+    isLost =
+        packet -> {
+          if (packet instanceof Packet.Raft raft
+              && raft.message() instanceof Message.AppendEntries m) {
+            sent.addAndGet(Entry.size(m.entries()));
+            return !m.entries().isEmpty();
+          }
+          return false;
+        };
+    List<CompletableFuture<byte[]>> results = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      results.add(leader.propose(Arrays.copyOf(TestCluster.bytes(1), 10_000)));
+    }
+    turns.runUntilIdle();
+    assertThat(sent.get() / 2).as("bytes for each follower").isBetween(500_000L, 550_000L);
+
+    isLost = packet -> false;
+    runFor(2);
+    assertThat(results).allSatisfy(result -> assertThat(result).isCompleted());
   }
 }

@@ -31,6 +31,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private static final long SNAPSHOT_BYTES = 4 << 20;
 
   private final Environment machine;
+  private final Limits limits;
   private final long tickNanos;
   private final LongConsumer onTick;
   private final RunnerPool log;
@@ -62,6 +63,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       Runnable check) {
     this.machine = machine;
     this.check = check;
+    limits = ofGroup(machine.limits());
     checkNanos = electionTimeout.toNanos();
     tickNanos = checkNanos / HostLink.TICKS;
     this.onTick = onTick;
@@ -72,7 +74,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     service =
         new RunnerPool(
             machine,
-            number -> machine.serviceRunner(name + "-service-" + number, checkNanos),
+            // A service runner would spin after each round, although the next one is far away.
+            number -> machine.runner(name + "-service-" + number, checkNanos),
             Integer.MAX_VALUE,
             this::checkIfDue);
     snapshots =
@@ -179,7 +182,10 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** Returns the limits of one group. A host has many groups, most of which are idle. */
   @Override
   public Limits limits() {
-    Limits all = machine.limits();
+    return limits;
+  }
+
+  private static Limits ofGroup(Limits all) {
     return new Limits(
         share(all.proposedBytes(), 1 << 20),
         share(all.cacheBytes(), 1 << 18),

@@ -75,7 +75,7 @@ public final class HostLink implements Transport.Receiver {
   static final int ADDRESS_TICKS = 5 * TICKS;
 
   /** The sender and the receiver of the packets on a channel. */
-  private record Channel(NodeId from, SharedLink to) {}
+  private record Channel(NodeId from, String group, Transport.Receiver to) {}
 
   private final NodeId self;
   private final Transport transport;
@@ -310,7 +310,7 @@ public final class HostLink implements Transport.Receiver {
     long inbound = channel(other, own);
     if (remote.inbound != inbound) {
       removeChannel(remote);
-      channels.put(inbound, new Channel(remote.id, group));
+      channels.put(inbound, new Channel(remote.id, group.group(), group.receiver()));
       remote.inbound = inbound;
       remote.outbound = channel(own, other);
     }
@@ -359,9 +359,9 @@ public final class HostLink implements Transport.Receiver {
     Channel open = channels.get(channel);
     if (open != null && open.from.equals(from)) {
       if (packet instanceof Packet.SnapshotPiece) {
-        downloads.end(open.to.group());
+        downloads.end(open.group);
       }
-      open.to.receiver().received(from, packet);
+      open.to.received(from, packet);
     }
   }
 

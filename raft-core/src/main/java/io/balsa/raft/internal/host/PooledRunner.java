@@ -2,7 +2,7 @@ package io.balsa.raft.internal.host;
 
 import io.balsa.raft.spi.Runner;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 
 /**
  * A runner on the threads of a {@link RunnerPool}.
@@ -24,7 +24,10 @@ final class PooledRunner implements Runner {
     ENDED
   }
 
-  final AtomicReference<State> state = new AtomicReference<>(State.DUE);
+  static final AtomicReferenceFieldUpdater<PooledRunner, State> STATE =
+      AtomicReferenceFieldUpdater.newUpdater(PooledRunner.class, State.class, "state");
+
+  private volatile State state = State.DUE;
   private final RunnerPool pool;
   private final long periodNanos;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -80,12 +83,12 @@ final class PooledRunner implements Runner {
 
   @Override
   public void wake() {
-    for (State now = state.get(); now == State.IDLE || now == State.RUNNING; now = state.get()) {
+    for (State now = state; now == State.IDLE || now == State.RUNNING; now = state) {
       if (now == State.IDLE) {
         pool.execute(this, now);
         return; // or another thread has changed the state, and a poll follows, too
       }
-      state.compareAndSet(now, State.RUNNING_AND_DUE);
+      STATE.compareAndSet(this, now, State.RUNNING_AND_DUE);
     }
   }
 
@@ -94,7 +97,7 @@ final class PooledRunner implements Runner {
    * #finish} at the end of its round.
    */
   boolean run() {
-    if (!state.compareAndSet(State.DUE, State.RUNNING)) {
+    if (!STATE.compareAndSet(this, State.DUE, State.RUNNING)) {
       return false;
     }
     waitsBefore = pool.waits();
@@ -141,9 +144,9 @@ final class PooledRunner implements Runner {
 
   private void endPoll() {
     if (isLast) {
-      state.set(State.ENDED);
+      state = State.ENDED;
       ended.complete(null);
-    } else if (!state.compareAndSet(State.RUNNING, State.IDLE)) {
+    } else if (!STATE.compareAndSet(this, State.RUNNING, State.IDLE)) {
       pool.execute(this, State.RUNNING_AND_DUE); // behind the others, for fairness
     }
   }
@@ -178,13 +181,13 @@ final class PooledRunner implements Runner {
    */
   @Override
   public void stop() {
-    if (poll == null || state.get() == State.ENDED) {
+    if (poll == null || state == State.ENDED) {
       return;
     }
     pool.periodic.remove(this);
     stopping = true;
-    if (state.compareAndSet(State.IDLE, State.RUNNING)
-        || state.compareAndSet(State.DUE, State.RUNNING)) {
+    if (STATE.compareAndSet(this, State.IDLE, State.RUNNING)
+        || STATE.compareAndSet(this, State.DUE, State.RUNNING)) {
       isLast = true;
       boolean interrupted = Thread.interrupted();
       try {

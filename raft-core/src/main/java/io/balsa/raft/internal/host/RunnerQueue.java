@@ -37,7 +37,7 @@ final class RunnerQueue {
    */
   synchronized void add(PooledRunner runner, PooledRunner.State expected) {
     Line line = runner.recentNanos >= SLOW_NANOS ? slow : fast;
-    if (!runner.state.compareAndSet(expected, PooledRunner.State.DUE)) {
+    if (!PooledRunner.STATE.compareAndSet(runner, expected, PooledRunner.State.DUE)) {
       return;
     }
     if (line.first == null) {
