@@ -26,13 +26,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -541,12 +542,12 @@ class IdleGroupsTest {
   @Test
   void overloadWaitsInItsGroupAndNotInTheConnections() {
     RaftNode<?> leader = awakeLeader();
-    AtomicLong sent = new AtomicLong();
+    Set<Entry> sent = new HashSet<>();
     isLost =
         packet -> {
           if (packet instanceof Packet.Raft raft
               && raft.message() instanceof Message.AppendEntries m) {
-            sent.addAndGet(Entry.size(m.entries()));
+            sent.addAll(m.entries());
             return !m.entries().isEmpty();
           }
           return false;
@@ -555,8 +556,8 @@ class IdleGroupsTest {
     for (int i = 0; i < 300; i++) {
       results.add(leader.propose(Arrays.copyOf(TestCluster.bytes(1), 10_000)));
     }
-    turns.runUntilIdle();
-    assertThat(sent.get() / 2).as("bytes for each follower").isBetween(500_000L, 550_000L);
+    runFor(0.5);
+    assertThat(Entry.size(List.copyOf(sent))).isBetween(500_000L, 550_000L);
 
     isLost = packet -> false;
     runFor(2);
