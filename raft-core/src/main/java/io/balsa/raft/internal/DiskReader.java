@@ -186,11 +186,13 @@ final class DiskReader {
         || piece.offset() + piece.bytes().length < latest.bytes()) {
       return;
     }
-    CorruptDataException corruption =
-        piece.id().equals(backedUp) ? findCorruption(log.snapshots(), latest) : null;
-    backedUp = piece.id();
-    if (corruption != null) {
-      loop.put(new LoopEvent.SnapshotCorrupt(log, latest, corruption));
+    try {
+      if (piece.id().equals(backedUp)) {
+        verify(log.snapshots(), latest);
+      }
+      backedUp = piece.id();
+    } catch (CorruptDataException e) {
+      loop.put(new LoopEvent.SnapshotCorrupt(log, latest, e));
     }
   }
 

@@ -335,10 +335,23 @@ class DiskReaderTest {
     for (String client : List.of("first", "second")) {
       assertThat(loop.take()).isEmpty();
       CompletableFuture<Packet.SnapshotPiece> piece = new CompletableFuture<>();
+      CompletableFuture<Boolean> isFirst = piece.thenApply(read -> loop.isEmpty());
       tasks.put(new DiskReader.Piece(NoStore.with(store), client, whole, piece));
       reader.poll();
-      assertThat(piece).as("waits for no verification").isCompleted();
+      assertThat(isFirst).as("waits for no verification").isCompletedWithValue(true);
     }
     assertThat(loop.take()).singleElement().isInstanceOf(LoopEvent.SnapshotCorrupt.class);
+  }
+
+  @Test
+  void repeatedBackupsShareAVerification() {
+    Valid store = new Valid();
+    Packet.SnapshotRequest whole = new Packet.SnapshotRequest(store.latest().id(), 0);
+    for (int i = 0; i < 5; i++) {
+      tasks.put(
+          new DiskReader.Piece(NoStore.with(store), "client", whole, new CompletableFuture<>()));
+    }
+    reader.poll();
+    assertThat(store.verified).isEqualTo(1);
   }
 }

@@ -22,7 +22,10 @@ final class ClockMonitor {
   /** The number of wrong periods in a row for a warning. A suspended machine has only one. */
   private static final int WRONG_PERIODS = 3;
 
-  /** The number of wrong periods among the latest 32 for a warning: the time of day steps often. */
+  /**
+   * The number of wrong periods among the latest 32 for a warning: the time of day steps often. The
+   * warning ends below half of this number.
+   */
   private static final int FREQUENT_PERIODS = 8;
 
   private static final String WRONG_SPEED =
@@ -51,6 +54,8 @@ final class ClockMonitor {
 
   /** One bit for each of the latest periods, set if it was wrong. The lowest is the latest. */
   private volatile int wrongPeriods;
+
+  private volatile boolean isOftenWrong;
 
   ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
     this.nanoTime = nanoTime;
@@ -86,6 +91,7 @@ final class ClockMonitor {
       boolean isWrong = Math.abs(monotonicMillis - millis) > millis / 5;
       boolean hasWarned = !warning().isEmpty();
       wrongPeriods = wrongPeriods << 1 | (isWrong ? 1 : 0);
+      isOftenWrong = Integer.bitCount(wrongPeriods) >= FREQUENT_PERIODS / (isOftenWrong ? 2 : 1);
       periodMillis += millis;
       periodNanos = last;
       if (!hasWarned && !warning().isEmpty()) {
@@ -96,9 +102,9 @@ final class ClockMonitor {
 
   /** Returns that the clock is too slow or too fast, or an empty string. */
   String warning() {
-    int wrong = wrongPeriods;
-    boolean isLasting = Integer.numberOfTrailingZeros(~wrong) >= WRONG_PERIODS;
-    return isLasting || Integer.bitCount(wrong) >= FREQUENT_PERIODS ? WRONG_SPEED : "";
+
+    boolean isLasting = Integer.numberOfTrailingZeros(~wrongPeriods) >= WRONG_PERIODS;
+    return isLasting || isOftenWrong ? WRONG_SPEED : "";
   }
 
   private boolean isTestDue() {

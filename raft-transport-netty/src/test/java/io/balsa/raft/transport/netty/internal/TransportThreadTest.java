@@ -126,11 +126,11 @@ class TransportThreadTest {
     List<String> warnings = new ArrayList<>();
     for (int second = 0; second < 120; second++) {
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-      millis.addAndGet(second < 60 && second % 3 == 0 ? -1000 : 1000);
+      millis.addAndGet(second < 60 && (second % 9 == 0 || second % 9 == 4) ? -1000 : 1000);
       assertThat(monitor.check()).isEmpty();
       warnings.add(monitor.warning());
     }
-    assertThat(warnings.subList(30, 60)).doesNotContain("");
+    assertThat(warnings.subList(32, 60)).doesNotContain("");
     assertThat(warnings.subList(90, 120)).containsOnly("");
   }
 }
