@@ -458,7 +458,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *     earlier version
    */
   public int version() {
-    return runtime.loop.status().version();
+    return runtime.version();
   }
 
   /**

@@ -475,6 +475,11 @@ public final class NodeRuntime {
     return SERVED.get() == this;
   }
 
+  /** Returns the active version of the state machine, which the status may not have yet. */
+  public int version() {
+    return applier.state.version();
+  }
+
   public NodeId id() {
     return settings.id();
   }

@@ -60,7 +60,14 @@ final class RequestRouter {
 
   void add(Proposal proposal) {
     openRequests.add(proposal.future);
-    proposals.add(proposal);
+    enqueue(proposal);
+  }
+
+  /** Keep-alives go first, so that an overload ends no session. */
+  private void enqueue(Proposal proposal) {
+    boolean isKeepAlive =
+        proposal.type == EntryType.SESSION && SessionEntry.isKeepAlive(proposal.command);
+    proposals.add(isKeepAlive ? 0 : proposals.size(), proposal);
   }
 
   void add(ReadRequest<?> read, LogState log) {
@@ -94,7 +101,7 @@ final class RequestRouter {
       context.measurements().refused("this leader is overloaded, so it refuses forwarded commands");
       refuse(from, proposal.id(), Failure.BUSY, "");
     } else {
-      proposals.add(
+      enqueue(
           new Proposal(
               proposal.type(),
               proposal.command(),

@@ -11,6 +11,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.model.Entry;
+import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -545,22 +547,44 @@ class IdleGroupsTest {
     Set<Entry> sent = new HashSet<>();
     isLost =
         packet -> {
-          if (packet instanceof Packet.Raft raft
-              && raft.message() instanceof Message.AppendEntries m) {
-            sent.addAll(m.entries());
-            return !m.entries().isEmpty();
-          }
-          return false;
+          sent.addAll(entriesOf(packet));
+          return !entriesOf(packet).isEmpty();
         };
-    List<CompletableFuture<byte[]>> results = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
-      results.add(leader.propose(Arrays.copyOf(TestCluster.bytes(1), 10_000)));
-    }
+    List<CompletableFuture<byte[]>> results = overload(leader);
     runFor(0.5);
     assertThat(Entry.size(List.copyOf(sent))).isBetween(500_000L, 550_000L);
 
     isLost = packet -> false;
     runFor(2);
     assertThat(results).allSatisfy(result -> assertThat(result).isCompleted());
+  }
+
+  /** Otherwise, an overload on a slow link would end sessions, and so their locks. */
+  @Test
+  void keepAliveOvertakesWaitingCommands() {
+    RaftNode<?> leader = awakeLeader();
+    turns.runUntil(leader.openSession(Duration.ofSeconds(6))::isDone);
+    isLost = packet -> !entriesOf(packet).isEmpty();
+    overload(leader);
+    runFor(2.5);
+    Map<Long, EntryType> sent = new TreeMap<>();
+    isLost =
+        packet -> {
+          entriesOf(packet).forEach(entry -> sent.put(entry.index(), entry.type()));
+          return false;
+        };
+    turns.runUntil(() -> sent.size() > 300);
+    assertThat(List.copyOf(sent.values()).subList(0, 100)).contains(EntryType.SESSION);
+  }
+
+  private static List<Entry> entriesOf(Packet packet) {
+    return packet instanceof Packet.Raft raft && raft.message() instanceof Message.AppendEntries m
+        ? m.entries()
+        : List.of();
+  }
+
+  private static List<CompletableFuture<byte[]>> overload(RaftNode<?> leader) {
+    byte[] command = Arrays.copyOf(TestCluster.bytes(1), 10_000);
+    return Stream.generate(() -> leader.propose(command)).limit(300).toList();
   }
 }
