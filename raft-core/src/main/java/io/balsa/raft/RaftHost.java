@@ -73,7 +73,7 @@ public final class RaftHost implements AutoCloseable {
             id.value(),
             transport,
             electionTimeout,
-            link::tick,
+            link,
             () -> nodes.values().forEach(RaftNode::checkListeners));
   }
 

@@ -75,6 +75,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     }
     context.readTokenIndex().accumulate(appliedIndex);
     release();
+    context.measurements().queryReturned();
     if (mustWait(result)) {
       future.waitForState();
       return false;
@@ -129,9 +130,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
-  /**
-   * Reports errors and checked exceptions. A runtime exception can be the normal result of a query.
-   */
+  /** Reports an exception of the query, unless it refuses a malformed query. */
   private void reportFault(Throwable thrown) {
     Throwable e = thrown;
     for (int i = 0; i < Throwables.MAX_CAUSES && e != null; i++) {
@@ -143,6 +142,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       }
       e = e.getCause();
     }
+    context.measurements().queryThrew(Throwables.brief(thrown));
   }
 
   /** Fails the request because of overload. */

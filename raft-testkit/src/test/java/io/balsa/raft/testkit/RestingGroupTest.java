@@ -15,6 +15,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.TaskListener;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
@@ -52,6 +53,7 @@ class RestingGroupTest {
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
   private Duration timeOfDayOffset = Duration.ZERO;
+  private boolean hasThreads = true;
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
@@ -60,6 +62,19 @@ class RestingGroupTest {
         public long nanoTime() {
           onClock.run();
           return super.nanoTime();
+        }
+
+        @Override
+        public Runner runner(String name, long periodNanos) {
+          if (!hasThreads) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+          return super.runner(name, periodNanos);
+        }
+
+        @Override
+        public int processors() {
+          return 1;
         }
 
         @Override
@@ -272,6 +287,50 @@ class RestingGroupTest {
       runFor(1);
     }
     assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void namesRuntimeExceptionsOfQueriesOnlyWhileNoQuerySucceeds(boolean othersSucceed) {
+    for (int i = 0; i < 8; i++) {
+      if (othersSucceed) {
+        node.read(state -> 1);
+      }
+      node.read(
+          state -> {
+            throw new IllegalStateException("the database is closed");
+          });
+      runFor(1);
+    }
+    assertThat(node.status().health().problem().contains("database is closed"))
+        .isEqualTo(!othersSucceed);
+    assertThat(node.events())
+        .filteredOn(e -> e.text().contains("database is closed"))
+        .hasSize(othersSucceed ? 0 : 1);
+
+    node.read(state -> 1);
+    runFor(1);
+    assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void warnsWhileAnotherGroupBlocksTheLastThread() throws IOException {
+    RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();
+    runFor(10);
+    assertThat(node.isResting()).isTrue();
+    hasThreads = false;
+    CompletableFuture<String> warning =
+        other.read(
+            state -> {
+              runFor(3);
+              return node.status().health().warning();
+            });
+    turns.runUntil(warning::isDone);
+    hasThreads = true;
+    assertThat(warning.join()).contains("all threads", "blocked");
+
+    runFor(3);
+    assertThat(node.status().health().warning()).isEmpty();
   }
 
   @Test

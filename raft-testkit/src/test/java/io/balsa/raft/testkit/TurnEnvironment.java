@@ -78,8 +78,9 @@ final class TurnEnvironment implements Environment {
   void runUntil(BooleanSupplier condition) {
     int steps = 0;
     while (!condition.getAsBoolean()) {
-      if (!due.isEmpty()) {
-        due.remove().run();
+      TurnRunner next = takeDue();
+      if (next != null) {
+        next.run();
       } else if (steps++ < MAX_STEPS) {
         now += STEP_NANOS;
         periodic.forEach(TurnRunner::wake);
@@ -87,6 +88,17 @@ final class TurnEnvironment implements Environment {
         throw new AssertionError("the nodes do not reach the expected state");
       }
     }
+  }
+
+  /** Skips a runner whose poll waits in {@link #runUntil}, because its thread is blocked. */
+  private TurnRunner takeDue() {
+    TurnRunner first = due.peek();
+    TurnRunner next =
+        first == null || !first.isRunning
+            ? first
+            : due.stream().filter(runner -> !runner.isRunning).findFirst().orElse(null);
+    due.remove(next);
+    return next;
   }
 
   /** Lets time pass in which no node works, as if the machine were suspended. */

@@ -9,7 +9,6 @@ import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -30,10 +29,14 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** The log of a group between two snapshots. So 64 busy groups need the space of one node. */
   private static final long SNAPSHOT_BYTES = 4 << 20;
 
+  private static final String NO_THREADS =
+      "all threads of the host for state machines and callbacks are blocked, and the process cannot"
+          + " start another one, so requests of all groups wait. Find the calls in a thread dump";
+
   private final Environment machine;
   private final Limits limits;
   private final long tickNanos;
-  private final LongConsumer onTick;
+  private final HostLink link;
   private final RunnerPool log;
   private final RunnerPool service;
   private final RunnerPool snapshots;
@@ -51,7 +54,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param host the id of the host, for the names of the threads
    * @param transport runs the event loops
    * @param electionTimeout the time between two checks
-   * @param onTick gets the time at each tick, on the thread of the event loops
+   * @param link gets the ticks and warnings, on the thread of the event loops
    * @param check looks after the groups, on a thread for code of the service
    */
   public HostEnvironment(
@@ -59,14 +62,14 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       String host,
       Transport transport,
       Duration electionTimeout,
-      LongConsumer onTick,
+      HostLink link,
       Runnable check) {
     this.machine = machine;
     this.check = check;
     limits = ofGroup(machine.limits());
     checkNanos = electionTimeout.toNanos();
     tickNanos = checkNanos / HostLink.TICKS;
-    this.onTick = onTick;
+    this.link = link;
     checkedAt = machine.nanoTime();
     logLimiter = new LogLimiter(host, checkedAt);
     String name = "balsa-" + host;
@@ -111,7 +114,12 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       log.tick(now);
       service.tick(now);
       snapshots.tick(now);
-      onTick.accept(now);
+      link.tick(now);
+      String warning = service.lacksThreads() ? NO_THREADS : "";
+      if (!warning.equals(link.warning)) {
+        link.warning = warning;
+        loops.periodic.forEach(Runner::wake); // groups at rest also publish their status
+      }
     }
   }
 

@@ -179,6 +179,13 @@ final class RunnerPool {
     }
   }
 
+  /**
+   * Returns whether all threads are blocked, and no other one can start. For the thread that ticks.
+   */
+  boolean lacksThreads() {
+    return lacksThreads;
+  }
+
   private long polls() {
     return workers.stream().mapToLong(worker -> worker.polls).sum();
   }

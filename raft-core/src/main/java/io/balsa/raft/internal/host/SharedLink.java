@@ -163,7 +163,8 @@ final class SharedLink implements Transport.Link {
 
   @Override
   public String warning() {
-    return clients.warning();
+    String ofHost = host.warning;
+    return ofHost.isEmpty() ? clients.warning() : ofHost;
   }
 
   @Override

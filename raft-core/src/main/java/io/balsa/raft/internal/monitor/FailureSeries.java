@@ -81,7 +81,9 @@ final class FailureSeries {
 
   /** Forgets the failures so far. */
   void end() {
-    hasBegun = false;
+    if (hasBegun) {
+      hasBegun = false;
+    }
   }
 
   /** Returns why requests keep failing, or an empty string. */

@@ -77,6 +77,9 @@ public final class Measurements {
   /** Separate, because a request with a failure of its codec still has a response. */
   private final FailureSeries codecFailures;
 
+  /** Ends with each result of a query, because a runtime exception can be a normal result. */
+  private final FailureSeries queryFailures;
+
   private final LongSupplier nanoTime;
   private final long slowNanos;
   private final long lateNanos;
@@ -112,6 +115,7 @@ public final class Measurements {
     this.nanoTime = nanoTime;
     failures = new FailureSeries(nanoTime, electionTimeout);
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
+    queryFailures = new FailureSeries(nanoTime, electionTimeout);
     long timeout = electionTimeout.toNanos();
     lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
@@ -180,6 +184,14 @@ public final class Measurements {
     return text.replaceAll("\\d", "");
   }
 
+  public void queryThrew(String runtimeException) {
+    queryFailures.add("each query throws an exception, such as " + runtimeException);
+  }
+
+  public void queryReturned() {
+    queryFailures.end();
+  }
+
   public void codecFailed(String reason) {
     add(codecFailures, reason);
   }
@@ -201,6 +213,7 @@ public final class Measurements {
     }
     String problem = failures.problem();
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
+    problem = problem.isEmpty() ? queryFailures.problem() : problem;
     return problem.isEmpty() && !reported.isEmpty() && now() - reportedAt < lateNanos
         ? reported
         : problem;
