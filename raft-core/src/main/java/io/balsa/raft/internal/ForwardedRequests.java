@@ -118,7 +118,7 @@ final class ForwardedRequests {
         retryable.add(proposal);
       } else {
         RaftException why = outcome.exception(of.leader);
-        if (why instanceof NotExecutedException && of.request instanceof Proposal) {
+        if (!(why instanceof OutcomeUnknownException) && of.request instanceof Proposal) {
           measurements.failed(why.getMessage());
         }
         of.request.failed(why);

@@ -128,6 +128,8 @@ public final class NodeLoop {
   /** An unexpected error, until the node has failed because of it. */
   private volatile Throwable error;
 
+  private boolean hasFailedAgain;
+
   private volatile LogStore openStore;
   private volatile NodeStatus status;
   private volatile long publishedAt;
@@ -193,7 +195,7 @@ public final class NodeLoop {
    */
   public NodeStatus status() {
     Throwable thrown = error;
-    if (thrown != null) {
+    if (thrown != null && status.role() != Role.STOPPED) {
       return failedStatus(thrown);
     }
     if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
@@ -736,7 +738,10 @@ public final class NodeLoop {
   private void endByFailure(String problem, Throwable cause) {
     if (log instanceof ClosedLog ended && ended.hasEnded()) {
       endRequests(ended.refusal); // an error may have interrupted this
-      events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
+      if (!hasFailedAgain) { // each tick can repeat an error
+        events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
+      }
+      hasFailedAgain = true;
       return;
     }
     events.error(Kind.NODE, "the node has failed: " + problem, cause);

@@ -5,6 +5,7 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeResources;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
+import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -158,7 +159,7 @@ public final class NodeRuntime {
             (data, deadline) -> propose(EntryType.SESSION, data, ownRequests, deadline),
             clock,
             limits,
-            measurements::refused);
+            this::onSessionRequestFailed);
     sessions =
         new ProcessSessions(
             sessionRequests,
@@ -288,6 +289,17 @@ public final class NodeRuntime {
       measurements.failed("the process has no memory for a request");
     }
     return error;
+  }
+
+  /** Counts the failures that a shortage of this node causes. */
+  private void onSessionRequestFailed(Throwable failure) {
+    if (failure instanceof Error error) {
+      onErrorOfCaller(error);
+    } else if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
+      measurements.refused(refusal.getMessage());
+    } else if (failure instanceof ResponseLostException) {
+      measurements.failed(Throwables.message(failure));
+    }
   }
 
   /** Counts a failed request of the node for which this thread works, if there is one. */

@@ -25,7 +25,7 @@ public final class SessionService implements ProcessSessions.Access {
   private final Proposer proposer;
   private final RequestClock clock;
   private final int maxCommandBytes;
-  private final Consumer<String> refusals;
+  private final Consumer<Throwable> failures;
 
   /** Limits the commands of this node's service. */
   final RequestLimits ownCommands;
@@ -37,15 +37,15 @@ public final class SessionService implements ProcessSessions.Access {
    * @param proposer proposes the requests
    * @param clock the clock of the node
    * @param limits limits the size of commands
-   * @param refusals receives the reason for each refusal because of overload
+   * @param failures receives each failure of a request, except those of the proposer
    */
   SessionService(
       String node,
       Proposer proposer,
       RequestClock clock,
       Limits limits,
-      Consumer<String> refusals) {
-    this.refusals = refusals;
+      Consumer<Throwable> failures) {
+    this.failures = failures;
     this.node = node;
     this.proposer = proposer;
     this.clock = clock;
@@ -55,23 +55,17 @@ public final class SessionService implements ProcessSessions.Access {
             maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
             maxCommandBytes,
             Math.min(
-                ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD)) {
-          @Override
-          public byte[] copy(byte[] payload) {
-            try {
-              return super.copy(payload);
-            } catch (NotExecutedException e) {
-              throw count(e);
-            }
-          }
-        };
+                ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
   }
 
-  private RaftException count(RaftException failure) {
-    if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
-      refusals.accept(refusal.getMessage());
-    }
-    return failure;
+  @Override
+  public void onFailed(Throwable failure) {
+    failures.accept(failure);
+  }
+
+  private void fail(CompletableFuture<ClientResponse> future, RaftException why) {
+    future.completeExceptionally(why);
+    onFailed(why);
   }
 
   /** Executes a request of this node's service. */
@@ -98,8 +92,7 @@ public final class SessionService implements ProcessSessions.Access {
               : request;
       proposed = proposer.propose(SessionEntry.of(owned, maxCommandBytes), deadline);
     } catch (OutOfMemoryError e) {
-      future.completeExceptionally(
-          NotExecutedException.overload("this node had no memory for the request: " + e));
+      fail(future, NotExecutedException.overload("this node had no memory for the request: " + e));
       return future;
     }
     proposed.whenComplete(
@@ -111,9 +104,10 @@ public final class SessionService implements ProcessSessions.Access {
           try {
             future.complete(SessionResponse.decode(proposed.index(), response));
           } catch (RaftException e) {
-            future.completeExceptionally(count(e));
+            fail(future, e);
           } catch (Throwable e) { // for example an OutOfMemoryError
-            future.completeExceptionally(
+            fail(
+                future,
                 new ResponseLostException(
                     "the command was executed, but its result was lost: " + e));
           }

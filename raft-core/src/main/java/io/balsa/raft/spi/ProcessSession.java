@@ -258,7 +258,11 @@ final class ProcessSession implements Session {
     try {
       copy = process.limits.copy(bytes);
     } catch (NotExecutedException refusal) {
+      process.access.onFailed(refusal);
       return CompletableFuture.failedFuture(refusal);
+    } catch (Error e) {
+      process.access.onFailed(e);
+      throw e;
     }
     Command command;
     boolean isAdded = false;
@@ -351,6 +355,7 @@ final class ProcessSession implements Session {
       request = next(command);
     } catch (Throwable e) { // for example, there is no memory for the copy of a part
       settle(command, null, NotExecutedException.overload("could not create the request: " + e));
+      process.access.onFailed(e);
       return;
     }
     process

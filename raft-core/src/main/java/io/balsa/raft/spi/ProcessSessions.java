@@ -30,6 +30,14 @@ public final class ProcessSessions {
      * @return a future that completes on a thread that must not block
      */
     CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
+
+    /**
+     * Receives a failure of a request before {@link #execute}, for the status of a node. Must not
+     * block.
+     *
+     * @param failure a refusal because of overload, or an error such as a lack of memory
+     */
+    default void onFailed(Throwable failure) {}
   }
 
   final Access access;

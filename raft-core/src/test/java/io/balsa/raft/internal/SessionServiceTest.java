@@ -45,13 +45,13 @@ class SessionServiceTest {
   private boolean full;
   private boolean hasMemory = true;
   private long nanos;
-  private final List<String> refusals = new ArrayList<>();
+  private final List<Throwable> failures = new ArrayList<>();
   private final RequestClock clock = TestSettings.clock(() -> nanos);
   private final ProcessSessions service = newService(LIMITS);
   private final Session session = open(service);
 
   private ProcessSessions newService(Limits limits) {
-    SessionService requests = new SessionService("n1", this::propose, clock, limits, refusals::add);
+    SessionService requests = new SessionService("n1", this::propose, clock, limits, failures::add);
     return new ProcessSessions(
         requests,
         clock,
@@ -213,6 +213,7 @@ class SessionServiceTest {
   void cl05_completesCommandWhoseNextPartCannotBeCreated() {
     CompletableFuture<byte[]> future = session.propose(large(150));
     last().executed(8, received(151)); // an invalid position
+    assertThat(failures).hasSize(1);
     assertThat(future).isNotDone();
     nanos = TestSettings.REQUEST_TIMEOUT.toNanos();
     service.tick();
@@ -247,7 +248,7 @@ class SessionServiceTest {
     last().executed(8, SessionResponse.executed(new byte[0]));
     assertThat(first).isCompleted();
     assertThat(session.propose(new byte[600])).isNotDone();
-    assertThat(refusals).singleElement().asString().contains("overloaded");
+    assertThat(failures).singleElement().asString().contains("overloaded");
   }
 
   @Test
@@ -257,6 +258,7 @@ class SessionServiceTest {
       assertThatThrownBy(session.propose(new byte[] {1})::join)
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("OutOfMemoryError");
+      assertThat(failures).hasSize(i + 1);
     }
   }
 
@@ -482,6 +484,7 @@ class SessionServiceTest {
     CompletableFuture<byte[]> future = session.propose(new byte[] {1});
     last().future.complete(null); // an invalid response
     assertThatThrownBy(future::join).hasCauseInstanceOf(ResponseLostException.class);
+    assertThat(failures).singleElement().isInstanceOf(ResponseLostException.class);
   }
 
   /** Therefore, a session survives an overload of the cluster. */

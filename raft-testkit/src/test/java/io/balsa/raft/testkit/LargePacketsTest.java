@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.NodeEvent;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.SnapshotWriter;
@@ -121,6 +122,7 @@ class LargePacketsTest {
         assertThatThrownBy(() -> response(tooLarge))
             .hasCauseInstanceOf(ResponseLostException.class)
             .hasMessageContaining("5242880");
+        assertThat(node.events()).anyMatch(e -> e.kind() == NodeEvent.Kind.NO_RESULT);
       }
     }
   }

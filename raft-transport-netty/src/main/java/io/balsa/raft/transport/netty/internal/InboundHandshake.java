@@ -10,6 +10,7 @@ import io.balsa.raft.transport.netty.codec.Wire;
 import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -93,6 +94,7 @@ final class InboundHandshake extends FrameHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
+      hasData |= !Wire.isDisconnect(failure); // this process could not read the data
       fail(failure);
     }
   }
@@ -160,13 +162,31 @@ final class InboundHandshake extends FrameHandler {
       Wire.sendHandshake(channel, welcome).addListener(ChannelFutureListener.CLOSE);
       return;
     }
-    Wire.sendHandshake(channel, welcome);
+    warnIfUnsent(Wire.sendHandshake(channel, welcome));
     AcceptedConnection connection = decision.connection();
     channel.pipeline().replace(this, null, connection);
     end();
     channel.config().setAutoRead(true);
     Wire.open(channel.pipeline(), reactor.limits(), connection.decoder());
     connection.onOpen();
+  }
+
+  /** A new socket accepts the short response at once, unless the kernel has no memory. */
+  private void warnIfUnsent(ChannelFuture response) {
+    boolean waits = !response.isDone();
+    response.addListener(
+        sent -> {
+          if (!sent.isSuccess() && (waits || Wire.isShortage(sent.cause()))) {
+            warn("the operating system has not sent the response. Check its memory for sockets");
+          }
+        });
+  }
+
+  private void warn(String reason) {
+    groups.warnings.onFailedHandshake();
+    groups
+        .rateLimitedLog()
+        .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);
   }
 
   @Override
@@ -195,10 +215,7 @@ final class InboundHandshake extends FrameHandler {
     if (!done) {
       done = true;
       if (hasData && isFault) {
-        groups.warnings.onFailedHandshake();
-        groups
-            .rateLimitedLog()
-            .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);
+        warn(reason);
       }
       channel.close();
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Keeps the warnings about connections for the status. Each one lasts longer than the pause between
- * two attempts to connect. Used on the loop's thread only, except {@link #text}.
+ * two attempts to connect. Thread-safe, except {@link #onFailedHandshake}.
  */
 final class RecentWarnings {
   private static final long NANOS = Duration.ofSeconds(15).toNanos();

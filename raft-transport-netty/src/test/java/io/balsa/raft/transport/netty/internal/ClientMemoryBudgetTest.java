@@ -107,6 +107,7 @@ class ClientMemoryBudgetTest {
   private static final class Echo implements Transport.Receiver {
     final AtomicInteger proposals = new AtomicInteger();
     private final Member self;
+    volatile int responseBytes = MIB;
 
     Echo(TestNode node) {
       self = node.member();
@@ -121,7 +122,7 @@ class ClientMemoryBudgetTest {
         proposals.incrementAndGet();
         reply.accept(new ClientResponse.Executed(p.sequence(), p.command()));
       } else if (request instanceof ClientRequest.Read) {
-        reply.accept(new ClientResponse.Value(new byte[MIB], 1));
+        reply.accept(new ClientResponse.Value(new byte[responseBytes], 1));
       } else if (request instanceof ClientRequest.OpenSession) {
         reply.accept(new ClientResponse.Opened(1));
       } else {
@@ -148,6 +149,19 @@ class ClientMemoryBudgetTest {
         .say(RawConnection.greeting(Hello.ofClient(role, TestNode.GROUP)))
         .answer()
         .refusal();
+  }
+
+  @Test
+  void warnsOfResponsesThatAreTooLarge() throws IOException {
+    try (TestNode node = node(MIB, Duration.ofMinutes(10));
+        RaftClient client = honest(node)) {
+      new Echo(node).responseBytes = TransportLimits.DEFAULT.frameBytes();
+      assertThat(client.withTimeout(Duration.ofMinutes(2)).read(new byte[1]))
+          .failsWithin(Duration.ofMinutes(2))
+          .withThrowableThat()
+          .withMessageContaining("larger than the limit");
+      assertThat(node.link.warning()).contains("responses to clients are too large");
+    }
   }
 
   @Test

@@ -14,6 +14,11 @@ import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,6 +34,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -123,7 +129,7 @@ class ConnectionLimiterTest {
     final GroupRegistry groups;
     final ConnectionLimiter limiter;
     final InetSocketAddress address;
-    volatile boolean isWatching = true;
+    volatile Consumer<Channel> fault = channel -> {};
 
     Port(boolean tls) throws IOException {
       KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
@@ -140,7 +146,7 @@ class ConnectionLimiterTest {
                   .listen(
                       new InetSocketAddress("127.0.0.1", 0),
                       channel -> {
-                        channel.config().setAutoRead(isWatching);
+                        fault.accept(channel);
                         limiter.accept(channel);
                       })
                   .syncUninterruptibly()
@@ -185,7 +191,7 @@ class ConnectionLimiterTest {
   @ValueSource(booleans = {true, false})
   void warnsOfDataThatTheSelectorDoesNotReport(boolean tls) throws IOException {
     try (Port port = new Port(tls)) {
-      port.isWatching = false;
+      port.fault = channel -> channel.config().setAutoRead(false);
       TestNode.until(
           () -> {
             try (RawConnection client = RawConnection.with(port.address.getPort())) {
@@ -196,6 +202,68 @@ class ConnectionLimiterTest {
             return port.groups.warnings.text().contains("new connections to this node fail");
           });
       assertThat(port.lines).first().asString().contains("fs.epoll.max_user_watches");
+    }
+  }
+
+  /** A socket for which the kernel has no memory. */
+  private static final class WithoutMemory extends ChannelDuplexHandler {
+    private final String error;
+
+    WithoutMemory(String error) {
+      this.error = error;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      if (error.equals("ENOMEM")) {
+        ReferenceCountUtil.release(message);
+        ctx.fireExceptionCaught(new IOException("Cannot allocate memory"));
+      } else {
+        ctx.fireChannelRead(message);
+      }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+      if (error.equals("ENOBUFS")) {
+        ReferenceCountUtil.release(message);
+        promise.setFailure(new IOException("No buffer space available"));
+      } else {
+        ctx.write(message, promise);
+      }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext ctx) {
+      ctx.executor().execute(ctx::close);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ENOMEM", "ENOBUFS", "EAGAIN"})
+  void warnsOfSocketsWithoutMemory(String error) throws IOException {
+    try (Port port = new Port(false)) {
+      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
+      port.groups.add(
+          new GroupLink(
+              TestNode.GROUP,
+              identity,
+              "127.0.0.1:1",
+              true,
+              new RecordingReceiver(),
+              port.groups,
+              port.reactor));
+      port.fault = channel -> channel.pipeline().addFirst(new WithoutMemory(error));
+      TestNode.until(
+          () -> {
+            try (RawConnection node = RawConnection.with(port.address.getPort())) {
+              node.say(RawConnection.greeting(BadInput.hello("n2", "n1"))).bytesUntilTheEnd();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            return port.groups.warnings.text().contains("new connections to this node fail");
+          });
+      assertThat(port.lines).anyMatch(line -> line.contains("memory"));
     }
   }
 
