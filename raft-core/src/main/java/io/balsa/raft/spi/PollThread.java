@@ -95,6 +95,11 @@ final class PollThread implements Runner {
   }
 
   @Override
+  public void yieldProcessor() {
+    Thread.yield();
+  }
+
+  @Override
   public void stop() {
     stopped = true;
     Thread t = thread;

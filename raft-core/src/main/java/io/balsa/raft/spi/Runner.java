@@ -54,4 +54,10 @@ public interface Runner {
    * the runner was not started, this call has no effect.
    */
   void stop();
+
+  /**
+   * Lets threads that wait for this processor run first. Called by a poll whose work grows
+   * meanwhile. Returns at once if no thread waits. Does nothing by default.
+   */
+  default void yieldProcessor() {}
 }

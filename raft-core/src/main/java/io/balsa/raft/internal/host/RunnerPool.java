@@ -22,6 +22,8 @@ import java.util.function.IntFunction;
  *       queue until the queue is empty.
  *   <li>The only thread of a pool wakes the threads of other pools at the end of its round, so that
  *       they find much work at once. If it blocks, they find the work at their next tick.
+ *   <li>On busy processors, a thread that wakes displaces the thread that feeds it. So it yields
+ *       before a round with many runners, and the rounds become fewer and larger.
  *   <li>While all threads are blocked, the number of threads doubles with each tick, up to a limit.
  *       The additional threads end some time after the blocking has ended.
  * </ul>
@@ -31,6 +33,9 @@ final class RunnerPool {
 
   /** The number of polls after which a thread can do something else, for example read sockets. */
   private static final int MAX_POLLS = 256;
+
+  /** A number of due runners that a single busy group does not reach. */
+  private static final int MANY_DUE = 4;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -236,6 +241,9 @@ final class RunnerPool {
       if (isSurplus) {
         end();
         return;
+      }
+      if (due.size() >= MANY_DUE) {
+        runner.yieldProcessor();
       }
       next.forEach(pool -> pool.setFeeder(Thread.currentThread()));
       try {

@@ -63,6 +63,10 @@ final class RunnerQueue {
     return polled;
   }
 
+  int size() {
+    return fast.size + slow.size;
+  }
+
   boolean isEmpty() {
     return fast.size == 0 && slow.size == 0;
   }

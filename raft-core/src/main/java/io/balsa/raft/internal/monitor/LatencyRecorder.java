@@ -23,7 +23,10 @@ public final class LatencyRecorder {
   private static final int BUCKETS = 33 * PARTS;
   private static final long[] UPPER_BOUNDS = upperBounds();
 
-  /** The number of durations in each bucket, then the sum of all durations. Null without any. */
+  /**
+   * The sum of all durations, in the cache line of the length, then the count of each bucket. Null
+   * without any.
+   */
   private volatile @Nullable AtomicLongArray counts;
 
   private static long[] upperBounds() {
@@ -43,8 +46,8 @@ public final class LatencyRecorder {
       present = new AtomicLongArray(BUCKETS + 1);
       counts = present;
     }
-    add(present, bucket(duration), 1);
-    add(present, BUCKETS, duration);
+    add(present, 0, duration);
+    add(present, 1 + bucket(duration), 1);
   }
 
   private static void add(AtomicLongArray counts, int position, long value) {
@@ -61,12 +64,12 @@ public final class LatencyRecorder {
   static LatencyHistogram histogram(LatencyRecorder... recorders) {
     List<LatencyHistogram.Bucket> buckets = new ArrayList<>();
     for (int i = 0; i < BUCKETS; i++) {
-      long count = sum(recorders, i);
+      long count = sum(recorders, 1 + i);
       if (count > 0) {
         buckets.add(new LatencyHistogram.Bucket(UPPER_BOUNDS[i], count));
       }
     }
-    return new LatencyHistogram(buckets, sum(recorders, BUCKETS));
+    return new LatencyHistogram(buckets, sum(recorders, 0));
   }
 
   private static long sum(LatencyRecorder[] recorders, int position) {

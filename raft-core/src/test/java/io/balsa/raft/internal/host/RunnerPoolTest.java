@@ -31,6 +31,11 @@ class RunnerPoolTest {
     }
 
     @Override
+    public void yieldProcessor() {
+      yields++;
+    }
+
+    @Override
     public void stop() {
       stops++;
     }
@@ -70,6 +75,7 @@ class RunnerPoolTest {
   private final List<Runnable> polls = new ArrayList<>();
   private int wakes;
   private int stops;
+  private int yields;
   private boolean hasThreads = true;
   private final RunnerPool pool =
       new RunnerPool(Environment.system(), number -> new Worker(), 1, () -> {});
@@ -91,6 +97,20 @@ class RunnerPoolTest {
     runners.get(2).wake();
     polls.get(0).run();
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
+  }
+
+  /** Beside a busy program, a yield could delay the request of a single group by milliseconds. */
+  @Test
+  void yieldsOnlyBeforeARoundWithManyRunners() {
+    pool.start(1);
+    for (int count = 1; count <= 4; count++) {
+      assertThat(yields).isZero();
+      for (int i = 0; i < count; i++) {
+        new PooledRunner(pool, 0).start(() -> {});
+      }
+      polls.get(0).run();
+    }
+    assertThat(yields).isOne();
   }
 
   /** Polls runners that are always due. Those with a capital letter take 8 ms, but Z a minute. */
