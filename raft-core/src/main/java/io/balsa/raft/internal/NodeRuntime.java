@@ -198,6 +198,7 @@ public final class NodeRuntime {
         budget,
         limits.commandBytes(),
         measurements::refused,
+        measurements::failedInClient,
         loop::failWith);
   }
 

@@ -75,12 +75,13 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     }
     context.readTokenIndex().accumulate(appliedIndex);
     release();
-    context.measurements().queryReturned();
+
     if (mustWait(result)) {
       future.waitForState();
       return false;
     }
     if (!future.waitsForState()) {
+      context.measurements().queryReturned();
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
     future.succeed(result);

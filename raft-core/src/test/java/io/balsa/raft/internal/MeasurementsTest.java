@@ -63,17 +63,19 @@ class MeasurementsTest {
                 + " state machine 28 ms");
   }
 
-  /** The timeout of the node may be longer than that of its clients. */
   @Test
-  void readsThatKeepTakingLongerThanTheTimeoutOfAClientAreAProblem() {
-    for (long duration : new long[] {9_000, 11_000}) {
+  void onlyFrequentFailuresOfClientsAreAProblem() {
+    for (long pause : new long[] {30_000, 15_000}) {
       assertThat(measurements.problem()).isEmpty();
-      for (int i = 0; i < 7; i++) {
-        millis += 1000;
-        measurements.completedRead(measurements.read, (millis - duration) * 1_000_000, 17);
+      for (int i = 0; i < 3; i++) {
+        millis += pause;
+        measurements.failedInClient("ann reports a timeout");
+        measurements.completedRead(measurements.read, millis * 1_000_000, 17);
       }
     }
-    assertThat(measurements.problem()).contains("reads take longer");
+    assertThat(measurements.problem()).contains("ann reports a timeout");
+    millis += 30_000;
+    assertThat(measurements.problem()).isEmpty();
   }
 
   /** The command is durable on a quorum without this node. */

@@ -508,4 +508,17 @@ class RestingGroupTest {
       turns.runUntil(node::isResting);
     }
   }
+
+  @Test
+  void namesTheProblemThatAClientKeepsReporting() {
+    for (int i = 0; i < 3; i++) {
+      assertThat(node.status().health().problem()).isEmpty();
+      response(ClientResponse.Status.class, new ClientRequest.Status("a request had no result"));
+      runFor(10);
+    }
+    assertThat(node.status().health().problem()).contains("reports that a request had no result");
+    assertThat(node.events()).filteredOn(event -> event.text().contains("reports that")).hasSize(1);
+    runFor(20);
+    assertThat(node.status().health().problem()).isEmpty();
+  }
 }

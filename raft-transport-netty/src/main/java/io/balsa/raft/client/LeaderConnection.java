@@ -4,7 +4,9 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -93,6 +95,9 @@ final class LeaderConnection {
   private long maxSilence;
   private long lastMessageId;
 
+  /** The problem that the next probe reports, by the address of the node. */
+  private final Map<String, String> problems = new HashMap<>();
+
   /** The message id of the probe without a response, or 0. */
   private long probeId;
 
@@ -163,7 +168,16 @@ final class LeaderConnection {
       probeId = nextMessageId();
       probedAt = nanoTime.getAsLong();
       dataAt = probedAt;
-      connector.send(probeId, new ClientRequest.Status());
+      String problem = problems.remove(address);
+      connector.send(probeId, new ClientRequest.Status(problem == null ? "" : problem));
+    }
+  }
+
+  /** Tells the present or latest node why it has not served this client, which it may not know. */
+  void report(String problem) {
+    problems.put(address, problem);
+    if (isReady()) {
+      probe();
     }
   }
 

@@ -227,10 +227,15 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
   void onLeaderLost() {
     if (requests.connectionClosed() >= LOST_CONNECTIONS) {
-      unreported =
+      report(
           "a request has lost %d connections in a row before its response: %s"
-              .formatted(LOST_CONNECTIONS, leader.lastError());
+              .formatted(LOST_CONNECTIONS, leader.lastError()));
     }
+  }
+
+  private void report(String problem) {
+    unreported = problem;
+    leader.report(problem);
   }
 
   /** Returns whether the client waits for a response, other than the response to a probe. */
@@ -344,15 +349,16 @@ final class RequestDispatcher implements ResponseReceiver {
             : leader.isReady() && !wasInFlight && !leader.isWritable()
                 ? "the connection to the leader is congested"
                 : leader.lastError();
-    if (leader.isReady() && !request.waits()) {
-      unreported = "a request had no result within its timeout: " + reason;
-    }
+
     fail(
         request,
         request.isMaybeExecuted()
             ? new OutcomeUnknownException("no response within the time limit: " + reason)
             : new NotExecutedException(
                 "the request was not executed within the time limit: " + reason));
+    if (leader.isReady() && !request.waits()) {
+      report("a request had no result within its timeout: " + reason);
+    }
   }
 
   private void complete(PendingRequest request, ClientResponse response) {

@@ -311,6 +311,40 @@ class RequestDispatcherTest {
   }
 
   @Test
+  void reportsATimeoutToTheNodeOnce() {
+    read(Duration.ofMillis(100));
+    connect("a");
+    connector.sent.clear();
+    advance(Duration.ofMillis(100));
+    assertThat(problemOfProbe()).contains("no result within its timeout");
+    respond(status("a", "a"));
+    client.status();
+    assertThat(problemOfProbe()).isEmpty();
+  }
+
+  @Test
+  void reportsLostConnectionsOnlyToTheirNode() {
+    readWhen();
+    List<String> informed = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      String node = connector.last().substring(0, 1);
+      connector.client.onConnected(null);
+      if (!problemOfProbe().isEmpty()) {
+        informed.add(node);
+      }
+      respond(status(node, node.equals("a") ? "a" : null));
+      connector.sent.clear();
+      connector.client.onDisconnected("connection reset");
+      advance(Duration.ofSeconds(1));
+    }
+    assertThat(informed).containsOnly("a");
+  }
+
+  private String problemOfProbe() {
+    return ((ClientRequest.Status) connector.sent.element().request()).problem();
+  }
+
+  @Test
   void logsNothingIfResponsesArriveBetweenLostConnections() {
     readWhen();
     for (int i = 0; i < 4; i++) {

@@ -164,7 +164,8 @@ final class SharedLink implements Transport.Link {
   @Override
   public String warning() {
     String ofHost = host.warning;
-    return ofHost.isEmpty() ? clients.warning() : ofHost;
+    String own = clients.warning();
+    return ofHost.isEmpty() ? own : own.isEmpty() ? ofHost : ofHost + "; " + own;
   }
 
   @Override

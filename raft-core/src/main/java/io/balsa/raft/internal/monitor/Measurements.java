@@ -31,10 +31,6 @@ public final class Measurements {
   /** The default timeout of callers, in election timeouts or seconds, whichever is longer. */
   private static final int LATE = 10;
 
-  private static final String LATE_READS =
-      "reads take longer than the default timeout of a client. Check whether queries take too long,"
-          + " or are too many";
-
   private static final String LATE_COMMANDS =
       "commands take so long that clients can lose their sessions and locks. The log names the slow"
           + " part";
@@ -80,6 +76,9 @@ public final class Measurements {
   /** Ends with each result of a query, because a runtime exception can be a normal result. */
   private final FailureSeries queryFailures;
 
+  /** Separate, so that the reports of clients do not hide a cause that this node knows. */
+  private final FailureSeries clientFailures;
+
   private final LongSupplier nanoTime;
   private final long slowNanos;
   private final long lateNanos;
@@ -116,6 +115,7 @@ public final class Measurements {
     failures = new FailureSeries(nanoTime, electionTimeout);
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
     queryFailures = new FailureSeries(nanoTime, electionTimeout);
+    clientFailures = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
     long timeout = electionTimeout.toNanos();
     lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
@@ -171,6 +171,13 @@ public final class Measurements {
     add(failures, reason);
   }
 
+  /** A client has had no result, although this node may have sent one. Thread-safe. */
+  public void failedInClient(String report) {
+    clientFailures.add(
+        report + ". Check the log of this node, the network and the timeout of the client");
+    clientFailures.addSuccess(); // clients do not report their successes
+  }
+
   /** The state machine has reported a problem. */
   public void reported(String problem) {
     if (!problem().isEmpty() && !withoutNumbers(problem).equals(withoutNumbers(reported))) {
@@ -214,6 +221,7 @@ public final class Measurements {
     String problem = failures.problem();
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
+    problem = problem.isEmpty() ? clientFailures.problem() : problem;
     return problem.isEmpty() && !reported.isEmpty() && now() - reportedAt < lateNanos
         ? reported
         : problem;
@@ -222,6 +230,8 @@ public final class Measurements {
   void forgetFailures() {
     failures.end();
     codecFailures.end();
+    queryFailures.end();
+    clientFailures.end();
   }
 
   public void storageFailed() {
@@ -276,11 +286,7 @@ public final class Measurements {
 
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
-    if (total > lateNanos) { // a client does not tell the node when it gives up
-      failures.add(LATE_READS);
-    } else {
-      failures.addSuccess();
-    }
+    failures.addSuccess();
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));

@@ -60,8 +60,10 @@ class BlockedAuthorizerTest {
       assertThat(TestNode.round(n1.inbox.next().packet())).isEqualTo(1);
       TestNode.connect(n1, n2, n3);
       assertThat(n1.inbox.losses).isEmpty();
+      TestNode.until(() -> !n1.link.warning().isEmpty());
       release.countDown();
       assertThat(slow.get(39).answer().refusal()).isEqualTo(Refusal.NONE);
+      assertThat(n1.link.warning()).as("between two slow calls").contains("Authorizer");
     } finally {
       slow.forEach(RawConnection::close);
     }

@@ -77,17 +77,9 @@ public final class Wire {
     if (failure instanceof SSLException) { // the JDK cannot read the alert that cancels a handshake
       return rootOf(failure).startsWith("Insufficient buffer remaining for AEAD");
     }
-    return failure instanceof IOException
-        && !(failure instanceof MalformedFrameException)
-        && !isShortage(failure);
-  }
-
-  /**
-   * Returns whether the kernel had no memory for a socket. Java has no exception class for that.
-   */
-  public static boolean isShortage(Throwable failure) {
-    String message = rootOf(failure);
-    return message.contains("No buffer space") || message.contains("Cannot allocate memory");
+    // This text comes from the JDK. Those of the operating system depend on the locale.
+    return failure instanceof ClosedChannelException
+        || failure instanceof IOException && rootOf(failure).startsWith("Connection reset");
   }
 
   /** Returns the most specific message: that of a certificate error, or of the innermost cause. */

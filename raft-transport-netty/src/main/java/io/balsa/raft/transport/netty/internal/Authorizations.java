@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Authorizations {
   static final Duration VALIDITY = Duration.ofSeconds(1);
-  private static final Duration SLOW = Duration.ofSeconds(2);
 
   /** The duration of the warning after a late call. Clients pause between their attempts. */
   private static final Duration MEMORY = Duration.ofSeconds(15);
@@ -109,13 +108,13 @@ final class Authorizations {
             null);
     calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
     reactor.schedule(() -> refuse(q, decision, call), limit);
-    reactor.schedule(() -> countIfSlow(decision), SLOW);
+    reactor.schedule(() -> countIfSlow(decision), VALIDITY);
     return decision;
   }
 
   private void countIfSlow(CompletableFuture<Boolean> decision) {
     if (!decision.isDone()) {
-      decision.thenRun(slowCalls::decrementAndGet);
+      decision.thenRun(this::onLate).thenRun(slowCalls::decrementAndGet);
       slowCalls.incrementAndGet();
       log.warn("{}", warning());
     }
@@ -132,19 +131,17 @@ final class Authorizations {
     }
   }
 
-  /** A handshake was refused, because it had no decision in time. */
+  /** A decision was late for a handshake, or took longer than it is valid. */
   void onLate() {
     lateAt = System.nanoTime();
   }
 
   /** Returns a warning while a call is slow and after a late one, or an empty string. */
   String warning() {
-    if (slowCalls.get() > 0) {
-      return "the Authorizer has not returned for 2 s, so this node refuses some clients or peers";
-    }
+
     Long late = lateAt;
-    return late != null && System.nanoTime() - late < MEMORY.toNanos()
-        ? "the Authorizer has not returned in time, so this node refuses new clients or peers"
+    return slowCalls.get() > 0 || late != null && System.nanoTime() - late < MEMORY.toNanos()
+        ? "the Authorizer has not returned in time, so this node delays or refuses clients or peers"
         : "";
   }
 

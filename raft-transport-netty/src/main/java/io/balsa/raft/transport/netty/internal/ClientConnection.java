@@ -9,6 +9,7 @@ import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.MalformedFrameException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
+import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -206,16 +207,21 @@ final class ClientConnection extends AcceptedConnection {
 
   /** Returns false and closes the connection if Netty has no memory for the chunk, for example. */
   private boolean writeChunk(ByteBuf chunk, long freedBytes) {
-    Throwable failure = channel.write(chunk).addListener(sent -> onSent(freedBytes)).cause();
+    Throwable failure =
+        channel.write(chunk).addListener(sent -> onSent(freedBytes, sent.cause())).cause();
     if (failure != null) {
       fail(failure);
     }
     return failure == null;
   }
 
-  private void onSent(long bytes) {
+  private void onSent(long bytes, Throwable failure) {
     receiving |= !channel.config().isAutoRead();
     memory.add(-bytes);
+    if (failure != null && !Wire.isDisconnect(failure)) { // no warning: the client may have ended
+      link.rateLimitedLog()
+          .info("could not send a response to {}: {}", name(), Wire.describe(failure));
+    }
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.transport.netty.codec.TransportLimits;
-import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -70,7 +69,8 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
     reactor.endIfFatal(failure);
-    String problem = "cannot accept connections: " + Wire.describe(failure);
+    // No new class is used here, because its file would need a descriptor.
+    String problem = "cannot accept connections: " + failure;
     groups.acceptFailure = problem;
     groups.rateLimitedLog().warn("{}; trying again in a second", problem);
   }

@@ -173,10 +173,10 @@ final class InboundHandshake extends FrameHandler {
 
   /** A new socket accepts the short response at once, unless the kernel has no memory. */
   private void warnIfUnsent(ChannelFuture response) {
-    boolean waits = !response.isDone();
+
     response.addListener(
         sent -> {
-          if (!sent.isSuccess() && (waits || Wire.isShortage(sent.cause()))) {
+          if (!sent.isSuccess()) {
             warn("the operating system has not sent the response. Check its memory for sockets");
           }
         });

@@ -46,6 +46,7 @@ public final class RateLimitedLog {
     this.nanoTime = nanoTime;
     this.prefix = subject + ": ";
     periodStart = nanoTime.getAsLong();
+    isDue("", periodStart); // loads a class while the process has file descriptors
   }
 
   public void warn(String format, Object... arguments) {

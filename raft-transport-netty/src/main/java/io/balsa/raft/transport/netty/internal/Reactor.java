@@ -20,8 +20,10 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -151,6 +153,22 @@ public final class Reactor extends TransportThread {
 
   /** Stays open after an error, such as a lack of memory. By default, Netty closes the port. */
   private static final class Listener extends NioServerSocketChannel {
+    /** Netty would only log an error after the accept. */
+    @Override
+    protected int doReadMessages(List<Object> accepted) throws IOException {
+      SocketChannel socket = javaChannel().accept();
+      if (socket == null) {
+        return 0;
+      }
+      try {
+        accepted.add(new NioSocketChannel(this, socket));
+        return 1;
+      } catch (RuntimeException | Error e) {
+        socket.close();
+        throw e;
+      }
+    }
+
     @Override
     protected boolean closeOnReadError(Throwable failure) {
       return !isActive();

@@ -217,7 +217,7 @@ class ConnectionLimiterTest {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       if (error.equals("ENOMEM")) {
         ReferenceCountUtil.release(message);
-        ctx.fireExceptionCaught(new IOException("Cannot allocate memory"));
+        ctx.fireExceptionCaught(new IOException("a translated text about memory"));
       } else {
         ctx.fireChannelRead(message);
       }
@@ -227,7 +227,7 @@ class ConnectionLimiterTest {
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
       if (error.equals("ENOBUFS")) {
         ReferenceCountUtil.release(message);
-        promise.setFailure(new IOException("No buffer space available"));
+        promise.setFailure(new IOException("a translated text"));
       } else {
         ctx.write(message, promise);
       }
@@ -298,7 +298,7 @@ class ConnectionLimiterTest {
           new GroupLink(
               TestNode.GROUP, identity, "127.0.0.1:1", true, inbox, port.groups, port.reactor);
       port.limiter.exceptionCaught(null, new IOException("Too many open files"));
-      assertThat(link.warning()).isEqualTo("cannot accept connections: Too many open files");
+      assertThat(link.warning()).contains("cannot accept connections", "Too many open files");
       try (Socket next = new Socket(port.address.getAddress(), port.address.getPort())) {
         TestNode.until(() -> link.warning().isEmpty());
         assertThat(next.isConnected()).isTrue();
