@@ -14,6 +14,7 @@ import io.balsa.raft.model.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -234,5 +235,28 @@ class MeasurementsTest {
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);
     assertThat(texts()).containsExactly("a request failed: overloaded");
+  }
+
+  /** Callers can give up without a sign, for example with a timeout of a dependent future. */
+  @Test
+  void slowRequestsAreAProblemUntilOneOfTheirKindIsFast() {
+    LongConsumer read =
+        time -> measurements.completedRead(measurements.read, (millis - time) * 1_000_000, 17);
+    LongConsumer forwarded =
+        time -> measurements.executedBy(new NodeId("n2"), (millis - time) * 1_000_000, 17);
+    Proposal command = commit(0, 0, 0);
+    LongConsumer own =
+        time -> measurements.executed(true, (millis - time) * 1_000_000, command.times, 17);
+    for (LongConsumer request : List.of(read, forwarded, own)) {
+      for (int i = 0; i < 11; i++) {
+        assertThat(measurements.problem()).isEmpty();
+        millis += 1000;
+        request.accept(600);
+        (request == read ? own : read).accept(1);
+      }
+      assertThat(measurements.problem()).startsWith(request == read ? "all reads" : "all commands");
+      request.accept(400);
+      assertThat(measurements.problem()).isEmpty();
+    }
   }
 }

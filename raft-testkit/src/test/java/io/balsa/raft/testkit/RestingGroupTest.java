@@ -517,7 +517,10 @@ class RestingGroupTest {
       runFor(10);
     }
     assertThat(node.status().health().problem()).contains("reports that a request had no result");
-    assertThat(node.events()).filteredOn(event -> event.text().contains("reports that")).hasSize(1);
+    assertThat(node.events())
+        .filteredOn(event -> event.text().contains("reports that"))
+        .as("the first report, and the series")
+        .hasSize(2);
     runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
   }

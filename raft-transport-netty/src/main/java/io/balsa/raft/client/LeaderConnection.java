@@ -175,9 +175,12 @@ final class LeaderConnection {
 
   /** Tells the present or latest node why it has not served this client, which it may not know. */
   void report(String problem) {
-    problems.put(address, problem);
-    if (isReady()) {
+    boolean isFirst = problems.put(address, problem) == null;
+    if (isReady() && probeId == 0) {
       probe();
+    } else if (isReady() && isFirst) {
+      // The client may close before the next probe, because the response to this one is stuck, too.
+      connector.send(nextMessageId(), new ClientRequest.Status(problem));
     }
   }
 

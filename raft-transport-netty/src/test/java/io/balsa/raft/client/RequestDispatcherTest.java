@@ -323,6 +323,19 @@ class RequestDispatcherTest {
   }
 
   @Test
+  void reportDoesNotWaitForTheResponseToAProbe() {
+    for (int i = 0; i < 10; i++) {
+      read(Duration.ofMillis(600));
+    }
+    connect("a");
+    advance(Duration.ofMillis(300));
+    connector.sent.clear();
+    advance(Duration.ofMillis(300));
+    assertThat(connector.sent).hasSize(1);
+    assertThat(problemOfProbe()).contains("no result within its timeout");
+  }
+
+  @Test
   void reportsLostConnectionsOnlyToTheirNode() {
     readWhen();
     List<String> informed = new ArrayList<>();

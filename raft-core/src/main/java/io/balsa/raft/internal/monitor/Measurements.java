@@ -35,6 +35,13 @@ public final class Measurements {
       "commands take so long that clients can lose their sessions and locks. The log names the slow"
           + " part";
 
+  private static final String SLOW_COMMANDS =
+      "all commands of this node are slow, so callers may give up. The log names the slow part";
+
+  private static final String SLOW_READS =
+      "all reads of this node are slow, so callers may give up. Check whether queries take too long,"
+          + " or are too many";
+
   private static final String TIMEOUTS =
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
@@ -79,6 +86,11 @@ public final class Measurements {
   /** Separate, so that the reports of clients do not hide a cause that this node knows. */
   private final FailureSeries clientFailures;
 
+  /** Each fast request ends its series. The node cannot see all ways in which callers give up. */
+  private final FailureSeries slowReads;
+
+  private final FailureSeries slowCommands;
+
   private final LongSupplier nanoTime;
   private final long slowNanos;
   private final long lateNanos;
@@ -116,6 +128,8 @@ public final class Measurements {
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
     queryFailures = new FailureSeries(nanoTime, electionTimeout);
     clientFailures = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
+    slowReads = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
+    slowCommands = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
     long timeout = electionTimeout.toNanos();
     lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
@@ -173,7 +187,8 @@ public final class Measurements {
 
   /** A client has had no result, although this node may have sent one. Thread-safe. */
   public void failedInClient(String report) {
-    clientFailures.add(
+    add(
+        clientFailures,
         report + ". Check the log of this node, the network and the timeout of the client");
     clientFailures.addSuccess(); // clients do not report their successes
   }
@@ -222,9 +237,14 @@ public final class Measurements {
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
     problem = problem.isEmpty() ? clientFailures.problem() : problem;
-    return problem.isEmpty() && !reported.isEmpty() && now() - reportedAt < lateNanos
-        ? reported
-        : problem;
+    if (!problem.isEmpty()) {
+      return problem;
+    } else if (!reported.isEmpty() && now() - reportedAt < lateNanos) {
+      return reported;
+    }
+    return !slowCommands.problem().isEmpty()
+        ? SLOW_COMMANDS
+        : !slowReads.problem().isEmpty() ? SLOW_READS : "";
   }
 
   void forgetFailures() {
@@ -232,6 +252,8 @@ public final class Measurements {
     codecFailures.end();
     queryFailures.end();
     clientFailures.end();
+    slowReads.end();
+    slowCommands.end();
   }
 
   public void storageFailed() {
@@ -251,6 +273,7 @@ public final class Measurements {
     } else {
       failures.addSuccess();
     }
+    checkSpeed(slowCommands, total);
     if (isOwn) {
       commit.record(total);
     }
@@ -274,6 +297,7 @@ public final class Measurements {
   public void executedBy(NodeId leader, long startedAt, long index) {
     long total = now() - startedAt;
     failures.addSuccess();
+    checkSpeed(slowCommands, total);
     forwarded.record(total);
     if (total > slowNanos) {
       reportSlow(
@@ -287,9 +311,19 @@ public final class Measurements {
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
     failures.addSuccess();
+    checkSpeed(slowReads, total);
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
+    }
+  }
+
+  private void checkSpeed(FailureSeries series, long nanos) {
+    if (nanos > lateNanos / (2 * LATE)) { // half an election timeout, and at least half a second
+      series.add("");
+      series.addSuccess(); // rare slow requests are no series
+    } else {
+      series.end();
     }
   }
 
