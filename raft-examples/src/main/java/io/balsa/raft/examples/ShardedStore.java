@@ -7,6 +7,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +123,7 @@ public final class ShardedStore implements AutoCloseable {
   /**
    * Runs the demonstration.
    *
-   * @param args none
+   * @param args {@code --stay} keeps the hosts running until Ctrl-C
    * @throws IOException if the disk or the network fails
    */
   public static void main(String[] args) throws IOException {
@@ -146,13 +147,26 @@ public final class ShardedStore implements AutoCloseable {
         write(client, "second");
         check(client, "second");
       }
-    } finally {
-      ClusterDirectory.delete(directory);
+      if (List.of(args).contains("--stay")) {
+        store.start("h1");
+        System.out.println(
+            "started h1 again. Ctrl-C stops the hosts. After `mvn -q -DskipTests install`, try:");
+        System.out.println(
+            "java -jar raft-tools/raft-cli/target/balsa.jar status --nodes "
+                + String.join(",", addresses));
+        Runtime.getRuntime().addShutdownHook(new Thread(store::close, "close"));
+        new CompletableFuture<Void>().join();
+      }
     }
   }
 
   @Override
   public void close() {
     hosts.values().forEach(RaftHost::close);
+    try {
+      ClusterDirectory.delete(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }
