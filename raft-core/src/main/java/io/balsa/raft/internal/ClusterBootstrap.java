@@ -93,8 +93,7 @@ final class ClusterBootstrap {
           + existing.iterator().next()
           + ". In a new cluster, that takes a moment. In an old cluster, the other members add this"
           + " node again while a majority of them runs; a node that was never a member needs"
-          + " `balsa members add`. To start a new cluster without the old data, delete the data of all"
-          + " members";
+          + " `balsa members add`. Only if no member has data, they start a new cluster";
     }
     List<NodeId> missing = new ArrayList<>();
     members.members().forEach(m -> missing.add(m.id()));

@@ -23,7 +23,10 @@ class ClusterBootstrapTest {
   void conditionStaysTheSameWhileMembersRefuseTheNode() {
     bootstrap.onPeerIdentified(new NodeId("n2"), new UUID(2, 2), true);
     String condition = bootstrap.waitingFor();
-    assertThat(condition).contains("n2").contains("delete the data of all members");
+    assertThat(condition)
+        .as("a normal first start also logs this")
+        .contains("n2", "In a new cluster, that takes a moment")
+        .doesNotContain("replaced", "delete");
     bootstrap.onPeerIdentified(new NodeId("n3"), new UUID(3, 3), true);
     assertThat(bootstrap.waitingFor()).isEqualTo(condition);
   }

@@ -9,10 +9,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -53,9 +55,13 @@ class BalsaTest {
 
   /** Repeats a command that only reads, until it has this exit code. */
   private static Result await(int exitCode, String... args) {
+    return await(result -> result.exitCode == exitCode, args);
+  }
+
+  private static Result await(Predicate<Result> isExpected, String... args) {
     long end = System.nanoTime() + LIMIT;
     Result result = balsa(args);
-    while (result.exitCode != exitCode) {
+    while (!isExpected.test(result)) {
       assertThat(System.nanoTime()).as("%s", result).isLessThan(end);
       LockSupport.parkNanos(20_000_000);
       result = balsa(args);
@@ -130,6 +136,31 @@ class BalsaTest {
   }
 
   @Test
+  void namesANodeWhoseDigestDiffers(@TempDir Path other) throws IOException {
+    try (LocalCluster second = new LocalCluster(other)) {
+      second.node("n3").ready().join();
+      second.stop("n3");
+      second.start(
+          "n3",
+          new LocalCluster.Register() {
+            @Override
+            public long digest() {
+              return 1;
+            }
+          });
+      second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).proposeOnce(new byte[1]).join();
+      String nodes = second.address("n1");
+      Result status = await(result -> result.out.contains("digest()"), "status", "--nodes", nodes);
+      assertThat(status.exitCode).isEqualTo(ExitCode.NO);
+      assertThat(status.out).containsPattern("n3.*empty directory");
+      Result stop =
+          await(result -> result.out.contains("diverged"), "can-stop", "n2", "--nodes", nodes);
+      assertThat(stop.exitCode).isEqualTo(ExitCode.NO);
+      assertThat(stop.out).contains("n3");
+    }
+  }
+
+  @Test
   void takesSnapshots() {
     Result snapshot = await(ExitCode.OK, "snapshot");
     assertThat(snapshot.out.lines()).hasSize(3).allMatch(line -> line.contains("up to index"));
@@ -149,6 +180,9 @@ class BalsaTest {
     Result unknown = balsa("members", "remove", "n9");
     assertThat(unknown.exitCode).isEqualTo(ExitCode.USAGE);
     assertThat(unknown.err).contains("n9");
+    Result incomplete = balsa("members", "add", "n9");
+    assertThat(incomplete.exitCode).isEqualTo(ExitCode.USAGE);
+    assertThat(incomplete.err).contains("n9", "id=host:port");
     Result successor = balsa("leader", "transfer", "n9");
     assertThat(successor.exitCode).isEqualTo(ExitCode.USAGE);
     assertThat(successor.err).contains("n9");

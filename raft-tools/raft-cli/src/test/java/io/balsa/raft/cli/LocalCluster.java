@@ -104,8 +104,12 @@ final class LocalCluster implements AutoCloseable {
   }
 
   void start(String id) throws IOException {
+    start(id, new Register());
+  }
+
+  void start(String id, Register state) throws IOException {
     RaftNode.Builder<Register> node =
-        RaftNode.builder(id, new Register())
+        RaftNode.builder(id, state)
             .storage(FileStorage.open(directory.resolve(id)))
             .transport(NettyTransport.insecure(address(id)))
             .electionTimeout(Duration.ofMillis(500));

@@ -144,7 +144,8 @@ class IdentityTest {
               n2.link.unreachablePeers().stream()
                   .anyMatch(
                       peer ->
-                          peer.reason().contains("node n1 has [" + two + ", n3=host:3]")
+                          peer.reason().contains("must all be started with the same list")
+                              && peer.reason().contains("node n1 has [" + two + ", n3=host:3]")
                               && peer.reason().contains("node n2 has [" + two + "]")));
     }
   }

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +61,16 @@ class TlsSettingsTest {
       Files.writeString(empty.file(name), "");
       assertRefused(empty, empty.file(name) + " contains no");
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void tr09_namesAMissingPermission() throws IOException {
+    KeyDirectory keys = good();
+    Path key = keys.file("own.key");
+    Files.delete(key);
+    Files.createSymbolicLink(key, Path.of("/proc/sys/vm/drop_caches")); // not even root may read it
+    assertRefused(keys, "no permission to read", key + ". Check its owner");
   }
 
   @Test
