@@ -63,6 +63,8 @@ class BlockedAuthorizerTest {
       TestNode.until(() -> !n1.link.warning().isEmpty());
       release.countDown();
       assertThat(slow.get(39).answer().refusal()).isEqualTo(Refusal.NONE);
+      n2.link.send(n1.id(), TestNode.heartbeat(2));
+      n1.inbox.next(); // the transport has finished with the decision
       assertThat(n1.link.warning()).as("between two slow calls").contains("Authorizer");
     } finally {
       slow.forEach(RawConnection::close);
