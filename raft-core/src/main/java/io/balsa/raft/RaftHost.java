@@ -195,7 +195,9 @@ public final class RaftHost implements AutoCloseable {
     environment.await(
         CompletableFuture.allOf(drained.toArray(new CompletableFuture<?>[0])), electionTimeout);
     drained.forEach(future -> future.complete(null)); // the groups have waited enough
-    nodes.values().forEach(RaftNode::close);
+    List<RaftNode<?>> open = List.copyOf(nodes.values());
+    open.forEach(RaftNode::endLoop); // so that no group waits for the listeners of another
+    open.forEach(RaftNode::close);
     link.close();
     environment.close();
     close(transport);

@@ -612,6 +612,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     return runtime.drain();
   }
 
+  void endLoop() {
+    runtime.endLoop();
+  }
+
   /**
    * Shuts this node down. The node refuses new requests with a {@link ClosedException}, transfers
    * its leadership, and waits up to an election timeout for the results of pending requests. After

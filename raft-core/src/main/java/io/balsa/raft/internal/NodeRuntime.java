@@ -539,8 +539,7 @@ public final class NodeRuntime {
             settings.environment().await(drain(), settings.electionTimeout());
           }
         });
-    isClosing = true;
-    take(() -> mailbox.put(new LoopEvent.Close()));
+    endLoop();
     mailbox.close();
     take(loopRunner::stop);
     take(loop::poll); // an error may have ended the last poll
@@ -558,6 +557,12 @@ public final class NodeRuntime {
       events.warn(
           Kind.NODE, "an error occurred while the node was closing: " + closeError, closeError);
     }
+  }
+
+  /** Lets the event loop end all requests and notify the listeners. Does not wait for it. */
+  public void endLoop() {
+    isClosing = true;
+    take(() -> mailbox.put(new LoopEvent.Close()));
   }
 
   /** A step of {@link #close}. */

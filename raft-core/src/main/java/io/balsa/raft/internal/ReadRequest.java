@@ -77,6 +77,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     release();
 
     if (mustWait(result)) {
+      if (!future.waitsForState()) {
+        context.measurements().beganToWait(startedAt);
+      }
       future.waitForState();
       return false;
     }

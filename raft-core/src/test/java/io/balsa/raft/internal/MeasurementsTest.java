@@ -143,7 +143,7 @@ class MeasurementsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30000, 60000", "100, 2000"})
+  @CsvSource({"30000, 60000", "1000, 2000"})
   void rareOrShortPausesAreNoProblem(long runMillis, long pauseMillis) {
     for (int i = 0; i < 10; i++) {
       pause(runMillis, pauseMillis);
@@ -258,5 +258,14 @@ class MeasurementsTest {
       request.accept(400);
       assertThat(measurements.problem()).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, true", "1000, false"})
+  void shortPausesAreAProblemIfTheNodeHardlyRuns(long runMillis, boolean isProblem) {
+    for (int i = 0; i < 5; i++) {
+      pause(runMillis, 700);
+    }
+    assertThat(measurements.problem().contains("paused again and again")).isEqualTo(isProblem);
   }
 }

@@ -631,4 +631,15 @@ class MissingResultsTest {
       }
     }
   }
+
+  @Test
+  void namesWaitingQueriesThatBeginLate() {
+    for (int i = 0; i < 16; i++) {
+      hangs = name -> name.endsWith("-apply");
+      leader.withTimeout(Duration.ofMinutes(1)).readWhen("topic", state -> null);
+      runFor(800);
+      resume();
+    }
+    assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
+  }
 }

@@ -363,4 +363,57 @@ class RaftHostTest {
       assertThat(node("h2", i).read(Counter::value).get(1, TimeUnit.MINUTES)).isEqualTo(i + 1100);
     }
   }
+
+  /** More listeners block than the host has threads at first. */
+  @Test
+  void closesAlthoughTheListenersOfAllGroupsBlock() throws Exception {
+    RaftHost host = hosts.get("h1");
+    CountDownLatch leading = new CountDownLatch(GROUPS);
+    CountDownLatch blocked = new CountDownLatch(GROUPS);
+    CountDownLatch released = new CountDownLatch(1);
+    RaftListener listener =
+        new RaftListener() {
+          @Override
+          public void leadershipGained(long term) {
+            leading.countDown();
+          }
+
+          @Override
+          public void leadershipLost(long term) {
+            blocked.countDown();
+            assertThatCode(released::await).doesNotThrowAnyException();
+          }
+        };
+    List<RaftNode<?>> nodes = new ArrayList<>();
+    for (int i = 0; i < GROUPS; i++) {
+      nodes.add(
+          host.group("g" + i, new Counter()).members(members.get(0)).listener(listener).start());
+    }
+    Await.until("all groups lead", () -> leading.getCount() == 0);
+    CompletableFuture<Void> closed =
+        CompletableFuture.runAsync(host::close, task -> new Thread(task).start());
+    try {
+      Await.until("all listeners block", () -> blocked.getCount() == 0);
+      Await.until("the host has no groups", () -> host.groups().isEmpty());
+      assertThat(nodes).noneMatch(node -> node.status().ready().ok());
+    } finally {
+      released.countDown();
+    }
+    closed.get(2, TimeUnit.MINUTES);
+  }
+
+  @Test
+  void groupsFailIfTheServiceClosesTheirTransport() throws IOException {
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    try (RaftHost host =
+        RaftHost.builder("h4")
+            .storage(FileHostStorage.open(dir.resolve("h4")))
+            .transport(transport)
+            .start()) {
+      RaftNode<?> node =
+          host.group("g0", new Counter()).members("h4=" + transport.address()).start();
+      transport.close();
+      awaitProblem(node, "the transport was closed");
+    }
+  }
 }

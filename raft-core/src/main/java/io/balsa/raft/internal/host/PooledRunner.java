@@ -176,8 +176,9 @@ final class PooledRunner implements Runner {
 
   /**
    * Runs the last poll on the thread of the caller, unless a poll is running. The caller may be a
-   * thread of the same pool, and all others may call this method, too. An interrupt of the caller
-   * has no effect on the poll: it would close the log that all groups write.
+   * thread of the same pool, and all others may call this method, too. Due code of the service may
+   * block, so it first waits for a thread of the pool. An interrupt of the caller has no effect on
+   * the poll: it would close the log that all groups write.
    */
   @Override
   public void stop() {
@@ -186,6 +187,12 @@ final class PooledRunner implements Runner {
     }
     pool.periodic.remove(this);
     stopping = true;
+    if (state == State.DUE && pool.runsUserCode() && !pool.lacksThreads()) {
+      pool.awaitEnd(ended, pool.waits());
+      if (state != State.DUE) {
+        return;
+      }
+    }
     if (STATE.compareAndSet(this, State.IDLE, State.RUNNING)
         || STATE.compareAndSet(this, State.DUE, State.RUNNING)) {
       isLast = true;

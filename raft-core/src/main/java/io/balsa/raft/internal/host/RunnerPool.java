@@ -78,7 +78,7 @@ final class RunnerPool {
   private long ticksSinceGrowth;
   private long pollsAtLastTick;
   private int ticksBlocked;
-  private boolean lacksThreads;
+  private volatile boolean lacksThreads;
 
   /**
    * Creates a pool without threads.
@@ -184,9 +184,7 @@ final class RunnerPool {
     }
   }
 
-  /**
-   * Returns whether all threads are blocked, and no other one can start. For the thread that ticks.
-   */
+  /** Returns whether all threads are blocked, and no other one can start. */
   boolean lacksThreads() {
     return lacksThreads;
   }

@@ -94,6 +94,10 @@ public final class Measurements {
   private final LongSupplier nanoTime;
   private final long slowNanos;
   private final long lateNanos;
+
+  /** Half an election timeout, and at least half a second. */
+  private final long noticeableNanos;
+
   private final EventRecorder events;
   private final long pauseNanos;
 
@@ -106,6 +110,9 @@ public final class Measurements {
   private volatile int longPauses;
 
   private volatile long resumedAt;
+
+  /** The end of the latest noticeable pause. Confined to the event loop. */
+  private long runsSince;
 
   /** The latest problem that the state machine has reported, and its time. */
   private volatile String reported = "";
@@ -133,6 +140,7 @@ public final class Measurements {
     long timeout = electionTimeout.toNanos();
     lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
+    noticeableNanos = lateNanos / (2 * LATE);
     this.events = events;
     pauseNanos = PAUSE * timeout;
     nextSlowAt = new AtomicLong(now());
@@ -318,8 +326,13 @@ public final class Measurements {
     }
   }
 
+  /** A query has run for the first time, and now waits for a change. */
+  public void beganToWait(long startedAt) {
+    checkSpeed(slowReads, now() - startedAt);
+  }
+
   private void checkSpeed(FailureSeries series, long nanos) {
-    if (nanos > lateNanos / (2 * LATE)) { // half an election timeout, and at least half a second
+    if (nanos > noticeableNanos) {
       series.add("");
       series.addSuccess(); // rare slow requests are no series
     } else {
@@ -373,7 +386,12 @@ public final class Measurements {
                   + " load of the machine")
               .formatted(millis(nanos)));
     }
-    if (nanos > lateNanos / 5) {
+    if (nanos <= noticeableNanos) {
+      return;
+    }
+    boolean hasHardlyRun = Math.abs(now() - nanos - runsSince) < nanos / 10;
+    runsSince = now();
+    if (nanos > lateNanos / 5 || hasHardlyRun) {
       longPauses = now() - nanos - resumedAt < PAUSE_MEMORY * lateNanos ? longPauses + 1 : 1;
       resumedAt = now();
     }

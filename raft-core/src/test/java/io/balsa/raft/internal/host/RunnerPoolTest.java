@@ -334,4 +334,16 @@ class RunnerPoolTest {
     pair.tick(0);
     assertThat(polls).hasSize(2);
   }
+
+  /** On the thread of the caller, code of the service could block without a time limit. */
+  @Test
+  void stopRunsDueCodeOfTheServiceOnlyIfNoThreadTakesIt() {
+    CountingEnvironment environment = new CountingEnvironment();
+    RunnerPool service = new RunnerPool(environment, number -> new Worker(), 2, () -> {});
+    List<Integer> waitsBeforePoll = new ArrayList<>();
+    PooledRunner runner = new PooledRunner(service, 0);
+    runner.start(() -> waitsBeforePoll.add(environment.waits));
+    runner.stop();
+    assertThat(waitsBeforePoll).containsExactly(1);
+  }
 }

@@ -233,6 +233,6 @@ public final class NettyTransport implements Transport {
 
   private void closeConnections() {
     listener.close();
-    groups.all().forEach(GroupLink::close);
+    groups.all().forEach(GroupLink::onTransportClosed);
   }
 }

@@ -392,6 +392,16 @@ public final class GroupLink implements Transport.Link {
     }
   }
 
+  /** Called when the transport is closed. A node has usually closed its link before. */
+  public void onTransportClosed() {
+    if (!closed) {
+      receiver.stopped(
+          "the transport was closed while this node was running. Give each node or host its own"
+              + " transport, which it closes itself");
+    }
+    close();
+  }
+
   @Override
   public void close(String reason) {
     closed = true;

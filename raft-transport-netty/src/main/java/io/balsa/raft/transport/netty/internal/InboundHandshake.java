@@ -177,7 +177,10 @@ final class InboundHandshake extends FrameHandler {
     response.addListener(
         sent -> {
           if (!sent.isSuccess()) {
-            warn("the operating system has not sent the response. Check its memory for sockets");
+            warn(
+                "could not send the response: "
+                    + Wire.describe(sent.cause())
+                    + ". This node was late, or the operating system has no memory for sockets");
           }
         });
   }
