@@ -51,7 +51,8 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    * if a quorum must confirm the read first, or if the read waits for a change.
    */
   boolean execute(long appliedIndex) {
-    if (future.isDone()) { // its deadline has passed
+    if (future.isDone()) { // its deadline has passed, or its caller has cancelled it
+      measureFirstTurn();
       release();
       return true;
     }
@@ -65,6 +66,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       Throwable e = Throwables.readable(thrown);
       context.readTokenIndex().accumulate(appliedIndex); // the exception can reveal the state
       release();
+      measureFirstTurn();
       future.fail(e);
       reportFault(e);
       return true;
@@ -76,19 +78,25 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     context.readTokenIndex().accumulate(appliedIndex);
     release();
 
+    measureFirstTurn();
     if (mustWait(result)) {
-      if (!future.waitsForState()) {
-        context.measurements().beganToWait(startedAt);
-      }
+
       future.waitForState();
       return false;
     }
+    context.measurements().queryReturned();
     if (!future.waitsForState()) {
-      context.measurements().queryReturned();
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
     future.succeed(result);
     return true;
+  }
+
+  private void measureFirstTurn() {
+    boolean hasTimedOut = future.isDone() && !future.isCancelled(); // counted as a failure
+    if (!future.waitsForState() && !hasTimedOut) {
+      context.measurements().queryEnded(startedAt, future.isCancelled());
+    }
   }
 
   private boolean canComplete(long appliedIndex) {

@@ -75,6 +75,8 @@ class MeasurementsTest {
       }
     }
     assertThat(measurements.problem()).contains("ann reports a timeout");
+    measurements.reported("full");
+    assertThat(measurements.problem()).isEqualTo("full");
     millis += 30_000;
     assertThat(measurements.problem()).isEmpty();
   }
@@ -240,15 +242,14 @@ class MeasurementsTest {
   /** Callers can give up without a sign, for example with a timeout of a dependent future. */
   @Test
   void slowRequestsAreAProblemUntilOneOfTheirKindIsFast() {
-    LongConsumer read =
-        time -> measurements.completedRead(measurements.read, (millis - time) * 1_000_000, 17);
+    LongConsumer read = time -> measurements.queryEnded((millis - time) * 1_000_000, false);
     LongConsumer forwarded =
         time -> measurements.executedBy(new NodeId("n2"), (millis - time) * 1_000_000, 17);
     Proposal command = commit(0, 0, 0);
     LongConsumer own =
         time -> measurements.executed(true, (millis - time) * 1_000_000, command.times, 17);
     for (LongConsumer request : List.of(read, forwarded, own)) {
-      for (int i = 0; i < 11; i++) {
+      for (int i = 0; i < 6; i++) {
         assertThat(measurements.problem()).isEmpty();
         millis += 1000;
         request.accept(600);

@@ -315,6 +315,7 @@ class MissingResultsTest {
     assertThat(leader.status().role()).as("queries would follow a transfer").isEqualTo(Role.LEADER);
     assertThat(leader.events()).filteredOn(e -> e.text().contains("has lagged")).hasSize(1);
     resume();
+    leader.read(state -> 1); // ends the series of slow reads
     runFor(1000);
     assertThat(leader.status().health().problem()).isEmpty();
   }
@@ -641,5 +642,18 @@ class MissingResultsTest {
       resume();
     }
     assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
+  }
+
+  /** Many frameworks cancel a future at its deadline. A caller may also race several nodes. */
+  @Test
+  void namesCancelledReadsOnlyWhileNoReadIsInTime() {
+    for (int i = 0; i < 7; i++) {
+      leader.read(state -> 1).cancel(false);
+      runFor(1000);
+    }
+    assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
+    leader.read(state -> 1);
+    runFor(100);
+    assertThat(leader.status().health().problem()).isEmpty();
   }
 }

@@ -8,7 +8,10 @@ import java.util.function.LongSupplier;
  * between two failures. Thread-safe.
  */
 final class FailureSeries {
-  /** The duration of a series that is a problem, in election timeouts. */
+  /**
+   * The duration of a series that is a problem, in election timeouts or seconds, whichever is
+   * shorter.
+   */
   private static final int LASTING = 5;
 
   /** The smallest number of failures that is a problem. */
@@ -43,7 +46,7 @@ final class FailureSeries {
 
   FailureSeries(LongSupplier nanoTime, Duration electionTimeout) {
     this.nanoTime = nanoTime;
-    lastingNanos = LASTING * electionTimeout.toNanos();
+    lastingNanos = LASTING * Math.min(electionTimeout.toNanos(), Duration.ofSeconds(1).toNanos());
     gapNanos = GAP * Math.max(electionTimeout.toNanos(), Duration.ofSeconds(1).toNanos());
   }
 

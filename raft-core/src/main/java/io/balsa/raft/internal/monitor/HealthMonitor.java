@@ -175,7 +175,7 @@ public final class HealthMonitor {
 
   /** Returns whether {@link #current} lacks a change that needs no event. Thread-safe. */
   public boolean isOutdated() {
-    return measurements.problem().isEmpty() != failureProblem.isEmpty();
+    return !measurements.problem().equals(failureProblem);
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */

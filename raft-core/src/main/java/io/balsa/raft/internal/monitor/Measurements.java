@@ -31,6 +31,9 @@ public final class Measurements {
   /** The default timeout of callers, in election timeouts or seconds, whichever is longer. */
   private static final int LATE = 10;
 
+  /** Replaces the election timeout in series that depend on the timeouts of callers. */
+  private static final Duration CALLER_SCALE = Duration.ofSeconds(2);
+
   private static final String LATE_COMMANDS =
       "commands take so long that clients can lose their sessions and locks. The log names the slow"
           + " part";
@@ -134,9 +137,9 @@ public final class Measurements {
     failures = new FailureSeries(nanoTime, electionTimeout);
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
     queryFailures = new FailureSeries(nanoTime, electionTimeout);
-    clientFailures = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
-    slowReads = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
-    slowCommands = new FailureSeries(nanoTime, electionTimeout.multipliedBy(2));
+    clientFailures = new FailureSeries(nanoTime, CALLER_SCALE);
+    slowReads = new FailureSeries(nanoTime, CALLER_SCALE);
+    slowCommands = new FailureSeries(nanoTime, CALLER_SCALE);
     long timeout = electionTimeout.toNanos();
     lateNanos = LATE * Math.max(timeout, Duration.ofSeconds(1).toNanos());
     slowNanos = timeout / 2;
@@ -244,7 +247,7 @@ public final class Measurements {
     String problem = failures.problem();
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
-    problem = problem.isEmpty() ? clientFailures.problem() : problem;
+
     if (!problem.isEmpty()) {
       return problem;
     } else if (!reported.isEmpty() && now() - reportedAt < lateNanos) {
@@ -252,7 +255,7 @@ public final class Measurements {
     }
     return !slowCommands.problem().isEmpty()
         ? SLOW_COMMANDS
-        : !slowReads.problem().isEmpty() ? SLOW_READS : "";
+        : !slowReads.problem().isEmpty() ? SLOW_READS : clientFailures.problem();
   }
 
   void forgetFailures() {
@@ -319,16 +322,16 @@ public final class Measurements {
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
     failures.addSuccess();
-    checkSpeed(slowReads, total);
+
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
     }
   }
 
-  /** A query has run for the first time, and now waits for a change. */
-  public void beganToWait(long startedAt) {
-    checkSpeed(slowReads, now() - startedAt);
+  /** A query has had its first turn. The turn was too late if the caller has given up. */
+  public void queryEnded(long startedAt, boolean hasGivenUp) {
+    checkSpeed(slowReads, hasGivenUp ? Long.MAX_VALUE : now() - startedAt);
   }
 
   private void checkSpeed(FailureSeries series, long nanos) {
