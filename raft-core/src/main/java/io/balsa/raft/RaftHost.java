@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -145,7 +146,7 @@ public final class RaftHost implements AutoCloseable {
    * @return the nodes by the names of their groups, sorted
    */
   public SortedMap<String, RaftNode<?>> groups() {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+    return copyOf(nodes);
   }
 
   /**
@@ -155,7 +156,14 @@ public final class RaftHost implements AutoCloseable {
    * @return the reasons by the names of the groups, sorted
    */
   public SortedMap<String, String> failedGroups() {
-    return Collections.unmodifiableSortedMap(new TreeMap<>(failures));
+    return copyOf(failures);
+  }
+
+  /** The constructor of {@link TreeMap} fails if a sorted map shrinks during the copy. */
+  private static <V> SortedMap<String, V> copyOf(Map<String, V> changing) {
+    SortedMap<String, V> copy = new TreeMap<>();
+    changing.forEach(copy::put);
+    return Collections.unmodifiableSortedMap(copy);
   }
 
   private List<GroupSummary> summaries() {
