@@ -51,7 +51,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    * if a quorum must confirm the read first, or if the read waits for a change.
    */
   boolean execute(long appliedIndex) {
-    if (future.isDone()) { // its deadline has passed, or its caller has cancelled it
+    if (future.isDone()) { // its deadline has passed, or its caller has given up
       measureFirstTurn();
       release();
       return true;
@@ -93,9 +93,12 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   }
 
   private void measureFirstTurn() {
-    boolean hasTimedOut = future.isDone() && !future.isCancelled(); // counted as a failure
+    boolean isDone = future.isDone();
+    // A timeout counts as a failure instead.
+    boolean hasTimedOut =
+        isDone && (future.hasTimedOutEarly() || future.isExpired(context.measurements().now()));
     if (!future.waitsForState() && !hasTimedOut) {
-      context.measurements().queryEnded(startedAt, future.isCancelled());
+      context.measurements().queryEnded(startedAt, isDone);
     }
   }
 

@@ -51,11 +51,10 @@ class RequestFuture<T> extends ServiceFuture<T> {
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
-    boolean isFirst = super.completeExceptionally(failure);
-    if (isFirst && TIMEOUT.isInstance(failure)) {
-      hasTimedOutEarly = true;
+    if (!isDone() && TIMEOUT.isInstance(failure)) {
+      hasTimedOutEarly = true; // first, because a tick can come during the callbacks
     }
-    return isFirst;
+    return super.completeExceptionally(failure);
   }
 
   boolean hasTimedOutEarly() {

@@ -645,15 +645,27 @@ class MissingResultsTest {
   }
 
   /** Many frameworks cancel a future at its deadline. A caller may also race several nodes. */
-  @Test
-  void namesCancelledReadsOnlyWhileNoReadIsInTime() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void namesAbandonedReadsOnlyWhileNoReadIsInTime(boolean cancels) {
     for (int i = 0; i < 7; i++) {
-      leader.read(state -> 1).cancel(false);
+      CompletableFuture<Integer> read = leader.read(state -> 1);
+      assertThat(cancels ? read.cancel(false) : read.complete(0)).isTrue();
       runFor(1000);
     }
     assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
     leader.read(state -> 1);
     runFor(100);
     assertThat(leader.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void countsATimeoutOfTheCallerAlthoughItsCallbackIsSlow() {
+    for (int i = 0; i < 7; i++) {
+      CompletableFuture<Integer> read = leader.read(state -> 1);
+      read.whenComplete((value, failure) -> runFor(1000));
+      read.completeExceptionally(new TimeoutException());
+    }
+    assertThat(leader.status().health().problem()).contains("they reach their timeout");
   }
 }

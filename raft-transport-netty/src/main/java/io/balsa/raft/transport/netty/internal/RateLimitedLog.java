@@ -25,8 +25,11 @@ public final class RateLimitedLog {
   private static final long PERIOD = Duration.ofSeconds(10).toNanos();
   private static final long LONGEST_PAUSE = Duration.ofHours(1).toNanos();
 
-  /** The time and the pause after which a text is logged again. */
-  private record Repetition(long due, long pause) {}
+  /**
+   * The time and the pause after which a text is logged again, its last occurrence, and the usual
+   * time between two.
+   */
+  private record Repetition(long due, long pause, long seenAt, long gap) {}
 
   private final BackgroundLogger log;
   private final LongSupplier nanoTime;
@@ -80,10 +83,14 @@ public final class RateLimitedLog {
 
   private boolean isDue(String text, long now) {
     Repetition last = repetitions.remove(text);
-    boolean isDue = last == null || now - last.due >= 0;
-    boolean isNew = last == null || now - last.due > last.pause;
+    long gap = last == null ? 0 : now - last.seenAt;
+    boolean isNew = last == null || gap > PERIOD + 3 * last.gap; // the problem had ended
+    boolean isDue = isNew || now - last.due >= 0;
     long pause = isNew ? PERIOD : Math.min(2 * last.pause, LONGEST_PAUSE);
-    repetitions.put(text, isDue ? new Repetition(now + pause, pause) : last);
+    long usualGap = last == null ? 0 : Math.max(gap, last.gap - last.gap / 8); // outlasts a burst
+    repetitions.put(
+        text,
+        new Repetition(isDue ? now + pause : last.due, isDue ? pause : last.pause, now, usualGap));
     if (repetitions.size() > MAX_TEXTS) {
       repetitions.remove(repetitions.keySet().iterator().next());
     }

@@ -33,4 +33,19 @@ class RateLimitedLogTest {
         .hasSize(10)
         .allMatch(line -> line.startsWith("warn transport localhost:7001: "));
   }
+
+  @Test
+  void logsAProblemThatReturnsAfterARecovery() {
+    for (int second = 0; second < 80; second++) {
+      now += 1_000_000_000L;
+      rateLimitedLog.warn("no descriptors");
+    }
+    assertThat(lines).hasSize(4);
+    for (int burst = 0; burst < 30; burst++) {
+      now += 20_000_000_000L;
+      rateLimitedLog.warn("no descriptors");
+      rateLimitedLog.warn("no descriptors");
+      assertThat(lines).as("at once, and then rarely").hasSizeBetween(5, 11);
+    }
+  }
 }
