@@ -32,6 +32,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * </ul>
  */
 final class Applier {
+  /** Set first after an exception of the state machine, because a better text needs memory. */
+  private static final OutcomeUnknownException FAILED =
+      new OutcomeUnknownException("the state machine has failed; see the status of this node");
+
   private static final RaftException SKIPPED =
       new OutcomeUnknownException(
           "the result of the command is unknown, because this node has installed a snapshot of"
@@ -210,6 +214,7 @@ final class Applier {
     try {
       state.batchApplied(last);
     } catch (Throwable thrown) {
+      failure = FAILED;
       failWith("threw an exception at index " + last, thrown);
       runReads();
     } finally {
@@ -234,6 +239,9 @@ final class Applier {
         restoreFrom(snapshot, image);
       }
     } catch (Throwable e) {
+      if (failure != null && e instanceof Error unreported) {
+        throw unreported; // fails the node
+      }
       loop.put(new LoopEvent.StorageFailed(log, e));
     }
   }
@@ -248,6 +256,7 @@ final class Applier {
     } catch (SuspendedException e) {
       suspendAndReport(e.health());
     } catch (Throwable e) {
+      failure = FAILED;
       failWith("could not restore " + snapshot, e);
     } finally {
       userCode.end();
@@ -321,6 +330,7 @@ final class Applier {
       suspendAndReport(e.health());
       return null;
     } catch (Throwable thrown) {
+      failure = FAILED;
       failWith("threw an exception at index " + entry.index(), thrown);
       return null;
     } finally {

@@ -186,6 +186,7 @@ public final class NodeLoop {
     }
     publish();
     MetaspaceReserve.take();
+    HeapReserve.take();
     failedStatus(new OutOfMemoryError()); // the first call needs memory for classes
   }
 
@@ -482,6 +483,7 @@ public final class NodeLoop {
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       context.sessions().tick();
+      health.repeatFailure(ticks, status.health());
       return;
     }
     if (now >= options.electionTicks()) { // before, the process still loads classes
@@ -716,6 +718,7 @@ public final class NodeLoop {
    */
   void failWith(Throwable thrown) {
     error = error == null ? thrown : error;
+    HeapReserve.releaseAfter(thrown);
     MetaspaceReserve.releaseAfter(thrown);
   }
 
@@ -728,6 +731,7 @@ public final class NodeLoop {
 
   /** Closes the link even if another error follows, because followers at rest wait for that. */
   private void fail(String problem, Throwable cause) {
+    HeapReserve.releaseAfter(cause);
     try {
       endByFailure(problem, cause);
     } finally {

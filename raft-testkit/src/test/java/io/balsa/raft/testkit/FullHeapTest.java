@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -80,6 +81,44 @@ class FullHeapTest {
           ends.tryAcquire(30, TimeUnit.SECONDS)
               && (starts.tryAcquire(30, TimeUnit.SECONDS) || !client.isOpen());
       Runtime.getRuntime().halt(works ? 0 : 1);
+    }
+  }
+
+  @RepeatedTest(3)
+  void nodeSaysThatItsStateHasFilledTheHeap(@TempDir Path directory) throws Exception {
+    runProcess(Growing.class, directory.toString());
+  }
+
+  /** Fills the heap for ever. */
+  static final class Growing extends Counter {
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      while (true) {
+        ballast = new Object[] {ballast, new byte[100]};
+      }
+    }
+
+    public static void main(String[] args) throws Exception {
+      NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+      RaftNode<?> node =
+          RaftNode.builder("n1", new Growing())
+              .members("n1=" + transport.address())
+              .storage(FileStorage.open(Path.of(args[0])))
+              .transport(transport)
+              .start();
+      node.ready().join();
+      CountDownLatch ended = new CountDownLatch(1);
+      Runtime runtime = Runtime.getRuntime();
+      Class.forName("java.lang.Shutdown"); // for the halt without memory
+      node.propose(TestCluster.bytes(1)).whenComplete((result, failure) -> ended.countDown());
+      boolean isNamed = false;
+      try {
+        isNamed =
+            ended.await(30, TimeUnit.SECONDS)
+                && node.status().health().problem().contains("OutOfMemoryError");
+      } finally {
+        runtime.halt(isNamed ? 0 : 1);
+      }
     }
   }
 

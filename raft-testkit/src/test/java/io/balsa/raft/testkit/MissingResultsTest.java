@@ -8,6 +8,7 @@ import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Staleness;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
@@ -667,5 +668,53 @@ class MissingResultsTest {
       read.completeExceptionally(new TimeoutException());
     }
     assertThat(leader.status().health().problem()).contains("they reach their timeout");
+  }
+
+  /** The first line can be lost, for example because the disk of the log file was full. */
+  @Test
+  void failedNodeRepeatsItsReasonRarely() {
+    beforeCommand.put(
+        leader.status().id().value(),
+        count -> {
+          throw new IllegalStateException("disk full");
+        });
+    leader.propose(TestCluster.bytes(1));
+    runFor(15_000);
+    assertThat(leader.events()).noneMatch(event -> event.text().contains("still"));
+    runFor(10_000);
+    assertThat(leader.events()).last().asString().contains("still needs a restart", "disk full");
+  }
+
+  /** The heap can be so full that the report of an error fails, too. */
+  @Test
+  void noQuerySeesTheStateAfterAnErrorThatCannotBeReported() {
+    List<String> seen = new ArrayList<>();
+    Error error =
+        new Error() {
+          @Override
+          public StackTraceElement[] getStackTrace() {
+            throw new OutOfMemoryError("test");
+          }
+
+          @Override
+          public String toString() {
+            throw new OutOfMemoryError("test");
+          }
+        };
+    beforeCommand.put(
+        leader.status().id().value(),
+        count -> {
+          hangs = name -> name.endsWith("-apply"); // this thread is busy
+          leader.staleRead(
+              Staleness.ofAge(Duration.ofHours(1)), state -> seen.add("a part of a command"));
+          runFor(100);
+          throw error;
+        });
+    leader.propose(TestCluster.bytes(1));
+    turns.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);
+    hangs = name -> false;
+    runners.values().forEach(Runner::wake);
+    runFor(100);
+    assertThat(seen).isEmpty();
   }
 }

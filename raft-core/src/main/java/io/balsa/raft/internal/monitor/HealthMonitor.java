@@ -42,6 +42,8 @@ public final class HealthMonitor {
 
   private boolean blocksOften;
   private long ticksWithProblem;
+  private long ticksFailed;
+  private long ticksAtReminder;
 
   /** The owner that gets no more sessions, in a sentence, or an empty string. */
   private String sessionProblem = "";
@@ -150,6 +152,15 @@ public final class HealthMonitor {
               .allMatch(known::contains)) {
         events.warn(Kind.NODE, health.problem());
       }
+    }
+  }
+
+  /** Logs a failure again after growing pauses, because a full disk or heap can lose a log line. */
+  public void repeatFailure(long ticks, NodeStatus.Health health) {
+    ticksFailed += health.state() == NodeStatus.State.FAILED ? ticks : 0;
+    if (ticksFailed >= 2 * ticksAtReminder + MEMORY * blockedTicks) {
+      ticksAtReminder = ticksFailed;
+      events.warn(Kind.NODE, "the node still needs a restart: " + health.problem());
     }
   }
 

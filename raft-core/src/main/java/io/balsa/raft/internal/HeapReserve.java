@@ -1,0 +1,32 @@
+package io.balsa.raft.internal;
+
+/**
+ * Memory for the log line and the status of a node that fails because the heap stays full.
+ * Thread-safe.
+ */
+final class HeapReserve {
+  /** At least one region of the G1 collector, which needs a free region for each new object. */
+  private static final int BYTES =
+      (int) Math.min(32 << 20, Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 1024));
+
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> SHORTAGE = OutOfMemoryError.class;
+
+  private static volatile byte[] reserve;
+
+  private HeapReserve() {}
+
+  /** Takes the reserve, unless the process has it. */
+  static void take() {
+    if (reserve == null) {
+      reserve = new byte[BYTES];
+    }
+  }
+
+  /** Releases the reserve if a node fails for lack of memory. Needs no memory. */
+  static void releaseAfter(Throwable cause) {
+    if (SHORTAGE.isInstance(cause)) {
+      reserve = null;
+    }
+  }
+}
