@@ -26,6 +26,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.EventLoop;
@@ -88,6 +89,7 @@ class TransportThread {
 
   TransportThread(String name, LongSupplier nanoTime) {
     MetaspaceReserve.take();
+    HeapReserve.take();
     this.nanoTime = nanoTime;
     this.clock = new ClockMonitor(nanoTime, System::currentTimeMillis);
     this.problem = "unexpected error in the event loop of " + name;
@@ -147,6 +149,7 @@ class TransportThread {
       BackgroundLogger.retainThread();
       eventLoop.run();
     } catch (Throwable e) {
+      HeapReserve.releaseAfter(e);
       MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
@@ -168,6 +171,7 @@ class TransportThread {
       lastTasks.removeIf(runsToEnd);
       run(lateTasks.size(), nextLate);
     } catch (Throwable e) {
+      HeapReserve.releaseAfter(e);
       MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
@@ -187,6 +191,7 @@ class TransportThread {
     try {
       return task.getAsBoolean();
     } catch (OutOfMemoryError e) {
+      HeapReserve.releaseAfter(e);
       return false;
     } catch (Throwable e) {
       logAndEndIfFatal(e);

@@ -1,10 +1,12 @@
-package io.balsa.raft.internal;
+package io.balsa.raft.spi;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Memory for the log line and the status of a node that fails because the heap stays full.
  * Thread-safe.
  */
-final class HeapReserve {
+public final class HeapReserve {
   /** At least one region of the G1 collector, which needs a free region for each new object. */
   private static final int BYTES =
       (int) Math.min(32 << 20, Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 1024));
@@ -12,19 +14,23 @@ final class HeapReserve {
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> SHORTAGE = OutOfMemoryError.class;
 
-  private static volatile byte[] reserve;
+  private static volatile byte @Nullable [] reserve;
 
   private HeapReserve() {}
 
   /** Takes the reserve, unless the process has it. */
-  static void take() {
+  public static void take() {
     if (reserve == null) {
       reserve = new byte[BYTES];
     }
   }
 
-  /** Releases the reserve if a node fails for lack of memory. Needs no memory. */
-  static void releaseAfter(Throwable cause) {
+  /**
+   * Releases the reserve if a node or transport fails for lack of memory. Needs no memory.
+   *
+   * @param cause the cause of the failure, or null
+   */
+  public static void releaseAfter(@Nullable Throwable cause) {
     if (SHORTAGE.isInstance(cause)) {
       reserve = null;
     }
