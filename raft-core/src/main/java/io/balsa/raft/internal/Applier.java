@@ -320,6 +320,7 @@ final class Applier {
     try {
       return state.apply(entry);
     } catch (UnknownCommandException e) {
+      failure = FAILED;
       String problem =
           ("the state machine does not know the command at index %d (%s): restart this node with a"
                   + " newer version of the service")
@@ -341,6 +342,7 @@ final class Applier {
   /** Applies no more commands. Called on the apply thread, or before it starts. */
   void suspend(NodeStatus.Health health) {
     suspension = health.state();
+    failure = FAILED;
     failure = new OutcomeUnknownException("this node does not apply commands: " + health.problem());
   }
 

@@ -129,6 +129,9 @@ public final class NodeLoop {
   /** An unexpected error, until the node has failed because of it. */
   private volatile Throwable error;
 
+  /** The status if the heap has no room for a new one. Its numbers are those of the start. */
+  private final NodeStatus withoutMemory;
+
   private boolean hasFailedAgain;
 
   private volatile LogStore openStore;
@@ -188,7 +191,7 @@ public final class NodeLoop {
     publish();
     MetaspaceReserve.take();
     HeapReserve.take();
-    failedStatus(new OutOfMemoryError()); // the first call needs memory for classes
+    withoutMemory = failedStatus(new OutOfMemoryError()); // also loads the classes for later calls
   }
 
   /**
@@ -196,6 +199,15 @@ public final class NodeLoop {
    * caller determines the health, because the event loop may be unable to. Thread-safe.
    */
   public NodeStatus status() {
+    try {
+      return checkedStatus();
+    } catch (OutOfMemoryError e) {
+      failWith(e);
+      return withoutMemory;
+    }
+  }
+
+  private NodeStatus checkedStatus() {
     Throwable thrown = error;
     if (thrown != null && status.role() != Role.STOPPED) {
       return failedStatus(thrown);
@@ -490,6 +502,7 @@ public final class NodeLoop {
     if (now >= options.electionTicks()) { // before, the process still loads classes
       measurements.resumed(passed);
     }
+    HeapReserve.take(); // another group or a client may have used it
     clock.tick();
     check(nanoTime, ticks, callbackProblem);
     requests.retry(log);

@@ -77,10 +77,8 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     }
     context.readTokenIndex().accumulate(appliedIndex);
     release();
-
     measureFirstTurn();
     if (mustWait(result)) {
-
       future.waitForState();
       return false;
     }

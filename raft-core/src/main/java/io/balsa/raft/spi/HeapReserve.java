@@ -18,10 +18,11 @@ public final class HeapReserve {
 
   private HeapReserve() {}
 
-  /** Takes the reserve, unless the process has it. */
+  /** Takes the reserve, unless the process has it or less than a quarter of the heap is free. */
   public static void take() {
-    if (reserve == null) {
+    if (reserve == null && hasRoom()) {
       reserve = new byte[BYTES];
+      releaseAfter(null); // the first call needs memory
     }
   }
 
@@ -34,5 +35,10 @@ public final class HeapReserve {
     if (SHORTAGE.isInstance(cause)) {
       reserve = null;
     }
+  }
+
+  private static boolean hasRoom() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.totalMemory() - jvm.freeMemory() < jvm.maxMemory() / 4 * 3;
   }
 }

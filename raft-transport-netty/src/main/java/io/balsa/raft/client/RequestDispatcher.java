@@ -349,7 +349,6 @@ final class RequestDispatcher implements ResponseReceiver {
             : leader.isReady() && !wasInFlight && !leader.isWritable()
                 ? "the connection to the leader is congested"
                 : leader.lastError();
-
     fail(
         request,
         request.isMaybeExecuted()

@@ -247,7 +247,6 @@ public final class Measurements {
     String problem = failures.problem();
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
-
     if (!problem.isEmpty()) {
       return problem;
     } else if (!reported.isEmpty() && now() - reportedAt < lateNanos) {
@@ -322,7 +321,6 @@ public final class Measurements {
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
     failures.addSuccess();
-
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));

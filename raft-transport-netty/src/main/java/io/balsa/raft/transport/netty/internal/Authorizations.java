@@ -138,7 +138,6 @@ final class Authorizations {
 
   /** Returns a warning while a call is slow and after a late one, or an empty string. */
   String warning() {
-
     Long late = lateAt;
     return slowCalls.get() > 0 || late != null && System.nanoTime() - late < MEMORY.toNanos()
         ? "the Authorizer has not returned in time, so this node delays or refuses clients or peers"

@@ -173,7 +173,6 @@ final class InboundHandshake extends FrameHandler {
 
   /** A new socket accepts the short response at once, unless the kernel has no memory. */
   private void warnIfUnsent(ChannelFuture response) {
-
     response.addListener(
         sent -> {
           if (!sent.isSuccess()) {
