@@ -14,6 +14,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
@@ -246,7 +247,21 @@ public final class GroupsBenchmark {
     return LongStream.of(threads.getAllThreadIds()).map(threads::getThreadCpuTime).sum() / 1e9;
   }
 
+  /** Each group of the lost host logs its failure, which would hide the results. */
+  private static void hideExpectedFailures() {
+    System.setErr(
+        new PrintStream(System.err, true) {
+          @Override
+          public void println(String line) {
+            if (!line.contains("the transport was closed while")) {
+              super.println(line);
+            }
+          }
+        });
+  }
+
   private void measureLoss() throws IOException {
+    hideExpectedFailures();
     long lost = leaders()[0];
     long start = System.nanoTime();
     double cpu = cpuSeconds();
