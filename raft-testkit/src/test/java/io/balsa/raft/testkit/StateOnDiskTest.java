@@ -387,7 +387,8 @@ class StateOnDiskTest {
       assertThat(node.status().snapshotIndex()).isZero();
       lazy.writes = true;
       cluster.add("n1", 1);
-      assertThat(snapshot(node)).isEqualTo(lazy.last);
+      // The leader may have appended a checkpoint after the command.
+      assertThat(snapshot(node)).isGreaterThanOrEqualTo(lazy.last);
     }
   }
 
