@@ -618,12 +618,12 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /**
    * Shuts this node down. The node refuses new requests with a {@link ClosedException}, transfers
-   * its leadership, and waits up to an election timeout for the results of pending requests. After
-   * this time, all requests that are still pending fail. If the command of a request may be in the
-   * log, the request fails with an {@link OutcomeUnknownException}. The node also closes its
-   * storage and transport. This method returns within a few seconds. The storage stays open while a
-   * call of the state machine or an operation of the disk blocks, and the blocked thread keeps the
-   * process alive until {@link System#exit}.
+   * its leadership, and waits up to an election timeout for the results of pending requests, also
+   * of those that other nodes have forwarded. After this time, all requests that are still pending
+   * fail. If the command of a request may be in the log, the request fails with an {@link
+   * OutcomeUnknownException}. The node also closes its storage and transport. This method returns
+   * within a few seconds. The storage stays open while a call of the state machine or an operation
+   * of the disk blocks, and the blocked thread keeps the process alive until {@link System#exit}.
    *
    * <p>Idempotent and thread-safe. Preserves the caller's interrupt status. A second call waits
    * until the first call has ended, except in a callback of this node, where it returns at once.

@@ -151,6 +151,10 @@ final class ForwardedRequests {
                 : new Sent(s.request, s.leader, deadline));
   }
 
+  boolean waitsFor(NodeId leader) {
+    return sent.values().stream().anyMatch(s -> s.leader.equals(leader));
+  }
+
   void onDisconnected(NodeId peer) {
     int count = abandon(s -> s.leader.equals(peer), "the connection was lost");
     measurements.lostResponses(count, peer);

@@ -91,6 +91,7 @@ public final class NodeLoop {
   private final ListenerNotifier listeners;
   private final HealthMonitor health;
   private final GroupRest rest;
+  private final ClosingNotice closing;
   private final boolean isInHost;
   private final long tickNanos;
 
@@ -179,6 +180,7 @@ public final class NodeLoop {
             measurements,
             options.electionTicks());
     rest = new GroupRest(context, clock, requests.openRequests, health);
+    closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
     open(store);
@@ -344,6 +346,9 @@ public final class NodeLoop {
       }
       error = null; // only now, because the status names it
     }
+    if (log.leads()) {
+      closing.onLeading(now);
+    }
     if (drained != null && isDrained()) {
       drained.complete(null);
     }
@@ -453,6 +458,10 @@ public final class NodeLoop {
       }
     } else if (packet instanceof Packet.Rest m) {
       rest.receive(from, m, log);
+    } else if (packet instanceof Packet.Closing m && m.isConfirmation()) {
+      closing.onConfirmed(from);
+    } else if (packet instanceof Packet.Closing) {
+      requests.onClosing(from, log);
     } else {
       log.receive(from, packet, now);
     }
@@ -723,7 +732,9 @@ public final class NodeLoop {
 
   private boolean isDrained() {
     return log instanceof ClosedLog
-        || context.budget().taken() == 0 && (handover == null || handover.isDone());
+        || context.budget().taken() == 0
+            && (handover == null || handover.isDone())
+            && closing.askMembers(log, now);
   }
 
   /**

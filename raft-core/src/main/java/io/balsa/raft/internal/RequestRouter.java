@@ -148,6 +148,13 @@ final class RequestRouter {
     isRefused |= proposals.addAll(forwarded.settle(outcomes));
   }
 
+  /** Confirms to a former leader that no request of this node depends on it, if that is true. */
+  void onClosing(NodeId peer, LogState log) {
+    if (!peer.equals(log.leader()) && !forwarded.waitsFor(peer)) {
+      context.link().send(peer, new Packet.Closing(true));
+    }
+  }
+
   void onDisconnected(NodeId peer) {
     forwarded.onDisconnected(peer);
   }

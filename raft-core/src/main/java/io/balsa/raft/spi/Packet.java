@@ -26,7 +26,8 @@ public sealed interface Packet
         Packet.SnapshotRequest,
         Packet.SnapshotPiece,
         Packet.HostedGroups,
-        Packet.Rest {
+        Packet.Rest,
+        Packet.Closing {
 
   /**
    * Returns whether the sender waits for an {@link Outcome}. A transport should drop a packet that
@@ -172,6 +173,15 @@ public sealed interface Packet
    * @param begins true to rest, false to wake
    */
   record Rest(boolean begins) implements Packet {}
+
+  /**
+   * Tells a member that a former leader wants to close. The former leader repeats this packet until
+   * the member confirms.
+   *
+   * @param isConfirmation true in the response of a member that has all outcomes from the former
+   *     leader, and forwards no more requests to it
+   */
+  record Closing(boolean isConfirmation) implements Packet {}
 
   private static void requirePiece(UUID snapshot, long offset, int length) {
     if (snapshot == null || offset < 0 || offset > Long.MAX_VALUE - length) {

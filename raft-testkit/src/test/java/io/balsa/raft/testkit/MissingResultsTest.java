@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -41,11 +42,19 @@ class MissingResultsTest {
   private final Map<String, Runner> runners = new HashMap<>();
   private Predicate<String> hangs = name -> false;
   private int timersToSchedule;
+  private Consumer<CompletableFuture<?>> whileClosing = drained -> {};
   private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
   private RaftNode<?> leader;
 
   private final Environment environment =
       new ForwardingEnvironment(turns) {
+        @Override
+        public void await(CompletableFuture<?> future, Duration limit) {
+          whileClosing.accept(future);
+          whileClosing = drained -> {};
+          super.await(future, limit);
+        }
+
         @Override
         public Limits limits() {
           Limits l = super.limits();
@@ -716,5 +725,50 @@ class MissingResultsTest {
     runners.values().forEach(Runner::wake);
     runFor(100);
     assertThat(seen).isEmpty();
+  }
+
+  /** The follower has not seen the election yet, so it forwards a command to the former leader. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closingLeaderWaitsForAFollowerThatStillForwards(boolean hasTransferred) {
+    RaftNode<?> late = followerAfter(1);
+    String from = late.status().id().value();
+    String next = followerAfter(2).status().id().value();
+    String own = leader.status().id().value();
+    network.cutOneWay(from, own); // so that the other follower is the better successor
+    leader.propose(TestCluster.bytes(1));
+    turns.runUntilIdle();
+    network.cutOneWay(next, from);
+    if (hasTransferred) {
+      turns.runUntil(leader.transferLeadership(next)::isDone);
+    }
+    List<CompletableFuture<byte[]>> command = new ArrayList<>();
+    whileClosing =
+        drained -> {
+          runFor(100);
+          assertThat(leader.status().leader().value()).isEqualTo(next);
+          network.heal();
+          hangs = name -> name.endsWith(own + "-loop"); // the command is on its way
+          command.add(late.propose(TestCluster.bytes(1)));
+          turns.runUntilIdle();
+          if (drained.isDone()) {
+            network.cut(own, from);
+          }
+          resume();
+        };
+    long start = turns.nanoTime();
+    leader.close();
+    assertThat(Duration.ofNanos(turns.nanoTime() - start)).isLessThan(Duration.ofMillis(400));
+    turns.runUntil(command.get(0)::isDone);
+    assertThat(TestCluster.number(command.get(0).join())).isEqualTo(2);
+  }
+
+  @Test
+  void closingLeaderWaitsHalfAnElectionTimeoutForASilentFollower() {
+    network.cutOneWay(followerAfter(1).status().id().value(), leader.status().id().value());
+    runFor(2000);
+    long start = turns.nanoTime();
+    leader.close();
+    assertThat(Duration.ofNanos(turns.nanoTime() - start).toMillis()).isBetween(400L, 600L);
   }
 }
