@@ -742,9 +742,13 @@ public final class NodeLoop {
    * Thread-safe, and needs no memory. Each poll tries again until the requests have ended.
    */
   void failWith(Throwable thrown) {
-    error = error == null ? thrown : error;
+    Throwable first = error;
+    error = first == null ? thrown : first;
     HeapReserve.releaseAfter(thrown);
     MetaspaceReserve.releaseAfter(thrown);
+    if (first != null) {
+      events.errorWithoutMemory(first); // the event loop may never get to its own line
+    }
   }
 
   /** Ends the requests that are left. Called after the end of the event loop and the applier. */

@@ -1,10 +1,14 @@
 package io.balsa.raft.spi;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -18,7 +22,8 @@ import org.slf4j.helpers.MessageFormatter;
  *
  * <p>The calling thread formats each message, and one daemon thread for the whole process writes
  * all messages. If 1,000 lines are waiting to be written, the logger drops further lines. A later
- * line reports the number of dropped lines.
+ * line reports the number of dropped lines. If the backend cannot write that line either, {@link
+ * System#err} gets a fixed text, which needs no memory.
  */
 public class BackgroundLogger {
   static final int CAPACITY = 1_000;
@@ -26,21 +31,26 @@ public class BackgroundLogger {
   private static final Runnable REPORT_DROPPED =
       new BackgroundLogger(BackgroundLogger.class)::reportDropped;
 
+  private static final byte[] NO_MEMORY =
+      lastResort("the process has no memory left (OutOfMemoryError). Restart the process");
+  private static final byte[] NO_BACKEND = lastResort("the logging backend throws exceptions");
+
+  /** Whether {@link System#err} has a line about the lines that are lost now. */
+  private static volatile boolean hasUsedLastResort;
+
   /** The number of callers that retain the thread. */
   private static volatile int users;
 
   /** Unless it is retained, the thread ends after an idle second, so it holds no class loader. */
   static final ThreadPoolExecutor WRITER =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(CAPACITY),
-          BackgroundLogger::newThread);
+      new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new Lines(), BackgroundLogger::newThread);
 
   static {
     WRITER.allowCoreThreadTimeOut(true);
+    // The first calls need memory.
+    LockSupport.parkNanos(0);
+    new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII)
+        .write(NO_MEMORY, 0, 0);
   }
 
   private final Logger target;
@@ -56,6 +66,32 @@ public class BackgroundLogger {
 
   BackgroundLogger(Logger target) {
     this.target = target;
+  }
+
+  /** Keeps a retained thread alive without memory, because no new thread could start then. */
+  private static final class Lines extends ArrayBlockingQueue<Runnable> {
+    private static final long serialVersionUID = 1L;
+    private static final long PAUSE_NANOS = 1_000_000_000;
+
+    Lines() {
+      super(CAPACITY);
+    }
+
+    @Override
+    public Runnable take() throws InterruptedException {
+      Runnable line = null;
+      try {
+        line = poll(PAUSE_NANOS, TimeUnit.NANOSECONDS);
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+      return line == null ? REPORT_DROPPED : line;
+    }
+  }
+
+  private static byte[] lastResort(String cause) {
+    String line = "ERROR Balsa cannot write its log, and nodes or clients may have failed: ";
+    return (line + cause + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII);
   }
 
   private static Thread newThread(Runnable run) {
@@ -228,9 +264,20 @@ public class BackgroundLogger {
         target.warn(
             "{} log lines were lost: memory was exhausted, or the logging backend failed or blocked",
             dropped);
+        hasUsedLastResort = false;
       }
+    } catch (OutOfMemoryError e) {
+      useLastResort(dropped, NO_MEMORY);
     } catch (Throwable e) {
-      DROPPED.addAndGet(dropped); // the next attempt tells it
+      useLastResort(dropped, NO_BACKEND);
+    }
+  }
+
+  private static void useLastResort(long dropped, byte[] line) {
+    DROPPED.addAndGet(dropped); // the next attempt tells it
+    if (!hasUsedLastResort) {
+      hasUsedLastResort = true;
+      System.err.write(line, 0, line.length);
     }
   }
 }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -202,6 +205,33 @@ class BackgroundLoggerTest {
       }
     } finally {
       BackgroundLogger.WRITER.setKeepAliveTime(1, TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void namesTheCauseOnceInStandardErrorIfNoLineCanBeWritten() {
+    PrintStream original = System.err;
+    try {
+      for (Error error : List.of(new OutOfMemoryError(), new AssertionError())) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(text, true, StandardCharsets.UTF_8));
+        BackgroundLogger log =
+            new BackgroundLogger(
+                new Target(
+                    () -> {
+                      throw error;
+                    }));
+        for (int i = 0; i < 4; i++) {
+          log.error("lost");
+        }
+        new BackgroundLogger(new Target(() -> {})).info("later");
+        assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+        assertThat(text.toString(StandardCharsets.UTF_8))
+            .containsOnlyOnce("cannot write its log")
+            .contains(error instanceof OutOfMemoryError ? "no memory left" : "backend throws");
+      }
+    } finally {
+      System.setErr(original);
     }
   }
 }

@@ -99,17 +99,9 @@ class FullHeapTest {
     }
 
     public static void main(String[] args) throws Exception {
-      NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-      RaftNode<?> node =
-          RaftNode.builder("n1", new Growing())
-              .members("n1=" + transport.address())
-              .storage(FileStorage.open(Path.of(args[0])))
-              .transport(transport)
-              .start();
-      node.ready().join();
+      RaftNode<?> node = startSingle(new Growing(), args[0]);
       CountDownLatch ended = new CountDownLatch(1);
       Runtime runtime = Runtime.getRuntime();
-      Class.forName("java.lang.Shutdown"); // for the halt without memory
       node.propose(TestCluster.bytes(1)).whenComplete((result, failure) -> ended.countDown());
       boolean isNamed = false;
       try {
@@ -122,6 +114,35 @@ class FullHeapTest {
     }
   }
 
+  @RepeatedTest(5)
+  void outputNamesAHeapThatAnotherThreadKeepsFull(@TempDir Path directory) throws Exception {
+    assertThat(runProcess(Leaking.class, directory.toString()))
+        .containsPattern("ERROR.*(\\R.*)?OutOfMemoryError|memory was exhausted");
+  }
+
+  /** Also takes the reserve of the heap, as soon as the node has released it. */
+  static final class Leaking {
+    public static void main(String[] args) throws Exception {
+      startSingle(new Counter(), args[0]);
+      Runtime runtime = Runtime.getRuntime();
+      fillHeap(Duration.ofSeconds(12).toNanos());
+      runtime.halt(0);
+    }
+  }
+
+  private static RaftNode<?> startSingle(Counter counter, String directory) throws Exception {
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    RaftNode<?> node =
+        RaftNode.builder("n1", counter)
+            .members("n1=" + transport.address())
+            .storage(FileStorage.open(Path.of(directory)))
+            .transport(transport)
+            .start();
+    node.ready().join();
+    Class.forName("java.lang.Shutdown"); // for a halt without memory
+    return node;
+  }
+
   /** Starts a JVM with the class path of this test. */
   static Process startProcess(String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
@@ -131,10 +152,11 @@ class FullHeapTest {
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  private static void runProcess(Class<?> main, String argument) throws Exception {
+  private static String runProcess(Class<?> main, String argument) throws Exception {
     Process process = startProcess("-Xmx48m", "-XX:+UseG1GC", main.getName(), argument);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 
   public static void main(String[] args) {
