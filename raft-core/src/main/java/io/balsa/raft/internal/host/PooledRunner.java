@@ -187,7 +187,7 @@ final class PooledRunner implements Runner {
     }
     pool.periodic.remove(this);
     stopping = true;
-    if (state == State.DUE && pool.runsUserCode() && !pool.lacksThreads()) {
+    if (state == State.DUE && pool.runsUserCode() && pool.canPoll()) {
       pool.awaitEnd(ended, pool.waits());
       if (state != State.DUE) {
         return;

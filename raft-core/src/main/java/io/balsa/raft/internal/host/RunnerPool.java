@@ -74,7 +74,7 @@ final class RunnerPool {
 
   private int minThreads;
   private int threadsStarted;
-  private boolean closed;
+  private volatile boolean closed;
   private long ticksSinceGrowth;
   private long pollsAtLastTick;
   private int ticksBlocked;
@@ -187,6 +187,11 @@ final class RunnerPool {
   /** Returns whether all threads are blocked, and no other one can start. */
   boolean lacksThreads() {
     return lacksThreads;
+  }
+
+  /** Returns whether a runner that is due can expect a thread. */
+  boolean canPoll() {
+    return !lacksThreads && !closed;
   }
 
   private long polls() {

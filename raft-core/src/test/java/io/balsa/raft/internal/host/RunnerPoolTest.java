@@ -346,4 +346,18 @@ class RunnerPoolTest {
     runner.stop();
     assertThat(waitsBeforePoll).containsExactly(1);
   }
+
+  @Test
+  void runnerDoesNotWaitForAClosedPool() {
+    CountingEnvironment environment = new CountingEnvironment();
+    RunnerPool closed = new RunnerPool(environment, number -> new Worker(), 2, () -> {});
+    closed.start(1);
+    closed.close();
+    List<String> polled = new ArrayList<>();
+    PooledRunner runner = new PooledRunner(closed, 0);
+    runner.start(() -> polled.add("last"));
+    runner.stop();
+    assertThat(polled).containsExactly("last");
+    assertThat(environment.waits).isZero();
+  }
 }
