@@ -119,7 +119,7 @@ final class ForwardedRequests {
       } else {
         RaftException why = outcome.exception(of.leader);
         if (!(why instanceof OutcomeUnknownException) && of.request instanceof Proposal) {
-          measurements.failed(why.getMessage());
+          measurements.requests.failed(why.getMessage());
         }
         of.request.failed(why);
       }
@@ -157,7 +157,7 @@ final class ForwardedRequests {
 
   void onDisconnected(NodeId peer) {
     int count = abandon(s -> s.leader.equals(peer), "the connection was lost");
-    measurements.lostResponses(count, peer);
+    measurements.requests.lostResponses(count, peer);
   }
 
   void expire(long nanoTime) {

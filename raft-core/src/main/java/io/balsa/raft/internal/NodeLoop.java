@@ -509,7 +509,7 @@ public final class NodeLoop {
       return;
     }
     if (now >= options.electionTicks()) { // before, the process still loads classes
-      measurements.resumed(passed);
+      measurements.pauses.resumed(passed);
     }
     HeapReserve.take(); // another group or a client may have used it
     clock.tick();
@@ -545,7 +545,7 @@ public final class NodeLoop {
     }
     String reported = context.applier().state.takeProblem();
     if (reported != null && status.ready().ok()) { // else the command may be old
-      measurements.reported(reported);
+      measurements.requests.reported(reported);
     }
     health.checkProgress(nanoTime, ticks, status, context.applier().state.timerDelay());
     if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault

@@ -198,7 +198,7 @@ public final class NodeRuntime {
         budget,
         limits.commandBytes(),
         measurements::refused,
-        measurements::failedInClient,
+        measurements.requests::failedInClient,
         loop::failWith);
   }
 
@@ -287,7 +287,7 @@ public final class NodeRuntime {
     if (isFatal && loop.status().role() != Role.STOPPED) { // otherwise, each request would log it
       loop.failWith(error);
     } else if (error instanceof OutOfMemoryError) {
-      measurements.failed("the process has no memory for a request");
+      measurements.requests.failed("the process has no memory for a request");
     }
     return error;
   }
@@ -299,7 +299,7 @@ public final class NodeRuntime {
     } else if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
       measurements.refused(refusal.getMessage());
     } else if (failure instanceof ResponseLostException) {
-      measurements.failed(Throwables.message(failure));
+      measurements.requests.failed(Throwables.message(failure));
     }
   }
 
@@ -307,14 +307,14 @@ public final class NodeRuntime {
   public static void onCodecFailed(String problem, Exception cause) {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.codecFailed(problem + ": " + Throwables.brief(cause));
+      node.measurements.requests.codecFailed(problem + ": " + Throwables.brief(cause));
     }
   }
 
   public static void onCodecSucceeded() {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.codecSucceeded();
+      node.measurements.requests.codecSucceeded();
     }
   }
 

@@ -82,7 +82,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       future.waitForState();
       return false;
     }
-    context.measurements().queryReturned();
+    context.measurements().requests.queryReturned();
     if (!future.waitsForState()) {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
@@ -96,7 +96,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     boolean hasTimedOut =
         isDone && (future.hasTimedOutEarly() || future.isExpired(context.measurements().now()));
     if (!future.waitsForState() && !hasTimedOut) {
-      context.measurements().queryEnded(startedAt, isDone);
+      context.measurements().requests.queryEnded(startedAt, isDone);
     }
   }
 
@@ -150,12 +150,12 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       if (e instanceof IllegalArgumentException) {
         return;
       } else if (!(e instanceof RuntimeException)) {
-        context.measurements().failed("a query threw " + Throwables.brief(e));
+        context.measurements().requests.failed("a query threw " + Throwables.brief(e));
         return;
       }
       e = e.getCause();
     }
-    context.measurements().queryThrew(Throwables.brief(thrown));
+    context.measurements().requests.queryThrew(Throwables.brief(thrown));
   }
 
   /** Fails the request because of overload. */

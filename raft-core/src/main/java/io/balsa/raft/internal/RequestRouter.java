@@ -88,7 +88,7 @@ final class RequestRouter {
       refuse(from, proposal.id(), Failure.NOT_EXECUTED, "");
     } else if (proposal.command().length > settings.limits().commandBytes()) {
       String reason = tooLarge(proposal);
-      context.measurements().failed(reason);
+      context.measurements().requests.failed(reason);
       refuse(from, proposal.id(), Failure.REFUSED, reason);
     } else if (proposal.type() == EntryType.SESSION && !SessionEntry.isKnown(proposal.command())) {
       refuse(

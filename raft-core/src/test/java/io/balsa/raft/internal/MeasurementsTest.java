@@ -70,12 +70,12 @@ class MeasurementsTest {
       assertThat(measurements.problem()).isEmpty();
       for (int i = 0; i < 3; i++) {
         millis += pause;
-        measurements.failedInClient("ann reports a timeout");
+        measurements.requests.failedInClient("ann reports a timeout");
         measurements.completedRead(measurements.read, millis * 1_000_000, 17);
       }
     }
     assertThat(measurements.problem()).contains("ann reports a timeout");
-    measurements.reported("full");
+    measurements.requests.reported("full");
     assertThat(measurements.problem()).isEqualTo("full");
     millis += 30_000;
     assertThat(measurements.problem()).isEmpty();
@@ -97,11 +97,11 @@ class MeasurementsTest {
     measurements.executed(true, command.startedAt, command.times, 17);
     measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
     measurements.completedRead(measurements.read, 0, 17);
-    measurements.resumed(500_000_000);
+    measurements.pauses.resumed(500_000_000);
     assertThat(texts()).isEmpty();
     millis = 501;
     measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
-    measurements.resumed(501_000_000);
+    measurements.pauses.resumed(501_000_000);
     assertThat(texts())
         .containsExactly(
             "the command at index 17 took 501 ms, forwarded to leader n2",
@@ -122,14 +122,14 @@ class MeasurementsTest {
   @Test
   void logsAReportedProblemThatFollowsAnother() {
     for (String problem : List.of("1 full", "2 full", "broken")) {
-      measurements.reported(problem);
+      measurements.requests.reported(problem);
     }
     assertThat(texts()).containsExactly("broken");
   }
 
   private void pause(long runMillis, long pauseMillis) {
     millis += runMillis + pauseMillis;
-    measurements.resumed(pauseMillis * 1_000_000);
+    measurements.pauses.resumed(pauseMillis * 1_000_000);
   }
 
   @Test
@@ -232,7 +232,7 @@ class MeasurementsTest {
     measurements.roleChanged(Role.LEADER, Role.FOLLOWER);
     measurements.roleChanged(Role.FOLLOWER, Role.CANDIDATE); // after a leadership transfer
     measurements.refused("overloaded");
-    measurements.failed("the leader is overloaded"); // the leader counts it
+    measurements.requests.failed("the leader is overloaded"); // the leader counts it
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);
@@ -242,7 +242,8 @@ class MeasurementsTest {
   /** Callers can give up without a sign, for example with a timeout of a dependent future. */
   @Test
   void slowRequestsAreAProblemUntilOneOfTheirKindIsFast() {
-    LongConsumer read = time -> measurements.queryEnded((millis - time) * 1_000_000, false);
+    LongConsumer read =
+        time -> measurements.requests.queryEnded((millis - time) * 1_000_000, false);
     LongConsumer forwarded =
         time -> measurements.executedBy(new NodeId("n2"), (millis - time) * 1_000_000, 17);
     Proposal command = commit(0, 0, 0);

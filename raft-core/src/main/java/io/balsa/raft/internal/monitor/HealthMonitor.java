@@ -129,7 +129,7 @@ public final class HealthMonitor {
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
     boolean lacksLeader = status.leader() == null && !progress.lag().isEmpty();
     if (lacksLeader || status.health().state() != NodeStatus.State.OK) {
-      measurements.forgetFailures(); // the status has a better explanation
+      measurements.requests.forgetFailures(); // the status has a better explanation
     }
     failureProblem = logBegin(Kind.NO_RESULT, failureProblem, measurements.problem());
   }

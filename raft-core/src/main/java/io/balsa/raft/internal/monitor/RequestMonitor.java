@@ -1,0 +1,203 @@
+package io.balsa.raft.internal.monitor;
+
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.model.NodeId;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Finds requests that keep failing or are all slow, and names the cause. Thread-safe. */
+public final class RequestMonitor {
+  /** Replaces the election timeout in series that depend on the timeouts of callers. */
+  private static final Duration CALLER_SCALE = Duration.ofSeconds(2);
+
+  private static final String LATE_COMMANDS =
+      "commands take so long that clients can lose their sessions and locks. The log names the slow"
+          + " part";
+
+  private static final String SLOW_COMMANDS =
+      "all commands of this node are slow, so callers may give up. The log names the slow part";
+
+  private static final String SLOW_READS =
+      "all reads of this node are slow, so callers may give up. Check whether queries take too long,"
+          + " or are too many";
+
+  private static final String TIMEOUTS =
+      "they reach their timeout. Check whether commands or queries take too long, or are too many,"
+          + " and see the status of the leader";
+
+  private final FailureSeries failures;
+
+  /** Separate, because a request with a failure of its codec still has a response. */
+  private final FailureSeries codecFailures;
+
+  /** Ends with each result of a query, because a runtime exception can be a normal result. */
+  private final FailureSeries queryFailures;
+
+  /** Separate, so that the reports of clients do not hide a cause that this node knows. */
+  private final FailureSeries clientFailures;
+
+  /** Each fast request ends its series. The node cannot see all ways in which callers give up. */
+  private final FailureSeries slowReads;
+
+  private final FailureSeries slowCommands;
+
+  private final Consumer<Supplier<String>> log;
+  private final Thresholds thresholds;
+  private final LongSupplier nanoTime;
+
+  /** The latest problem that the state machine has reported, and its time. */
+  private volatile String reported = "";
+
+  private volatile long reportedAt;
+
+  RequestMonitor(Consumer<Supplier<String>> log, Duration electionTimeout, LongSupplier nanoTime) {
+    this.log = log;
+    this.nanoTime = nanoTime;
+    thresholds = Thresholds.of(electionTimeout);
+    failures = new FailureSeries(nanoTime, electionTimeout);
+    codecFailures = new FailureSeries(nanoTime, electionTimeout);
+    queryFailures = new FailureSeries(nanoTime, electionTimeout);
+    clientFailures = new FailureSeries(nanoTime, CALLER_SCALE);
+    slowReads = new FailureSeries(nanoTime, CALLER_SCALE);
+    slowCommands = new FailureSeries(nanoTime, CALLER_SCALE);
+  }
+
+  void executedHere(long nanos) {
+    if (nanos > thresholds.late() / 3) { // a keep-alive has a third of the session timeout to spare
+      failures.add(LATE_COMMANDS);
+    } else {
+      failures.addSuccess();
+    }
+    checkSpeed(slowCommands, nanos);
+  }
+
+  void executedByLeader(long nanos) {
+    failures.addSuccess();
+    checkSpeed(slowCommands, nanos);
+  }
+
+  void completedRead() {
+    failures.addSuccess();
+  }
+
+  /** A valid request has failed for another reason than its timeout. */
+  public void failed(String reason) {
+    add(failures, reason);
+  }
+
+  /** A client has had no result, although this node may have sent one. */
+  public void failedInClient(String report) {
+    add(
+        clientFailures,
+        report + ". Check the log of this node, the network and the timeout of the client");
+    clientFailures.addSuccess(); // clients do not report their successes
+  }
+
+  /** The state machine has reported a problem. */
+  public void reported(String problem) {
+    if (!problem().isEmpty() && !withoutNumbers(problem).equals(withoutNumbers(reported))) {
+      log.accept(() -> problem); // the health logs only the first of its problems
+    }
+    reportedAt = now();
+    reported = problem;
+  }
+
+  private static String withoutNumbers(String text) {
+    return text.replaceAll("\\d", "");
+  }
+
+  public void queryThrew(String runtimeException) {
+    queryFailures.add("each query throws an exception, such as " + runtimeException);
+  }
+
+  public void queryReturned() {
+    queryFailures.end();
+  }
+
+  public void codecFailed(String reason) {
+    add(codecFailures, reason);
+  }
+
+  public void codecSucceeded() {
+    codecFailures.addSuccess();
+  }
+
+  private void add(FailureSeries series, String reason) {
+    if (series.add(reason)) {
+      log.accept(() -> "a request failed: " + reason);
+    }
+  }
+
+  /** A query has had its first turn. The turn was too late if the caller has given up. */
+  public void queryEnded(long startedAt, boolean hasGivenUp) {
+    checkSpeed(slowReads, hasGivenUp ? Long.MAX_VALUE : now() - startedAt);
+  }
+
+  private void checkSpeed(FailureSeries series, long nanos) {
+    if (nanos > thresholds.noticeable()) {
+      series.add("");
+      series.addSuccess(); // rare slow requests are no series
+    } else {
+      series.end();
+    }
+  }
+
+  /** The connection to the leader broke before it responded to forwarded requests. */
+  public void lostResponses(int count, NodeId leader) {
+    if (count > 0) {
+      failures.add("the connection to the leader broke. See the log of " + leader);
+      log.accept(
+          () ->
+              "%s got no response, because the connection to the leader, node %s, broke"
+                  .formatted(count == 1 ? "a request" : count + " requests", leader));
+    }
+  }
+
+  void timedOut(int count, NodeStatus status) {
+    failures.add(TIMEOUTS);
+    log.accept(() -> describeTimeout(count, status));
+  }
+
+  private static String describeTimeout(int count, NodeStatus status) {
+    return ("%s had no result within the timeout: %s. The last log entry is %d, the last committed"
+            + " one %d, the last applied one %d")
+        .formatted(
+            count == 1 ? "a request" : count + " requests",
+            status.leader() == null
+                ? "this node knows no leader"
+                : "the leader is node " + status.leader(),
+            status.lastIndex(),
+            status.commitIndex(),
+            status.appliedIndex());
+  }
+
+  /** Returns why requests keep failing or are late, or an empty string. */
+  String problem() {
+    String problem = failures.problem();
+    problem = problem.isEmpty() ? codecFailures.problem() : problem;
+    problem = problem.isEmpty() ? queryFailures.problem() : problem;
+    if (!problem.isEmpty()) {
+      return problem;
+    } else if (!reported.isEmpty() && now() - reportedAt < thresholds.late()) {
+      return reported;
+    }
+    return !slowCommands.problem().isEmpty()
+        ? SLOW_COMMANDS
+        : !slowReads.problem().isEmpty() ? SLOW_READS : clientFailures.problem();
+  }
+
+  void forgetFailures() {
+    failures.end();
+    codecFailures.end();
+    queryFailures.end();
+    clientFailures.end();
+    slowReads.end();
+    slowCommands.end();
+  }
+
+  private long now() {
+    return nanoTime.getAsLong();
+  }
+}
