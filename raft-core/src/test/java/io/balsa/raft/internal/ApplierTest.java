@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the applier with a state machine that is slow, blocked or failing. */
 class ApplierTest {
@@ -40,6 +42,7 @@ class ApplierTest {
   private static final class Numbers implements StateMachine {
     private List<Long> numbers = new ArrayList<>();
     private Runnable meanwhile = () -> {};
+    private Runnable inBatchOrRestore = () -> {};
     private long committed;
     private long committedAtSnapshot;
 
@@ -53,6 +56,7 @@ class ApplierTest {
 
     @Override
     public void batchApplied(long lastIndex) {
+      inBatchOrRestore.run();
       committed = lastIndex;
     }
 
@@ -75,6 +79,7 @@ class ApplierTest {
         restored.add(all.getLong());
       }
       numbers = restored;
+      inBatchOrRestore.run();
     }
   }
 
@@ -431,5 +436,38 @@ class ApplierTest {
     applier.poll();
     applier.waitingQueries.removeExpired(0);
     assertThat(applier.waitingQueries.takeAll()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noQueryRunsAfterAnErrorWithoutMemoryForItsReport(boolean inRestore) throws IOException {
+    Error error =
+        new Error() {
+          @Override
+          public StackTraceElement[] getStackTrace() {
+            throw new OutOfMemoryError("test");
+          }
+
+          @Override
+          public String toString() {
+            throw new OutOfMemoryError("test");
+          }
+        };
+    numbers.inBatchOrRestore =
+        () -> {
+          throw error;
+        };
+    if (inRestore) {
+      applier.restore(log, snapshots.install(3));
+    } else {
+      apply(1, 3);
+    }
+    assertThatThrownBy(applier::poll).isInstanceOf(OutOfMemoryError.class);
+
+    AtomicInteger runs = new AtomicInteger();
+    ReadRequest.When<Integer> read = awaitNumber(1, runs);
+    applier.poll();
+    assertThat(runs).hasValue(0);
+    assertThat(read.future).isCompletedExceptionally();
   }
 }
