@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
+import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -120,11 +121,15 @@ class FullHeapTest {
         .containsPattern("ERROR.*(\\R.*)?OutOfMemoryError|memory was exhausted");
   }
 
-  /** Also takes the reserve of the heap, as soon as the node has released it. */
+  /** Also takes the reserve of the heap. */
   static final class Leaking {
     public static void main(String[] args) throws Exception {
       startSingle(new Counter(), args[0]);
       Runtime runtime = Runtime.getRuntime();
+      for (long i = 0; i < runtime.maxMemory() * 3 / 4; i += 1024) { // prevents a new reserve
+        ballast = new Object[] {ballast, new byte[984]};
+      }
+      HeapReserve.releaseAfter(new OutOfMemoryError());
       fillHeap(Duration.ofSeconds(12).toNanos());
       runtime.halt(0);
     }

@@ -748,6 +748,9 @@ class MissingResultsTest {
           runFor(100);
           assertThat(leader.status().leader().value()).isEqualTo(next);
           network.heal();
+          network.cutOneWay(next, from);
+          runFor(100);
+          network.heal();
           hangs = name -> name.endsWith(own + "-loop"); // the command is on its way
           command.add(late.propose(TestCluster.bytes(1)));
           turns.runUntilIdle();
@@ -758,7 +761,7 @@ class MissingResultsTest {
         };
     long start = turns.nanoTime();
     leader.close();
-    assertThat(Duration.ofNanos(turns.nanoTime() - start)).isLessThan(Duration.ofMillis(400));
+    assertThat(Duration.ofNanos(turns.nanoTime() - start)).isLessThan(Duration.ofMillis(450));
     turns.runUntil(command.get(0)::isDone);
     assertThat(TestCluster.number(command.get(0).join())).isEqualTo(2);
   }
