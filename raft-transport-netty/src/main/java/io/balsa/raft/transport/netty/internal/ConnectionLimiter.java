@@ -51,6 +51,7 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
               address,
               reactor.limits().connections(),
               reactor.limits().connectionsPerAddress());
+      groups.warnings.onFailedHandshake();
       channel.close();
       return;
     }

@@ -368,9 +368,15 @@ class ConnectionLimiterTest {
       for (int i = 0; i < 8; i++) {
         connections.add(connected(host, i));
       }
-      try (RawConnection one = RawConnection.with(host)) {
-        assertThat(one.bytesUntilTheEnd()).isZero();
-      }
+      TestNode.until(
+          () -> {
+            try (RawConnection one = RawConnection.with(host)) {
+              assertThat(one.bytesUntilTheEnd()).isZero();
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+            return host.link.warning().contains("new connections to this node fail");
+          });
       connections.remove(0).close();
       host.inbox.nextLoss();
       connections.add(connected(host, 9));
