@@ -57,6 +57,8 @@ final class GroupRest {
   /** Whether this node has woken a leader since its log was open. */
   private boolean hasObjected;
 
+  private boolean isForbidden;
+
   GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health) {
     this.context = context;
     this.clock = clock;
@@ -110,8 +112,14 @@ final class GroupRest {
     }
   }
 
+  /** Keeps a node awake from now on, because it is closing. */
+  void forbid() {
+    isForbidden = true;
+  }
+
   private boolean isQuiet(OpenLog log) {
-    return log.isQuiet()
+    return !isForbidden
+        && log.isQuiet()
         && requests.needNoTicks()
         && context.sessions().isEmpty()
         && context.callbacks().isIdle()

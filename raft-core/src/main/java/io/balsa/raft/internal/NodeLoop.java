@@ -18,6 +18,7 @@ import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.JfrPublisher;
 import io.balsa.raft.internal.monitor.LeaderLoss;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.monitor.ProblemReminder;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
@@ -90,6 +91,7 @@ public final class NodeLoop {
   private final JfrPublisher jfr;
   private final ListenerNotifier listeners;
   private final HealthMonitor health;
+  private final ProblemReminder reminder;
   private final GroupRest rest;
   private final ClosingNotice closing;
   private final boolean isInHost;
@@ -120,6 +122,7 @@ public final class NodeLoop {
   private long leaderKnownAt;
   private CompletableFuture<Void> drained;
   private RequestFuture.OfOperation handover;
+  private long closesAt = Long.MAX_VALUE;
   private long leaveLeadershipAt;
 
   /** The events that were taken from the mailbox. An error can interrupt them. */
@@ -179,6 +182,7 @@ public final class NodeLoop {
             context.link(),
             measurements,
             options.electionTicks());
+    reminder = new ProblemReminder(events);
     rest = new GroupRest(context, clock, requests.openRequests, health);
     closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
@@ -429,6 +433,8 @@ public final class NodeLoop {
       health.onSuspended(m.health());
     } else if (event instanceof LoopEvent.Drain m) {
       drained = m.drained();
+      closesAt = now + 2L * options.electionTicks(); // the caller waits for one election timeout
+      rest.forbid();
       if (log.leads()) {
         handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
         leaveLeadership(null, handover);
@@ -502,10 +508,13 @@ public final class NodeLoop {
     lastTickAt += behind * tickNanos;
     long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
+    reminder.check(nanoTime, status.health());
+    if (now >= closesAt) {
+      close(); // an error has interrupted the caller, and the node refuses all requests
+    }
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       context.sessions().tick();
-      health.repeatFailure(ticks, status.health());
       return;
     }
     if (now >= options.electionTicks()) { // before, the process still loads classes
@@ -548,9 +557,6 @@ public final class NodeLoop {
       measurements.requests.reported(reported);
     }
     health.checkProgress(nanoTime, ticks, status, context.applier().state.timerDelay());
-    if (status.health().state() != NodeStatus.State.WAITING) { // that state is no fault
-      health.logIfUnknown(ticks, status.health());
-    }
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;

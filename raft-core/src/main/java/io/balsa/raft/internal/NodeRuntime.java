@@ -517,10 +517,9 @@ public final class NodeRuntime {
    * requests in progress.
    */
   public synchronized CompletableFuture<Void> drain() {
-    isClosing = true;
     if (drained == null) {
       drained = new CompletableFuture<>();
-      if (!mailbox.put(new LoopEvent.Drain(drained))) {
+      if (!refuseRequests(new LoopEvent.Drain(drained))) {
         drained.complete(null);
       }
     }
@@ -561,8 +560,18 @@ public final class NodeRuntime {
 
   /** Lets the event loop end all requests and notify the listeners. Does not wait for it. */
   public void endLoop() {
+    take(() -> refuseRequests(new LoopEvent.Close()));
+  }
+
+  /** The event loop must learn the reason, or the status would stay OK. False if it has ended. */
+  private boolean refuseRequests(LoopEvent reason) {
     isClosing = true;
-    take(() -> mailbox.put(new LoopEvent.Close()));
+    try {
+      return mailbox.put(reason);
+    } catch (Error e) {
+      loop.failWith(e);
+      throw e;
+    }
   }
 
   /** A step of {@link #close}. */

@@ -2,14 +2,11 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,10 +15,7 @@ class HealthMonitorTest {
   private static final int BLOCKED = 10;
 
   private long nanos;
-  private boolean permitsLines = true;
-  private final List<String> logged = new ArrayList<>();
-  private final EventRecorder events =
-      new EventRecorder("a/n1", () -> Instant.EPOCH, text -> permitsLines && logged.add(text));
+  private final EventRecorder events = TestSettings.events();
   private boolean waits;
   private final UserCodeMonitor userCode =
       new UserCodeMonitor(getClass().getClassLoader(), () -> waits);
@@ -132,30 +126,6 @@ class HealthMonitorTest {
     warning = "a certificate expires";
     assertThat(monitor.current().warning()).isEqualTo(warning);
     assertThat(monitor.current().state()).isEqualTo(NodeStatus.State.OK);
-  }
-
-  @Test
-  void logsALastingProblemOnceIfItsCauseHasChanged() {
-    events.warn(NodeEvent.Kind.STORAGE, "the storage failed: IOException: error at 17");
-    for (String cause : List.of("error at 18", "no thread", "no thread")) {
-      var health =
-          new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, "the storage failed: " + cause);
-      monitor.logIfUnknown(5 * BLOCKED, health);
-    }
-    assertThat(events.latest()).hasSize(2).last().asString().contains("no thread");
-  }
-
-  /** A host limits the similar lines of its groups. */
-  @Test
-  void logsALastingProblemOnceAfterItsLineWasSuppressed() {
-    permitsLines = false;
-    userCode.begin("apply", 17);
-    NodeStatus.Health blocked = healthAfter(BLOCKED + 1);
-    monitor.logIfUnknown(5 * BLOCKED, blocked);
-    permitsLines = true;
-    monitor.logIfUnknown(5 * BLOCKED, blocked);
-    monitor.logIfUnknown(5 * BLOCKED, blocked);
-    assertThat(logged).containsExactly(blocked.problem());
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
@@ -53,6 +54,7 @@ class RestingGroupTest {
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
   private Duration timeOfDayOffset = Duration.ZERO;
+  private Runnable onWait = () -> {};
   private boolean hasThreads = true;
 
   /** Lets the test do something whenever the host reads the clock. */
@@ -70,6 +72,12 @@ class RestingGroupTest {
             throw new OutOfMemoryError("unable to create native thread");
           }
           return super.runner(name, periodNanos);
+        }
+
+        @Override
+        public void await(CompletableFuture<?> future, Duration limit) {
+          onWait.run();
+          super.await(future, limit);
         }
 
         @Override
@@ -523,5 +531,19 @@ class RestingGroupTest {
         .hasSize(2);
     runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  /** Otherwise, the node would be ready, and refuse all requests. */
+  @Test
+  void closesItselfIfAnErrorInterruptsTheCloseOfItsHost() {
+    turns.runUntil(node::isResting);
+    onWait =
+        () -> {
+          throw new InternalError("no metaspace");
+        };
+    assertThatThrownBy(host::close).hasMessage("no metaspace");
+    onWait = () -> {};
+    runFor(3);
+    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.CLOSED);
   }
 }

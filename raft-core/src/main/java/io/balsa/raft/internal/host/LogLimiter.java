@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.monitor.ProblemReminder;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,8 +46,10 @@ final class LogLimiter {
   }
 
   private static String pattern(String text) {
+    // A reminder is the last chance of its cause, which may be at the end of the line.
+    int length = text.startsWith(ProblemReminder.PREFIX) ? text.length() : PATTERN_LENGTH;
     StringBuilder pattern = new StringBuilder();
-    for (int i = 0; i < text.length() && pattern.length() < PATTERN_LENGTH; i++) {
+    for (int i = 0; i < text.length() && pattern.length() < length; i++) {
       if (!Character.isDigit(text.charAt(i))) {
         pattern.append(text.charAt(i));
       }

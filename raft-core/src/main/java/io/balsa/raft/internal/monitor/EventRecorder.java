@@ -37,7 +37,6 @@ public final class EventRecorder {
   private final Map<Kind, NodeEvent> latest = new EnumMap<>(Kind.class);
   private long term;
   private NodeId leader;
-  private boolean hasSuppressed;
   private volatile boolean hasFailureLine;
 
   /**
@@ -65,11 +64,11 @@ public final class EventRecorder {
     leader = newLeader;
   }
 
-  /** Returns whether a warning has lost its level since the previous call. */
-  synchronized boolean takeSuppressed() {
-    boolean result = hasSuppressed;
-    hasSuppressed = false;
-    return result;
+  /** Returns false if the limit of the host has suppressed the line. */
+  boolean warnWithoutEvent(String text) {
+    boolean isPermitted = permitsLine.test(text);
+    LOG.log(isPermitted ? Level.WARN : Level.DEBUG, "{}: {}", node, text);
+    return isPermitted;
   }
 
   /** Logs a line without an event. */
@@ -124,7 +123,6 @@ public final class EventRecorder {
       event =
           new NodeEvent(clock.get(), kind, isProblem, term, leader, firstIndex, lastIndex, text);
       keep(event);
-      hasSuppressed |= isLimited && isProblem;
     }
     JfrPublisher.publish(node, event);
   }

@@ -1,12 +1,9 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
@@ -41,9 +38,6 @@ public final class HealthMonitor {
   private long memoryTicks;
 
   private boolean blocksOften;
-  private long ticksWithProblem;
-  private long ticksFailed;
-  private long ticksAtReminder;
 
   /** The owner that gets no more sessions, in a sentence, or an empty string. */
   private String sessionProblem = "";
@@ -132,36 +126,6 @@ public final class HealthMonitor {
       measurements.requests.forgetFailures(); // the status has a better explanation
     }
     failureProblem = logBegin(Kind.NO_RESULT, failureProblem, measurements.problem());
-  }
-
-  /**
-   * Logs a lasting problem whose cause has changed since its begin, or that the log may lack for
-   * any other reason. Numbers are no change.
-   */
-  public void logIfUnknown(long ticks, NodeStatus.Health health) {
-    ticksWithProblem = health.problem().isEmpty() ? 0 : ticksWithProblem + ticks;
-    if (ticksWithProblem >= MEMORY * blockedTicks / 2) {
-      ticksWithProblem = 0;
-      String known =
-          events.latest().stream()
-              .map(NodeEvent::text)
-              .collect(Collectors.joining("\n"))
-              .replaceAll("\\d", "");
-      if (events.takeSuppressed()
-          || !Stream.of(health.problem().replaceAll("\\d", "").split("[:;] "))
-              .allMatch(known::contains)) {
-        events.warn(Kind.NODE, health.problem());
-      }
-    }
-  }
-
-  /** Logs a failure again after growing pauses, because a full disk or heap can lose a log line. */
-  public void repeatFailure(long ticks, NodeStatus.Health health) {
-    ticksFailed += health.state() == NodeStatus.State.FAILED ? ticks : 0;
-    if (ticksFailed >= 2 * ticksAtReminder + MEMORY * blockedTicks) {
-      ticksAtReminder = ticksFailed;
-      events.warn(Kind.NODE, "the node still needs a restart: " + health.problem());
-    }
   }
 
   /** Logs a problem that is new or joins another, but no change of details. Returns the text. */
