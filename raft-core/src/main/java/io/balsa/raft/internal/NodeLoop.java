@@ -548,10 +548,7 @@ public final class NodeLoop {
     log.tick(now);
     health.setDisagreement(replicas.disagreement());
     leaveLeadershipIfStuck();
-    int timedOut = requests.expire(nanoTime, now, log, health.isDiverged());
-    if (timedOut > 0) {
-      measurements.timedOut(timedOut, status);
-    }
+    measurements.foundLate(requests.expire(nanoTime, now, log, health.isDiverged()), status);
     String reported = context.applier().state.takeProblem();
     if (reported != null && status.ready().ok()) { // else the command may be old
       measurements.requests.reported(reported);

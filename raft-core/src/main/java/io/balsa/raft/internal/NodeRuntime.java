@@ -307,14 +307,15 @@ public final class NodeRuntime {
   public static void onCodecFailed(String problem, Exception cause) {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.requests.codecFailed(problem + ": " + Throwables.brief(cause));
+      node.measurements.requests.codecFailed(
+          node.applier.running != null, problem + ": " + Throwables.brief(cause));
     }
   }
 
   public static void onCodecSucceeded() {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.requests.codecSucceeded();
+      node.measurements.requests.codecSucceeded(node.applier.running != null);
     }
   }
 

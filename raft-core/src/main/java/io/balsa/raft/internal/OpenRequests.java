@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.monitor.LateRequests;
 import java.util.function.Predicate;
 
 /**
@@ -107,19 +108,31 @@ final class OpenRequests {
     return true;
   }
 
-  /** Returns the number of requests that have reached their deadline, or that of their caller. */
-  int expire(long nanoTime) {
-    int expired = 0;
+  /** Ends the requests that have reached their deadline. Also counts the timeouts of callers. */
+  LateRequests expire(long nanoTime) {
+    int commands = 0;
+    int reads = 0;
+    long longestWait = 0;
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
       boolean hasFailed = future.isCompletedExceptionally();
-      if (future.isExpired(nanoTime) && (hasFailed || !future.isDone())) {
-        expired += future.waitsForState() ? 0 : 1;
+      boolean expires = future.isExpired(nanoTime) && (hasFailed || !future.isDone());
+      if (expires) {
         future.timeOut();
-      } else if (future.hasTimedOutEarly() && !future.waitsForState()) {
-        expired++;
+      }
+      if (future.waitsForState()) {
+        continue;
+      }
+      if (expires || future.hasTimedOutEarly()) {
+        reads += future.isRead() ? 1 : 0;
+        commands += future.isRead() ? 0 : 1;
+      } else if (!future.isDone() && !(future instanceof RequestFuture.OfOperation)) {
+        future.waitsSince = future.waitsSince == 0 ? nanoTime : future.waitsSince;
+        longestWait = Math.max(longestWait, nanoTime - future.waitsSince);
       }
     }
     removeIf(future -> future.isDone() || future.isExpired(nanoTime));
-    return expired;
+    return commands + reads + longestWait == 0
+        ? LateRequests.NONE
+        : new LateRequests(commands, reads, longestWait);
   }
 }

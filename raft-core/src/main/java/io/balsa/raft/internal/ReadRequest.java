@@ -150,7 +150,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       if (e instanceof IllegalArgumentException) {
         return;
       } else if (!(e instanceof RuntimeException)) {
-        context.measurements().requests.failed("a query threw " + Throwables.brief(e));
+        context.measurements().requests.readFailed("a query threw " + Throwables.brief(e));
         return;
       }
       e = e.getCause();
@@ -160,7 +160,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
 
   /** Fails the request because of overload. */
   void refuse(String reason) {
-    context.measurements().refused(reason);
+    context.measurements().refusedRead(reason);
     failed(NotExecutedException.overload(reason));
   }
 

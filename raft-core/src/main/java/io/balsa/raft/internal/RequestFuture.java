@@ -36,6 +36,9 @@ class RequestFuture<T> extends ServiceFuture<T> {
 
   boolean isOpen;
 
+  /** The time of the first tick that has found the request without a result, or 0. */
+  long waitsSince;
+
   /**
    * Creates a future.
    *
@@ -59,6 +62,10 @@ class RequestFuture<T> extends ServiceFuture<T> {
 
   boolean hasTimedOutEarly() {
     return hasTimedOutEarly;
+  }
+
+  boolean isRead() {
+    return !mayBeExecuted;
   }
 
   long deadline() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.monitor.LateRequests;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
@@ -197,9 +198,9 @@ final class RequestRouter {
   /**
    * Ends the requests whose deadline has passed. Those that no other node and no log contains are
    * dropped first, because they are surely not executed. They end at once if this node will find no
-   * leader. Returns the number of requests that had no result at their deadline.
+   * leader.
    */
-  int expire(long nanoTime, long now, LogState log, boolean isDiverged) {
+  LateRequests expire(long nanoTime, long now, LogState log, boolean isDiverged) {
     String cutOffReason = cutOffReason(log, now);
     boolean isInVain = !cutOffReason.isEmpty() || isDiverged || membership.isRemoved();
     if (!proposals.isEmpty() || !reads.isEmpty()) {
@@ -215,7 +216,7 @@ final class RequestRouter {
     }
     forwarded.expire(nanoTime);
     if (!openRequests.mustCheck()) {
-      return 0;
+      return LateRequests.NONE;
     }
     context.applier().waitingQueries.removeExpired(nanoTime);
     return openRequests.expire(nanoTime);

@@ -270,4 +270,16 @@ class MeasurementsTest {
     }
     assertThat(measurements.problem().contains("paused again and again")).isEqualTo(isProblem);
   }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void rareFailuresOfACodecAreAProblemUnlessTheirKindSucceeds(
+      boolean readFails, boolean readSucceeds) {
+    for (int i = 0; i < 2; i++) {
+      millis += 15_000;
+      measurements.requests.codecFailed(readFails, "no schema");
+      measurements.requests.codecSucceeded(readSucceeds);
+    }
+    assertThat(measurements.problem().contains("no schema")).isEqualTo(readFails != readSucceeds);
+  }
 }

@@ -38,7 +38,7 @@ class OpenRequestsTest {
     successful.complete(null);
     open.add(new RequestFuture<>(Runnable::run, 10, false));
     assertThat(successful.isOpen).isFalse();
-    assertThat(open.expire(0)).as("the timeout of the caller counts").isEqualTo(1);
-    assertThat(open.expire(10)).isEqualTo(1);
+    assertThat(open.expire(0).timedOut()).as("the timeout of the caller counts").isEqualTo(1);
+    assertThat(open.expire(10).timedOut()).isEqualTo(1);
   }
 }

@@ -29,7 +29,7 @@ class ProblemReminderTest {
 
   @Test
   void doublesThePauseUntilTheProblemEnds() {
-    runUntil(200, State.BLOCKED, "blocked for %d s");
+    runUntil(200, State.BLOCKED, "blocked by 0x%x");
     runUntil(300, State.OK, "");
     runUntil(340, State.BLOCKED, "blocked for %d s");
     assertThat(loggedAt).containsExactly(10, 30, 70, 150, 310, 330);

@@ -54,7 +54,7 @@ class ArchitectureTest {
           entry(
               ".internal",
               Set.of(".model", "", ".core", ".spi", ".internal.session", ".internal.monitor")),
-          entry(".internal.host", Set.of(".model", "", ".spi")),
+          entry(".internal.host", Set.of(".model", "", ".spi", ".internal.monitor")),
           entry(".storage", Set.of(".model", "", ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
@@ -258,6 +258,8 @@ class ArchitectureTest {
         .that(
             DescribedPredicate.describe(
                 "are no programs", c -> c.tryGetMethod("main", String[].class).isEmpty()))
+        .and()
+        .doNotHaveSimpleName("BackgroundLogger") // one line if the logging backend cannot write
         .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
         .check(LIBRARY);
   }

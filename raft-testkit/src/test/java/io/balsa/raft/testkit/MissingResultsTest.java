@@ -9,9 +9,11 @@ import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster has a leader, and all heartbeats arrive, but requests have no results. */
@@ -42,6 +45,7 @@ class MissingResultsTest {
   private final Map<String, Runner> runners = new HashMap<>();
   private Predicate<String> hangs = name -> false;
   private final List<String> lines = new ArrayList<>();
+  private boolean dropsOutcomes;
   private int timersToSchedule;
   private Consumer<CompletableFuture<?>> whileClosing = drained -> {};
   private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
@@ -121,8 +125,24 @@ class MissingResultsTest {
         };
     return RaftNode.builder(id, counter)
         .storage(TestStorage.inMemory())
-        .transport(network.transport())
+        .transport(new LossyTransport())
         .environment(environment);
+  }
+
+  private final class LossyTransport extends ForwardingTransport {
+    LossyTransport() {
+      super(network.transport());
+    }
+
+    @Override
+    Link link(Link link) {
+      return new ForwardingLink(link) {
+        @Override
+        public boolean send(NodeId to, Packet packet) {
+          return dropsOutcomes && packet instanceof Packet.Outcomes || super.send(to, packet);
+        }
+      };
+    }
   }
 
   private RaftNode<?> start(RaftNode.Builder<?> builder) throws IOException {
@@ -781,5 +801,42 @@ class MissingResultsTest {
     long start = turns.nanoTime();
     leader.close();
     assertThat(Duration.ofNanos(turns.nanoTime() - start).toMillis()).isBetween(400L, 600L);
+  }
+
+  /** The follower applies its commands, but their results come from the leader. */
+  @ParameterizedTest
+  @CsvSource({"10, they reach their timeout", "90, has waited for more than 15 s"})
+  void followerNamesCommandsWithoutResultAlthoughReadsSucceed(int timeout, String problem) {
+    RaftNode<?> follower = followerAfter(1);
+    dropsOutcomes = true;
+    for (int second = 0; second < 25; second++) {
+      if (second % 13 == 0) {
+        assertThat(follower.status().health().problem()).isEmpty();
+        follower.withTimeout(Duration.ofSeconds(timeout)).propose(TestCluster.bytes(1));
+      }
+      CompletableFuture<?> read = follower.read(state -> 1);
+      runFor(1000);
+      assertThat(read).isCompleted();
+    }
+    assertThat(follower.status().health().problem()).contains(problem);
+    for (int i = 0; i < 4; i++) {
+      runFor(30_000);
+    }
+    assertThat(follower.status().health().problem()).isEmpty();
+  }
+
+  @Test
+  void successfulCommandsDoNotHideRareReadsThatAllFail() {
+    for (int i = 0; i < 2; i++) {
+      assertThat(leader.status().health().problem()).isEmpty();
+      leader.read(
+          state -> {
+            throw new OutOfMemoryError("too large");
+          });
+      runFor(1000);
+      leader.propose(TestCluster.bytes(1));
+      runFor(14_000);
+    }
+    assertThat(leader.status().health().problem()).contains("too large");
   }
 }

@@ -262,7 +262,7 @@ class RestingGroupTest {
 
   @Test
   void restHidesNoSeriesOfTimeouts() {
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 2; i++) {
       assertThat(node.status().health().problem()).isEmpty();
       node.read(state -> 1).completeExceptionally(new TimeoutException());
       runFor(7);

@@ -47,9 +47,11 @@ final class LogLimiter {
 
   private static String pattern(String text) {
     // A reminder is the last chance of its cause, which may be at the end of the line.
-    int length = text.startsWith(ProblemReminder.PREFIX) ? text.length() : PATTERN_LENGTH;
+    if (text.startsWith(ProblemReminder.PREFIX)) {
+      return ProblemReminder.pattern(text);
+    }
     StringBuilder pattern = new StringBuilder();
-    for (int i = 0; i < text.length() && pattern.length() < length; i++) {
+    for (int i = 0; i < text.length() && pattern.length() < PATTERN_LENGTH; i++) {
       if (!Character.isDigit(text.charAt(i))) {
         pattern.append(text.charAt(i));
       }

@@ -14,7 +14,9 @@ final class FailureSeries {
    */
   private static final int LASTING = 5;
 
-  /** The smallest number of failures that is a problem. */
+  /**
+   * The smallest number of failures that is a problem. Two suffice without a success between them.
+   */
   private static final int MANY = 3;
 
   /**
@@ -64,8 +66,9 @@ final class FailureSeries {
     }
     interval = now - latestAt;
     latestAt = now;
+    boolean areMany = ++count >= (hasSucceeded ? MANY : 2);
     hasSucceeded = false;
-    if (++count >= MANY && now - describedAt >= lastingNanos) {
+    if (areMany && now - describedAt >= lastingNanos) {
       problem = "requests of this node keep failing: " + cause;
       describedAt = now;
     }

@@ -125,6 +125,11 @@ public final class Measurements {
     requests.failed(reason);
   }
 
+  public void refusedRead(String reason) {
+    refusals.getAndIncrement();
+    requests.readFailed(reason);
+  }
+
   /** Returns why requests keep failing or are late, or an empty string. Thread-safe. */
   public String problem() {
     String problem = pauses.problem();
@@ -186,10 +191,9 @@ public final class Measurements {
     }
   }
 
-  /** Requests have reached their deadline without a result. */
-  public void timedOut(int count, NodeStatus status) {
-    slowRequests.getAndAdd(count);
-    requests.timedOut(count, status);
+  public void foundLate(LateRequests late, NodeStatus status) {
+    slowRequests.getAndAdd(late.timedOut());
+    requests.foundLate(late, status);
   }
 
   public void synced(long startedAt) {

@@ -4,6 +4,8 @@ import io.balsa.raft.NodeStatus;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Logs each lasting problem of the status again, after growing pauses. Its cause may have changed,
@@ -21,7 +23,7 @@ public final class ProblemReminder {
 
   private final EventRecorder events;
 
-  /** The problems that were logged in the current pause, without their numbers. */
+  /** The problems that were logged in the current pause, as patterns. */
   private final Set<String> logged = new HashSet<>();
 
   private boolean hasProblem;
@@ -43,10 +45,18 @@ public final class ProblemReminder {
       checkedAt = nanoTime;
       pause = 1;
       checksLeft = 0;
+      logged.clear();
     } else if (Math.abs(nanoTime - checkedAt) >= CHECK_NANOS) {
       checkedAt = nanoTime;
       remind(health.problem());
     }
+  }
+
+  /** Returns the words without a digit. The others, such as indexes and ids, are no new cause. */
+  public static String pattern(String text) {
+    return Stream.of(text.split(" "))
+        .filter(word -> word.chars().noneMatch(Character::isDigit))
+        .collect(Collectors.joining(" "));
   }
 
   private void remind(String problem) {
@@ -55,7 +65,7 @@ public final class ProblemReminder {
       checksLeft = pause;
       logged.clear();
     }
-    String pattern = problem.replaceAll("\\d", "");
+    String pattern = pattern(problem);
     if (!logged.contains(pattern) && events.warnWithoutEvent(PREFIX + problem)) {
       logged.add(pattern);
     }

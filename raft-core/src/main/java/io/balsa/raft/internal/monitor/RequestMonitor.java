@@ -27,10 +27,20 @@ public final class RequestMonitor {
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
 
+  private static final long LONG_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
+  private static final String LONG_WAIT =
+      "a request of this node has waited for more than 15 s. Check whether commands or queries take"
+          + " too long, or are too many, and see the status of the leader";
+
   private final FailureSeries failures;
+
+  /** Separate, so that successful commands do not hide failing reads, nor the reverse. */
+  private final FailureSeries readFailures;
 
   /** Separate, because a request with a failure of its codec still has a response. */
   private final FailureSeries codecFailures;
+
+  private final FailureSeries readCodecFailures;
 
   /** Ends with each result of a query, because a runtime exception can be a normal result. */
   private final FailureSeries queryFailures;
@@ -52,12 +62,17 @@ public final class RequestMonitor {
 
   private volatile long reportedAt;
 
+  /** The latest tick that has found a long wait, or 0. */
+  private volatile long longWaitAt;
+
   RequestMonitor(Consumer<Supplier<String>> log, Duration electionTimeout, LongSupplier nanoTime) {
     this.log = log;
     this.nanoTime = nanoTime;
     thresholds = Thresholds.of(electionTimeout);
     failures = new FailureSeries(nanoTime, electionTimeout);
+    readFailures = new FailureSeries(nanoTime, electionTimeout);
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
+    readCodecFailures = new FailureSeries(nanoTime, electionTimeout);
     queryFailures = new FailureSeries(nanoTime, electionTimeout);
     clientFailures = new FailureSeries(nanoTime, CALLER_SCALE);
     slowReads = new FailureSeries(nanoTime, CALLER_SCALE);
@@ -79,7 +94,11 @@ public final class RequestMonitor {
   }
 
   void completedRead() {
-    failures.addSuccess();
+    readFailures.addSuccess();
+  }
+
+  public void readFailed(String reason) {
+    add(readFailures, reason);
   }
 
   /** A valid request has failed for another reason than its timeout. */
@@ -116,12 +135,12 @@ public final class RequestMonitor {
     queryFailures.end();
   }
 
-  public void codecFailed(String reason) {
-    add(codecFailures, reason);
+  public void codecFailed(boolean isRead, String reason) {
+    add(isRead ? readCodecFailures : codecFailures, reason);
   }
 
-  public void codecSucceeded() {
-    codecFailures.addSuccess();
+  public void codecSucceeded(boolean isRead) {
+    (isRead ? readCodecFailures : codecFailures).addSuccess();
   }
 
   private void add(FailureSeries series, String reason) {
@@ -155,9 +174,19 @@ public final class RequestMonitor {
     }
   }
 
-  void timedOut(int count, NodeStatus status) {
-    failures.add(TIMEOUTS);
-    log.accept(() -> describeTimeout(count, status));
+  void foundLate(LateRequests late, NodeStatus status) {
+    if (late.commands() > 0) {
+      failures.add(TIMEOUTS);
+    }
+    if (late.reads() > 0) {
+      readFailures.add(TIMEOUTS);
+    }
+    if (late.timedOut() > 0) {
+      log.accept(() -> describeTimeout(late.timedOut(), status));
+    }
+    if (late.longestWait() > LONG_WAIT_NANOS) {
+      longWaitAt = now();
+    }
   }
 
   private static String describeTimeout(int count, NodeStatus status) {
@@ -176,12 +205,16 @@ public final class RequestMonitor {
   /** Returns why requests keep failing or are late, or an empty string. */
   String problem() {
     String problem = failures.problem();
+    problem = problem.isEmpty() ? readFailures.problem() : problem;
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
+    problem = problem.isEmpty() ? readCodecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
     if (!problem.isEmpty()) {
       return problem;
     } else if (!reported.isEmpty() && now() - reportedAt < thresholds.late()) {
       return reported;
+    } else if (longWaitAt != 0 && Math.abs(now() - longWaitAt) < thresholds.noticeable()) {
+      return LONG_WAIT;
     }
     return !slowCommands.problem().isEmpty()
         ? SLOW_COMMANDS
@@ -190,7 +223,10 @@ public final class RequestMonitor {
 
   void forgetFailures() {
     failures.end();
+    longWaitAt = 0;
+    readFailures.end();
     codecFailures.end();
+    readCodecFailures.end();
     queryFailures.end();
     clientFailures.end();
     slowReads.end();

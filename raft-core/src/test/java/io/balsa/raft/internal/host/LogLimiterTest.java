@@ -41,7 +41,7 @@ class LogLimiterTest {
   void remindersHideOnlyThoseWithTheSameCause() {
     String start = ProblemReminder.PREFIX + "requests of this node keep failing: ";
     for (int group = 0; group <= LogLimiter.LINES; group++) {
-      assertThat(limiter.permits(start + "timeout " + group, 0))
+      assertThat(limiter.permits(start + "timeout of 0x" + Integer.toHexString(group), 0))
           .isEqualTo(group < LogLimiter.LINES);
     }
     assertThat(limiter.permits(start + "the database is closed", 0)).isTrue();

@@ -69,6 +69,7 @@ final class RestingState {
           "RaftLog.termStarts",
           // the history of the node
           "EventRecorder.events",
+          "ProblemReminder.logged",
           "EventRecorder.latest",
           // recent moments, for leases and stale reads
           "LeaderLease.rounds",
