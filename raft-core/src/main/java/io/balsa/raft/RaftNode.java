@@ -637,9 +637,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       shutdown.lock.lock();
     }
     try {
-      if (!shutdown.isComplete) {
-        shutdown.isComplete = true;
+      if (!shutdown.isComplete && shutdown.lock.getHoldCount() == 1) {
         runtime.close();
+        shutdown.isComplete = true; // after an error, the next call tries again
         BackgroundLogger.flush(FLUSH_MILLIS);
       }
     } finally {

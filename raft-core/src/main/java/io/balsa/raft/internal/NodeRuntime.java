@@ -533,6 +533,7 @@ public final class NodeRuntime {
    * the storage and the transport. Takes each step, even if an earlier one fails.
    */
   public void close() {
+    closeError = null;
     take(
         () -> {
           if (!isOwnThread()) {

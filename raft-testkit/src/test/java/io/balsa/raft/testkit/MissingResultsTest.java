@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -46,6 +47,7 @@ class MissingResultsTest {
   private Predicate<String> hangs = name -> false;
   private final List<String> lines = new ArrayList<>();
   private boolean dropsOutcomes;
+  private Runnable beforeTransportCloses = () -> {};
   private int timersToSchedule;
   private Consumer<CompletableFuture<?>> whileClosing = drained -> {};
   private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
@@ -132,6 +134,12 @@ class MissingResultsTest {
   private final class LossyTransport extends ForwardingTransport {
     LossyTransport() {
       super(network.transport());
+    }
+
+    @Override
+    public void close() throws IOException {
+      beforeTransportCloses.run();
+      super.close();
     }
 
     @Override
@@ -723,21 +731,40 @@ class MissingResultsTest {
   }
 
   /** The heap can be so full that the report of an error fails, too. */
+  private static Error errorWithoutReport() {
+    return new Error() {
+      @Override
+      public StackTraceElement[] getStackTrace() {
+        throw new OutOfMemoryError("test");
+      }
+
+      @Override
+      public String toString() {
+        throw new OutOfMemoryError("test");
+      }
+    };
+  }
+
+  @Test
+  void secondCloseFinishesACloseThatThrew() {
+    beforeTransportCloses =
+        () -> {
+          throw errorWithoutReport();
+        };
+    assertThatThrownBy(leader::close).isInstanceOf(OutOfMemoryError.class);
+    AtomicInteger closes = new AtomicInteger();
+    beforeTransportCloses = closes::incrementAndGet;
+
+    leader.close();
+    leader.close();
+
+    assertThat(closes).hasValue(1);
+  }
+
   @Test
   void noQuerySeesTheStateAfterAnErrorThatCannotBeReported() {
     List<String> seen = new ArrayList<>();
-    Error error =
-        new Error() {
-          @Override
-          public StackTraceElement[] getStackTrace() {
-            throw new OutOfMemoryError("test");
-          }
 
-          @Override
-          public String toString() {
-            throw new OutOfMemoryError("test");
-          }
-        };
     beforeCommand.put(
         leader.status().id().value(),
         count -> {
@@ -745,7 +772,7 @@ class MissingResultsTest {
           leader.staleRead(
               Staleness.ofAge(Duration.ofHours(1)), state -> seen.add("a part of a command"));
           runFor(100);
-          throw error;
+          throw errorWithoutReport();
         });
     leader.propose(TestCluster.bytes(1));
     turns.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);

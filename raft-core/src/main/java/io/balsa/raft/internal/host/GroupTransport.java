@@ -16,7 +16,7 @@ public final class GroupTransport implements Transport {
   private final HostEnvironment threads;
   private final Runnable onClosed;
 
-  /** Null until the group has joined. */
+  /** Null until the group has joined, and after it has left. */
   private Link link;
 
   /**
@@ -51,6 +51,7 @@ public final class GroupTransport implements Transport {
     if (link != null) {
       onClosed.run(); // first, because then another node of the group can join
       link.close();
+      link = null;
     }
   }
 }
