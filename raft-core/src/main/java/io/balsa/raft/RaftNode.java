@@ -523,7 +523,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /**
    * Returns the maximum size of a command in bytes: 64 MiB, or a sixteenth of the heap if that is
-   * less. Use the same heap size on all nodes.
+   * less. A group of a {@link RaftHost} accepts 4 MiB, or 1/64 of the heap. Use the same heap size
+   * on all nodes.
    *
    * @return a number of bytes
    */

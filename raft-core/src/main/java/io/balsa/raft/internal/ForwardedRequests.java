@@ -110,7 +110,8 @@ final class ForwardedRequests {
       }
       if (outcome.failure() == null) {
         if (of.request instanceof Proposal proposal) {
-          measurements.executedBy(of.leader, proposal.startedAt, outcome.index());
+          measurements.executedBy(
+              of.leader, proposal.isRoutine(), proposal.startedAt, outcome.index());
         }
         of.request.executed(outcome.index(), outcome.response());
       } else if (outcome.failure() == Failure.NOT_EXECUTED

@@ -387,7 +387,7 @@ public final class NodeRuntime {
 
   public <T> CompletableFuture<T> submit(ReadRequest<T> request) {
     if (!budget.take(ReadRequest.BYTES)) {
-      return CompletableFuture.failedFuture(overloaded());
+      return CompletableFuture.failedFuture(overloaded(measurements::refusedRead));
     }
     if (!accepts(() -> mailbox.put(request), ReadRequest.BYTES)) {
       request.failed(closedException());
@@ -408,11 +408,11 @@ public final class NodeRuntime {
     }
   }
 
-  NotExecutedException overloaded() {
+  private NotExecutedException overloaded(Consumer<String> report) {
     String reason =
         "node %s is overloaded: more than %d bytes of proposals and reads are waiting"
             .formatted(id(), budget.limit());
-    measurements.refused(reason);
+    report.accept(reason);
     return NotExecutedException.overload(reason);
   }
 
@@ -429,7 +429,7 @@ public final class NodeRuntime {
       EntryType type, byte[] data, RequestContext requests, long deadline) {
     Proposal proposal = new Proposal(type, data, requests, deadline);
     if (!Proposal.fits(type, data, budget)) {
-      proposal.future.completeExceptionally(overloaded());
+      proposal.future.completeExceptionally(overloaded(measurements::refused));
     } else if (!accepts(() -> mailbox.putGathered(proposal), Proposal.bytes(data))) {
       proposal.failed(closedException());
     }

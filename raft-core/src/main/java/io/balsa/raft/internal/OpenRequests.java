@@ -25,11 +25,11 @@ final class OpenRequests {
     if (future.isOpen) {
       return;
     }
-    while (last != null && last.isDone() && !last.isCompletedExceptionally()) {
+    while (last != null && last.isServed()) {
       unlinkLast(); // at the next tick, the cache of the processor would no longer have it
     }
     if (size >= mostBeforeCleanup) {
-      removeIf(RequestFuture::isDone);
+      removeIf(RequestFuture::isOver);
       mostBeforeCleanup = Math.max(FEW, 2 * size);
     }
     link(future);
@@ -68,7 +68,7 @@ final class OpenRequests {
   /** Returns whether each request has a result, or is a query that waits for a later state. */
   boolean needNoTicks() {
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
-      if (!future.isDone() && !future.waitsForState()) {
+      if (!future.isOver() && !future.waitsForState()) {
         return false;
       }
     }
@@ -114,8 +114,8 @@ final class OpenRequests {
     int reads = 0;
     long longestWait = 0;
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
-      boolean hasFailed = future.isCompletedExceptionally();
-      boolean expires = future.isExpired(nanoTime) && (hasFailed || !future.isDone());
+
+      boolean expires = future.isExpired(nanoTime) && !future.isServed();
       if (expires) {
         future.timeOut();
       }
@@ -125,12 +125,12 @@ final class OpenRequests {
       if (expires || future.hasTimedOutEarly()) {
         reads += future.isRead() ? 1 : 0;
         commands += future.isRead() ? 0 : 1;
-      } else if (!future.isDone() && !(future instanceof RequestFuture.OfOperation)) {
+      } else if (!future.isOver() && !(future instanceof RequestFuture.OfOperation)) {
         future.waitsSince = future.waitsSince == 0 ? nanoTime : future.waitsSince;
         longestWait = Math.max(longestWait, nanoTime - future.waitsSince);
       }
     }
-    removeIf(future -> future.isDone() || future.isExpired(nanoTime));
+    removeIf(future -> future.isOver() || future.isExpired(nanoTime));
     return commands + reads + longestWait == 0
         ? LateRequests.NONE
         : new LateRequests(commands, reads, longestWait);

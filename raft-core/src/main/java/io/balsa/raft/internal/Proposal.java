@@ -70,12 +70,21 @@ final class Proposal implements Completion, LoopEvent.Request {
    * runtime may use the reserve.
    */
   static boolean fits(EntryType type, byte[] command, ByteBudget budget) {
-    boolean isUrgent =
-        type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
-            || type == EntryType.VERSION
-            || type == EntryType.CHECKPOINT
-            || type == EntryType.TIMER;
-    return isUrgent ? budget.takeReserved(bytes(command)) : budget.take(bytes(command));
+    return isRoutine(type, command)
+        ? budget.takeReserved(bytes(command))
+        : budget.take(bytes(command));
+  }
+
+  /** Returns whether this is a keep-alive or an entry of the runtime. */
+  boolean isRoutine() {
+    return isRoutine(type, command);
+  }
+
+  private static boolean isRoutine(EntryType type, byte[] command) {
+    return type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
+        || type == EntryType.VERSION
+        || type == EntryType.CHECKPOINT
+        || type == EntryType.TIMER;
   }
 
   /**

@@ -35,6 +35,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   private final RequestContext context;
   private final long startedAt;
   private boolean isReleased;
+  private volatile boolean hasBlockedNode;
 
   /** {@code query} gets the applied index. */
   ReadRequest(
@@ -54,6 +55,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     if (future.isDone()) { // its deadline has passed, or its caller has given up
       measureFirstTurn();
       release();
+      future.onOutcome(true);
       return true;
     }
     T result = null;
@@ -82,7 +84,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       future.waitForState();
       return false;
     }
-    context.measurements().requests.queryReturned();
+    if (!hasBlockedNode) {
+      context.measurements().requests.queryReturned();
+    }
     if (!future.waitsForState()) {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
@@ -131,7 +135,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    * node, too. A caller in this process continues to wait.
    */
   void blocksNode() {
-    if (context.callbacks() == ServiceFuture.IN_PLACE) {
+    if (context.callbacks() == ServiceFuture.IN_PLACE && !hasBlockedNode) {
+      hasBlockedNode = true;
+      context.measurements().requests.queryBlocked();
       failed(
           NotExecutedException.permanent(
               "the query has not returned for two election timeouts, and blocks the node"));

@@ -31,6 +31,11 @@ class RequestFuture<T> extends ServiceFuture<T> {
   /** Whether the caller has ended this future with {@link #orTimeout}. */
   private volatile boolean hasTimedOutEarly;
 
+  /** The outcome in the node. The state of the future differs if the caller has given up. */
+  private volatile boolean hasSucceeded;
+
+  private volatile boolean hasFailed;
+
   /** Used by {@link OpenRequests}. */
   RequestFuture<?> previous;
 
@@ -58,6 +63,25 @@ class RequestFuture<T> extends ServiceFuture<T> {
       hasTimedOutEarly = true; // first, because a tick can come during the callbacks
     }
     return super.completeExceptionally(failure);
+  }
+
+  @Override
+  protected void onOutcome(boolean isSuccess) {
+    if (isSuccess) {
+      hasSucceeded = true;
+    } else {
+      hasFailed = true;
+    }
+  }
+
+  /** Returns whether the node had a result before a timeout, and the caller waits no longer. */
+  boolean isServed() {
+    return hasSucceeded && isDone() && !hasTimedOutEarly;
+  }
+
+  /** Returns whether the node need not watch the request. A caller that gives up hides no delay. */
+  boolean isOver() {
+    return isDone() && (hasSucceeded || hasFailed || waitsForState || hasTimedOutEarly);
   }
 
   boolean hasTimedOutEarly() {

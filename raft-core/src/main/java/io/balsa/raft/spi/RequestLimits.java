@@ -60,7 +60,7 @@ public class RequestLimits {
   public @Nullable String sizeProblem(int bytes) {
     return bytes <= maxCommandBytes
         ? null
-        : ("command must have at most %d bytes: %d. The limit is a sixteenth of the heap of the node,"
+        : ("command must have at most %d bytes: %d. The limit grows with the heap of the node,"
                 + " up to %d: split the command, or use a larger heap on all nodes")
             .formatted(maxCommandBytes, bytes, Limits.MAX_COMMAND_BYTES);
   }

@@ -80,8 +80,17 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     finish(null, why);
   }
 
+  /**
+   * Called at once by {@link #succeed} and {@link #fail}, even if the service has cancelled or
+   * completed this future. Must not block or allocate memory.
+   *
+   * @param isSuccess whether the outcome is a result
+   */
+  protected void onOutcome(boolean isSuccess) {}
+
   /** Waits while memory is exhausted, because nothing else would complete the future. */
   private void finish(T value, Throwable failure) {
+    onOutcome(failure == null);
     while (true) {
       try {
         finish(() -> finishNow(value, failure)); // one lambda, whose class exists before a failure

@@ -11,8 +11,10 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -56,7 +58,7 @@ class MeasurementsTest {
   void slowCommandIsReportedWithItsTimes() {
     Proposal command = commit(12, 1912, 2312);
     millis = 2340;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, false, command.startedAt, command.times, 17);
     assertThat(events.latest().get(0).kind()).isEqualTo(NodeEvent.Kind.SLOW_REQUEST);
     assertThat(texts())
         .containsExactly(
@@ -86,7 +88,7 @@ class MeasurementsTest {
   void diskTimeEndsWithCommit() {
     Proposal command = commit(0, 5000, 600);
     millis = 700;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, false, command.startedAt, command.times, 17);
     assertThat(texts().get(0)).endsWith("disk 600 ms, other nodes 0 ms, state machine 100 ms");
   }
 
@@ -94,13 +96,13 @@ class MeasurementsTest {
   void onlySlowRequestsAreReported() {
     Proposal command = commit(1, 2, 3);
     millis = 500;
-    measurements.executed(true, command.startedAt, command.times, 17);
-    measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
+    measurements.executed(true, false, command.startedAt, command.times, 17);
+    measurements.executedBy(new NodeId("n2"), false, command.startedAt, 17);
     measurements.completedRead(measurements.read, 0, 17);
     measurements.pauses.resumed(500_000_000);
     assertThat(texts()).isEmpty();
     millis = 501;
-    measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
+    measurements.executedBy(new NodeId("n2"), false, command.startedAt, 17);
     measurements.pauses.resumed(501_000_000);
     assertThat(texts())
         .containsExactly(
@@ -114,7 +116,7 @@ class MeasurementsTest {
   void commandsThatEndangerSessionsAreAProblem(long latency, boolean isProblem) {
     Proposal command = commit(1, 2, 3);
     for (millis = 10_000; millis < 25_000; millis += 7000) {
-      measurements.executed(true, (millis - latency) * 1_000_000, command.times, 17);
+      measurements.executed(true, false, (millis - latency) * 1_000_000, command.times, 17);
     }
     assertThat(measurements.problem().contains("lose their sessions")).isEqualTo(isProblem);
   }
@@ -185,7 +187,7 @@ class MeasurementsTest {
   void commandIsMeasuredInEachPart() {
     Proposal command = commit(10, 15, 30);
     millis = 70;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, false, command.startedAt, command.times, 17);
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.queue().total()).isEqualTo(Duration.ofMillis(10));
     assertThat(metrics.replication().total()).isEqualTo(Duration.ofMillis(20));
@@ -245,10 +247,10 @@ class MeasurementsTest {
     LongConsumer read =
         time -> measurements.requests.queryEnded((millis - time) * 1_000_000, false);
     LongConsumer forwarded =
-        time -> measurements.executedBy(new NodeId("n2"), (millis - time) * 1_000_000, 17);
+        time -> measurements.executedBy(new NodeId("n2"), false, (millis - time) * 1_000_000, 17);
     Proposal command = commit(0, 0, 0);
     LongConsumer own =
-        time -> measurements.executed(true, (millis - time) * 1_000_000, command.times, 17);
+        time -> measurements.executed(true, false, (millis - time) * 1_000_000, command.times, 17);
     for (LongConsumer request : List.of(read, forwarded, own)) {
       for (int i = 0; i < 6; i++) {
         assertThat(measurements.problem()).isEmpty();
@@ -281,5 +283,38 @@ class MeasurementsTest {
       measurements.requests.codecSucceeded(readSucceeds);
     }
     assertThat(measurements.problem().contains("no schema")).isEqualTo(readFails != readSucceeds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"TIMER, true", "COMMAND, false"})
+  void routineEntriesHideNoFailingCommands(EntryType type, boolean isProblem) {
+    boolean isRoutine = new Proposal(type, new byte[1], context, 0).isRoutine();
+    measurements.refused("overloaded");
+    measurements.executed(true, isRoutine, 0, commit(0, 0, 0).times, 17);
+    measurements.executedBy(new NodeId("n2"), isRoutine, 0, 17);
+    millis = 20_000;
+    measurements.refused("overloaded");
+    assertThat(measurements.problem().contains("overloaded")).isEqualTo(isProblem);
+  }
+
+  @Test
+  void queriesThatReturnAfterTheirRefusalAreAProblem() {
+    RequestContext ofClient =
+        new RequestContext(budget, context.readTokenIndex(), ServiceFuture.IN_PLACE, measurements);
+    AtomicReference<ReadRequest<?>> read = new AtomicReference<>();
+    Supplier<Integer> query =
+        () -> {
+          for (int tick = 0; tick < 10; tick++) {
+            millis += 1000;
+            read.get().blocksNode();
+          }
+          return 1;
+        };
+    for (int i = 0; i < 2; i++) {
+      assertThat(measurements.problem()).isEmpty();
+      read.set(new ReadRequest.Linearizable<>(query, ofClient, Long.MAX_VALUE));
+      read.get().execute(17);
+    }
+    assertThat(measurements.problem()).contains("each query blocks the node");
   }
 }

@@ -35,7 +35,7 @@ class OpenRequestsTest {
     open.add(timedOut);
     open.add(successful);
     timedOut.completeExceptionally(new TimeoutException());
-    successful.complete(null);
+    successful.succeed(null);
     open.add(new RequestFuture<>(Runnable::run, 10, false));
     assertThat(successful.isOpen).isFalse();
     assertThat(open.expire(0).timedOut()).as("the timeout of the caller counts").isEqualTo(1);

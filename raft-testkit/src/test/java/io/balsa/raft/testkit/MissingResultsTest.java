@@ -698,9 +698,12 @@ class MissingResultsTest {
       runFor(1000);
     }
     assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
+
     leader.read(state -> 1);
     runFor(100);
     assertThat(leader.status().health().problem()).isEmpty();
+    runFor(12_000);
+    assertThat(leader.status().health().problem()).as("after the deadlines").isEmpty();
   }
 
   @Test
@@ -865,5 +868,49 @@ class MissingResultsTest {
       runFor(14_000);
     }
     assertThat(leader.status().health().problem()).contains("too large");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10, true, reach their timeout",
+    "10, false, reach their timeout",
+    "90, true, has waited",
+    "90, false, has waited"
+  })
+  void followerNamesCommandsWithoutResultWhoseCallersHaveGivenUp(
+      int timeout, boolean cancels, String problem) {
+    RaftNode<?> follower = followerAfter(1).withTimeout(Duration.ofSeconds(timeout));
+    abandonCommands(follower, cancels);
+    assertThat(follower.status().health().problem()).as("the results arrive").isEmpty();
+
+    dropsOutcomes = true;
+    abandonCommands(follower, cancels);
+    assertThat(follower.status().health().problem()).contains(problem);
+  }
+
+  private void abandonCommands(RaftNode<?> node, boolean cancels) {
+    for (int second = 0; second < 20; second++) {
+      CompletableFuture<byte[]> command = node.propose(TestCluster.bytes(1));
+      assertThat(cancels ? command.cancel(false) : command.complete(null)).isTrue();
+      runFor(1000);
+    }
+  }
+
+  @Test
+  void blockedNodeRemembersFailingQueries() {
+    for (int i = 0; i < 2; i++) {
+      leader.read(
+          state -> {
+            throw new IllegalStateException("index is closed");
+          });
+      runFor(2000);
+      hangs = name -> name.endsWith("-log") && !name.contains(leader.status().id().value());
+      leader.propose(TestCluster.bytes(1));
+      runFor(4000);
+      assertThat(leader.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
+      resume();
+      runFor(500);
+    }
+    assertThat(leader.status().health().problem()).contains("index is closed");
   }
 }

@@ -140,15 +140,19 @@ public final class Measurements {
     storageFailures.getAndIncrement();
   }
 
-  /** This leader has executed a command of its own service, or of another node. */
-  public void executed(boolean isOwn, long startedAt, CommitTimes times, long index) {
+  /**
+   * This leader has executed a command of its own service, or of another node. Routine entries,
+   * such as keep-alives, do not prove that commands succeed.
+   */
+  public void executed(
+      boolean isOwn, boolean isRoutine, long startedAt, CommitTimes times, long index) {
     long now = now();
     queue.record(times.appendedAt - startedAt);
     leaderDisk.record(times.syncedAt - times.appendedAt);
     replication.record(times.committedAt - times.appendedAt);
     apply.record(now - times.committedAt);
     long total = now - startedAt;
-    requests.executedHere(total);
+    requests.executedHere(total, isRoutine);
     if (isOwn) {
       commit.record(total);
     }
@@ -169,9 +173,9 @@ public final class Measurements {
   }
 
   /** The leader has executed a command that this node forwarded. */
-  public void executedBy(NodeId leader, long startedAt, long index) {
+  public void executedBy(NodeId leader, boolean isRoutine, long startedAt, long index) {
     long total = now() - startedAt;
-    requests.executedByLeader(total);
+    requests.executedByLeader(total, isRoutine);
     forwarded.record(total);
     if (total > slowNanos) {
       reportSlow(

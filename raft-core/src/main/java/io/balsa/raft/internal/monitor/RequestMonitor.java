@@ -79,17 +79,19 @@ public final class RequestMonitor {
     slowCommands = new FailureSeries(nanoTime, CALLER_SCALE);
   }
 
-  void executedHere(long nanos) {
+  void executedHere(long nanos, boolean isRoutine) {
     if (nanos > thresholds.late() / 3) { // a keep-alive has a third of the session timeout to spare
       failures.add(LATE_COMMANDS);
-    } else {
+    } else if (!isRoutine) {
       failures.addSuccess();
     }
     checkSpeed(slowCommands, nanos);
   }
 
-  void executedByLeader(long nanos) {
-    failures.addSuccess();
+  void executedByLeader(long nanos, boolean isRoutine) {
+    if (!isRoutine) {
+      failures.addSuccess();
+    }
     checkSpeed(slowCommands, nanos);
   }
 
@@ -129,6 +131,11 @@ public final class RequestMonitor {
 
   public void queryThrew(String runtimeException) {
     queryFailures.add("each query throws an exception, such as " + runtimeException);
+  }
+
+  public void queryBlocked() {
+    queryFailures.add(
+        "each query blocks the node for two election timeouts. Make the queries shorter");
   }
 
   public void queryReturned() {
@@ -221,13 +228,13 @@ public final class RequestMonitor {
         : !slowReads.problem().isEmpty() ? SLOW_READS : clientFailures.problem();
   }
 
+  /** Keeps the failures of queries, because no outage of the node causes them. */
   void forgetFailures() {
     failures.end();
     longWaitAt = 0;
     readFailures.end();
     codecFailures.end();
     readCodecFailures.end();
-    queryFailures.end();
     clientFailures.end();
     slowReads.end();
     slowCommands.end();
