@@ -144,7 +144,7 @@ public final class NettyTransport implements Transport {
     Reactor reactor = new Reactor(requested.toString(), limits, security, resolver, random);
     try {
       return new NettyTransport(requested, reactor);
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
       reactor.close(CLOSE_TIMEOUT);
       throw e;
     }

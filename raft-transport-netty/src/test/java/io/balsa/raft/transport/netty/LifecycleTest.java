@@ -13,6 +13,8 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
+import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -27,9 +29,13 @@ import io.netty.channel.RecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +48,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** RT-04, RT-05: opening and closing, at any time and from anywhere. */
 class LifecycleTest {
@@ -459,5 +467,37 @@ class LifecycleTest {
     CompletableFuture<Void> closing = TestNode.inThread(transport::close);
     closing.get(2, TimeUnit.MINUTES);
     transport.close();
+  }
+
+  /** The thread for keys starts early, and that of the authorizer just before the bind. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void startWithoutThreadsLeavesNoThread(boolean failsEarly) {
+    List<String> calls = new ArrayList<>();
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          calls.add(method.getName());
+          if (calls.contains("start") && method.getName().equals(failsEarly ? "start" : "isTls")) {
+            throw new OutOfMemoryError("unable to create native thread");
+          }
+          return false;
+        };
+    Security security =
+        (Security)
+            Proxy.newProxyInstance(
+                Security.class.getClassLoader(), new Class<?>[] {Security.class}, handler);
+
+    assertThatThrownBy(
+            () ->
+                NettyTransport.open(
+                    "127.0.0.1:0",
+                    TransportLimits.DEFAULT,
+                    security,
+                    InetAddress::getAllByName,
+                    new SplittableRandom(1)))
+        .isInstanceOf(OutOfMemoryError.class);
+
+    assertThat(calls).contains("close");
+    TestNode.until(() -> ourThreads().isEmpty());
   }
 }

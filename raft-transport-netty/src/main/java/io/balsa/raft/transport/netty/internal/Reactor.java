@@ -71,7 +71,12 @@ public final class Reactor extends TransportThread {
     this.names = new NameLookup(resolver, "balsa-names-" + name);
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
-    security.start(this::execute, check -> repeat(check, limits.keyCheck()));
+    try {
+      security.start(this::execute, check -> repeat(check, limits.keyCheck()));
+    } catch (Throwable e) { // for example, the machine has no thread left
+      close(limits.connectTimeout());
+      throw e;
+    }
   }
 
   /**
