@@ -2,8 +2,11 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.MessageFormatter;
@@ -16,11 +19,13 @@ import org.slf4j.helpers.MessageFormatter;
  *       long each time, up to an hour. For example, a node that waits for its membership connects
  *       once per second.
  *   <li>In each period, this log writes a few lines and only counts the others, so that an attacker
- *       cannot fill the disk.
+ *       cannot fill the disk. Each kind of line has room for a few causes, so that a flood hides no
+ *       other problem.
  * </ul>
  */
 public final class RateLimitedLog {
   private static final int MAX_LINES = 10;
+  private static final int MAX_CAUSES = 4;
   private static final int MAX_TEXTS = 100;
   private static final long PERIOD = Duration.ofSeconds(10).toNanos();
   private static final long LONGEST_PAUSE = Duration.ofHours(1).toNanos();
@@ -35,6 +40,10 @@ public final class RateLimitedLog {
   private final LongSupplier nanoTime;
   private final String prefix;
   private final Map<String, Repetition> repetitions = new LinkedHashMap<>();
+
+  /** The causes in this period for each format: the words of a line that contain no digit. */
+  private final Map<String, Set<String>> causes = new HashMap<>();
+
   private long periodStart;
   private int lines;
   private long suppressed;
@@ -49,18 +58,19 @@ public final class RateLimitedLog {
     this.nanoTime = nanoTime;
     this.prefix = subject + ": ";
     periodStart = nanoTime.getAsLong();
-    isDue("", periodStart); // loads a class while the process has file descriptors
+    isDue("", periodStart, true); // loads a class while the process has file descriptors
   }
 
   public void warn(String format, Object... arguments) {
-    log(Level.WARN, MessageFormatter.arrayFormat(format, arguments).getMessage());
+    log(Level.WARN, format, arguments);
   }
 
   void info(String format, Object... arguments) {
-    log(Level.INFO, MessageFormatter.arrayFormat(format, arguments).getMessage());
+    log(Level.INFO, format, arguments);
   }
 
-  private synchronized void log(Level level, String text) {
+  private synchronized void log(Level level, String format, Object[] arguments) {
+    String text = MessageFormatter.arrayFormat(format, arguments).getMessage();
     long now = nanoTime.getAsLong();
     if (now - periodStart > PERIOD) {
       if (suppressed > 0) {
@@ -69,28 +79,34 @@ public final class RateLimitedLog {
       periodStart = now;
       lines = 0;
       suppressed = 0;
+      causes.clear();
     }
-    if (!isDue(withoutPorts(text), now)) {
+    causes.putIfAbsent(format, new HashSet<>());
+    Set<String> logged = causes.get(format);
+    String cause = text.replaceAll("(?<!\\S)[^\\s\\d]*+\\d\\S*", "");
+    boolean hasRoom = lines < MAX_LINES || logged.size() < MAX_CAUSES && !logged.contains(cause);
+    if (!isDue(withoutPorts(text), now, hasRoom)) {
       return;
     }
-    if (lines < MAX_LINES) {
+    if (hasRoom) {
       lines++;
+      logged.add(cause);
       log.log(level, prefix + text);
     } else {
       suppressed++;
     }
   }
 
-  private boolean isDue(String text, long now) {
+  /** A text without room stays due. */
+  private boolean isDue(String text, long now, boolean hasRoom) {
     Repetition last = repetitions.remove(text);
     long gap = last == null ? 0 : now - last.seenAt;
     boolean isNew = last == null || gap > PERIOD + 3 * last.gap; // the problem had ended
     boolean isDue = isNew || now - last.due >= 0;
     long pause = isNew ? PERIOD : Math.min(2 * last.pause, LONGEST_PAUSE);
     long usualGap = last == null ? 0 : Math.max(gap, last.gap - last.gap / 8); // outlasts a burst
-    repetitions.put(
-        text,
-        new Repetition(isDue ? now + pause : last.due, isDue ? pause : last.pause, now, usualGap));
+    long due = !isDue ? last.due : hasRoom ? now + pause : now;
+    repetitions.put(text, new Repetition(due, isDue ? pause : last.pause, now, usualGap));
     if (repetitions.size() > MAX_TEXTS) {
       repetitions.remove(repetitions.keySet().iterator().next());
     }

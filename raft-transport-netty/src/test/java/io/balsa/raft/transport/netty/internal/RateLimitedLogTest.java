@@ -48,4 +48,29 @@ class RateLimitedLogTest {
       assertThat(lines).as("at once, and then rarely").hasSizeBetween(5, 11);
     }
   }
+
+  @Test
+  void floodHidesNoOtherCause() {
+    for (int i = 0; i < 1000; i++) {
+      rateLimitedLog.warn("closed {}: {}", "/10.0.0." + i, "no TLS");
+      rateLimitedLog.warn("refused group {}", "g".repeat(i));
+    }
+    assertThat(lines).hasSize(10);
+
+    rateLimitedLog.warn("closed {}: {}", "/10.0.0.1", "expired certificate");
+    rateLimitedLog.warn("cannot accept connections");
+    assertThat(lines).hasSize(12);
+  }
+
+  @Test
+  void logsASuppressedLineAtItsNextChance() {
+    for (int second = 0; second < 115; second++) {
+      now += 1_000_000_000L;
+      for (int i = 0; i < 10 && second < 100; i++) {
+        rateLimitedLog.warn("refused n{}", 100 + 10 * second + i);
+      }
+      rateLimitedLog.warn("refused n{}", 4);
+    }
+    assertThat(lines).anyMatch(line -> line.endsWith("refused n4"));
+  }
 }
