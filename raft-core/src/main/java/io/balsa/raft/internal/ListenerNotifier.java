@@ -36,8 +36,8 @@ public final class ListenerNotifier {
   private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
 
   private static final String FAILED =
-      "a listener has failed, for example without memory or threads, so a LeaderTask does not run;"
-          + " the node calls the listener again until it succeeds";
+      "a listener has failed, for example without memory or threads, so it has missed a change, or"
+          + " a LeaderTask does not run; the node calls the listener again until it succeeds";
 
   private static final String STILL_RUNS =
       "a task still runs two election timeouts after the end of its leadership or lock, so it"

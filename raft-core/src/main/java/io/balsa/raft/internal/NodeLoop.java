@@ -19,6 +19,7 @@ import io.balsa.raft.internal.monitor.JfrPublisher;
 import io.balsa.raft.internal.monitor.LeaderLoss;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.monitor.ProblemReminder;
+import io.balsa.raft.internal.monitor.RequestMonitor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
@@ -507,7 +508,10 @@ public final class NodeLoop {
     }
     lastTickAt += behind * tickNanos;
     long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
-    String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
+    String callbackProblem =
+        context
+            .callbacks()
+            .tick(ticks, Math.min(blockedTicks, RequestMonitor.LONG_WAIT_NANOS / tickNanos + 1));
     reminder.check(nanoTime, status.health());
     if (now >= closesAt) {
       close(); // an error has interrupted the caller, and the node refuses all requests

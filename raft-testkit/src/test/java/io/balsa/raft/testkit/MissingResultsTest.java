@@ -913,4 +913,19 @@ class MissingResultsTest {
     }
     assertThat(leader.status().health().problem()).contains("index is closed");
   }
+
+  @Test
+  void longElectionTimeoutHidesNoBlockedExecutor() throws IOException {
+    List<Runnable> queued = new ArrayList<>();
+    RaftNode<?> single =
+        start(
+            builder("n4")
+                .members("n4=memory:4")
+                .electionTimeout(Duration.ofSeconds(20))
+                .callbackExecutor(queued::add));
+    turns.runUntil(() -> single.status().ready().ok());
+    single.proposeOnce(TestCluster.bytes(1));
+    runFor(20_000);
+    assertThat(single.status().health().problem()).contains("has not begun a task");
+  }
 }

@@ -139,7 +139,7 @@ class RaftClientAccessTest {
     try (Echo node = secured(readers);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
-      assertThat(node.warning()).isEmpty();
+      assertThat(node.warning()).doesNotContain("Authorizer of this node refuses");
       assertThat(failure(client.withTimeout(LONG).propose(COMMAND)))
           .isInstanceOf(NotExecutedException.class)
           .hasMessageContaining("raft://orders/client/shop");

@@ -16,7 +16,8 @@ public final class HealthMonitor {
 
   private static final String BLOCKS_OFTEN =
       "the state machine blocks again and again for two election timeouts, so requests of this node"
-          + " are late or fail. Make its commands and queries shorter";
+          + " are late or fail. Make its commands and queries shorter. In a host, other groups"
+          + " and listeners can block its threads, too";
 
   private final EventRecorder events;
   private final UserCodeMonitor userCode;

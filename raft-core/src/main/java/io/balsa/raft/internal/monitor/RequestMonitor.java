@@ -27,7 +27,9 @@ public final class RequestMonitor {
       "they reach their timeout. Check whether commands or queries take too long, or are too many,"
           + " and see the status of the leader";
 
-  private static final long LONG_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
+  /** A wait of callers that is a problem with any election timeout. */
+  public static final long LONG_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
+
   private static final String LONG_WAIT =
       "a request of this node has waited for more than 15 s. Check whether commands or queries take"
           + " too long, or are too many, and see the status of the leader";

@@ -174,7 +174,7 @@ class KeysReloadTest {
     Files.writeString(keys1.file("own.key"), good);
     keys1.trusting(old);
     assertThat(security1.reload()).as("nothing has changed").isFalse();
-    assertThat(n1.link.warning()).isEmpty();
+    assertThat(n1.link.warning()).doesNotContain("new keys rejected");
     assertThat(log).hasSize(2);
   }
 

@@ -34,6 +34,8 @@ final class Authorizations {
   /** The duration of the warning after a late call. Clients pause between their attempts. */
   private static final Duration MEMORY = Duration.ofSeconds(15);
 
+  private static final Duration SLOW = Duration.ofMillis(500);
+
   static final int MAX_THREADS = 64;
   private static final int THREADS_OF_PRINCIPAL = 8;
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
@@ -108,7 +110,7 @@ final class Authorizations {
             null);
     calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
     reactor.schedule(() -> refuse(q, decision, call), limit);
-    reactor.schedule(() -> countIfSlow(decision), VALIDITY);
+    reactor.schedule(() -> countIfSlow(decision), SLOW);
     return decision;
   }
 
@@ -131,7 +133,7 @@ final class Authorizations {
     }
   }
 
-  /** A decision was late for a handshake, or took longer than it is valid. */
+  /** A decision was late for a handshake, or its call was slow. */
   void onLate() {
     lateAt = System.nanoTime();
   }

@@ -48,11 +48,13 @@ final class ClientAdmission {
     return mayReadOrWrite(principal, link.group())
         .thenApply(
             permitted ->
-                permitted
-                    ? admit(hello, principal, channel, link)
-                    : Decision.refuse(
-                        Refusal.NOT_PERMITTED,
-                        principal + " may neither read nor write in group " + link.group()));
+                permitted ? admit(hello, principal, channel, link) : deny(principal, link.group()));
+  }
+
+  private Decision deny(Principal principal, String group) {
+    warnings.onDenied();
+    return Decision.refuse(
+        Refusal.NOT_PERMITTED, principal + " may neither read nor write in group " + group);
   }
 
   private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {

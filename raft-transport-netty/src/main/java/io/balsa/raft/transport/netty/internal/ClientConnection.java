@@ -135,7 +135,7 @@ final class ClientConnection extends AcceptedConnection {
   }
 
   private String deny(Authorizer.Action action) {
-    link.groups.warnings.add("the Authorizer of this node refuses requests; the log names them");
+    link.groups.warnings.onDenied();
     return "%s has no permission for %s in group %s: the Authorizer of the node refuses it"
         .formatted(principal, action, link.group());
   }

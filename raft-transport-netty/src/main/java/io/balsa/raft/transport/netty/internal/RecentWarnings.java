@@ -19,6 +19,11 @@ final class RecentWarnings {
     addedAt.put(warning, System.nanoTime());
   }
 
+  /** A client lacks a permission. */
+  void onDenied() {
+    add("the Authorizer of this node refuses requests; the log names them");
+  }
+
   /** An inbound connection was refused or has failed. A single one may come from a port scan. */
   void onFailedHandshake() {
     long now = System.nanoTime();

@@ -160,4 +160,20 @@ class AuthorizationsTest {
     authorizations.close();
     reactor.close(Duration.ofSeconds(10));
   }
+
+  /** Clients with a timeout below a second give up in their handshake, and cannot report it. */
+  @Test
+  void callIsSlowAfterHalfASecond() {
+    Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
+    ask(authorizations, reactor, "ann");
+    CompletableFuture<String> warning = new CompletableFuture<>();
+    reactor.execute(
+        () ->
+            reactor.schedule(
+                () -> warning.complete(authorizations.warning()), Duration.ofMillis(501)));
+    warning.join();
+    authorizations.close();
+    reactor.close(Duration.ofSeconds(10));
+    assertThat(warning.join()).contains("has not returned in time");
+  }
 }
