@@ -30,6 +30,8 @@ interface Completion {
 
   /** Sends the outcome to the node that has forwarded the request. */
   record Remote(NodeId origin, long id, OutcomeBatcher outcomes) implements Completion {
+    private static final int MAX_REASON = 300;
+
     @Override
     public void executed(long index, byte[] response) {
       outcomes.executed(origin, id, index, response);
@@ -43,7 +45,14 @@ interface Completion {
           isUnknown
               ? Failure.UNKNOWN
               : why instanceof ClosedException ? Failure.NOT_EXECUTED : Failure.of(why);
-      outcomes.add(origin, Packet.Outcome.failed(id, failure, isUnknown ? "" : why.getMessage()));
+      outcomes.add(
+          origin, Packet.Outcome.failed(id, failure, isUnknown ? brief(why) : why.getMessage()));
+    }
+
+    /** Thousands of commands can fail together, with a text of the state machine. */
+    private static String brief(RaftException why) {
+      String text = why.getMessage();
+      return text.length() <= MAX_REASON ? text : text.substring(0, MAX_REASON) + "...";
     }
   }
 }

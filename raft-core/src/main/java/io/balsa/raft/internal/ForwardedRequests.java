@@ -119,7 +119,7 @@ final class ForwardedRequests {
         retryable.add(proposal);
       } else {
         RaftException why = outcome.exception(of.leader);
-        if (!(why instanceof OutcomeUnknownException) && of.request instanceof Proposal) {
+        if (of.request instanceof Proposal) {
           measurements.requests.failed(why.getMessage());
         }
         of.request.failed(why);

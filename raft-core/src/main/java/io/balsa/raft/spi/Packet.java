@@ -254,7 +254,8 @@ public sealed interface Packet
         throw new IllegalStateException("the request was executed, so there is no exception");
       }
       String reason = new String(response, StandardCharsets.UTF_8);
-      return failure.exception(reason.isEmpty() ? usualReason(leader) : reason);
+      String source = failure == Failure.UNKNOWN ? "leader " + leader + " reports: " : "";
+      return failure.exception(reason.isEmpty() ? usualReason(leader) : source + reason);
     }
 
     private String usualReason(NodeId leader) {

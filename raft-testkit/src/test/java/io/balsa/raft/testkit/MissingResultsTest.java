@@ -9,6 +9,7 @@ import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
+import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
@@ -927,5 +928,27 @@ class MissingResultsTest {
     single.proposeOnce(TestCluster.bytes(1));
     runFor(20_000);
     assertThat(single.status().health().problem()).contains("has not begun a task");
+  }
+
+  /** No voter knows the command, so an outdated one keeps leading. */
+  @Test
+  void learnerSaysThatItsLeaderAppliesNoCommands() throws IOException {
+    RaftNode<?> learner = start(builder("n4").joinExistingCluster("memory:4"));
+    leader.changeConfiguration(c -> c.withLearner("n4=memory:4"));
+    turns.runUntil(() -> learner.status().ready().ok());
+    for (String id : List.of("n1", "n2", "n3")) {
+      beforeCommand.put(
+          id,
+          count -> {
+            throw new UnknownCommandException("toggle" + "e".repeat(10_000));
+          });
+    }
+    for (int second = 0; second < 15; second++) {
+      learner.propose(TestCluster.bytes(1));
+      runFor(1000);
+    }
+    assertThat(learner.status().health().problem())
+        .contains("keep failing: leader n", "does not apply commands")
+        .hasSizeLessThan(1000);
   }
 }

@@ -159,6 +159,7 @@ class RaftClientAccessTest {
                   .contains("may neither read nor write"));
       client.withTimeout(LONG).read(COMMAND);
       TestNode.until(() -> node.warning().contains("new connections to this node fail"));
+      assertThat(node.warning()).contains("Authorizer of this node refuses");
     }
   }
 
