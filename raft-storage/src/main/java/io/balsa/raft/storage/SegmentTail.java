@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 /** Searches for valid records after invalid bytes of a segment. */
 final class SegmentTail {
   private static final int CHUNK = 64 << 10;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(CHUNK);
 
   private final SegmentReader reader;
   private final long lastRecord;
@@ -43,7 +44,9 @@ final class SegmentTail {
     int step = CHUNK - WalFormat.MARK_RECORD;
     for (long at = from; at < reader.fileSize(); at += step) {
       reader.read(chunk.clear(), at);
-      chunk.flip();
+      if (chunk.flip().mismatch(ZEROS) < 0) {
+        continue; // most of the last segment is usually free
+      }
       for (int i = 0; i < step && i + WalFormat.MARK_RECORD <= chunk.limit(); i += 8) {
         if (isPossible(i, mark)) {
           reader.goTo(at + i, reader.fileSize());
