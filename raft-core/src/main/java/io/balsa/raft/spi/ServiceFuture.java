@@ -50,7 +50,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
    */
   private volatile Object receiver;
 
-  /** Whether the completion of this future wakes the receiver. Guarded by {@link #receiver}. */
+  /** Whether the completion wakes the receiver. After a race, it only does so twice. */
   private boolean wakesReceiver;
 
   /**
@@ -139,12 +139,15 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     if (isDone()
         || timeoutNanos <= 0
         || self instanceof ForkJoinWorkerThread // its pool must know that it waits
-        || !RECEIVER.compareAndSet(this, null, self)) {
+        || receiver != null) {
       return;
     }
-    if (!wakesReceiver) {
-      wakesReceiver = true;
+    if (!wakesReceiver) { // first, because a thread that leaves with an error must get no result
       whenComplete((value, failure) -> wakeReceiver());
+      wakesReceiver = true;
+    }
+    if (!RECEIVER.compareAndSet(this, null, self)) {
+      return;
     }
     long start = System.nanoTime();
     long left = timeoutNanos;

@@ -7,6 +7,7 @@ import io.balsa.raft.spi.ServiceFuture;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -49,6 +50,21 @@ class ServiceFutureTest {
         throw (Exception) e.getCause();
       }
     }
+  }
+
+  /** A thread that has left with an error must not get the result. */
+  @Test
+  void futureCompletesAfterAWaitWithoutMemory() {
+    ServiceFuture<Integer> awaited =
+        new ServiceFuture<>(Runnable::run) {
+          @Override
+          public <U> CompletableFuture<U> newIncompleteFuture() {
+            throw new OutOfMemoryError("test");
+          }
+        };
+    assertThatThrownBy(awaited::join).isInstanceOf(OutOfMemoryError.class);
+    awaited.succeed(1);
+    assertThat(awaited.getNow(0)).isOne();
   }
 
   /** Otherwise, the caller would wait for ever, although the node works. */
