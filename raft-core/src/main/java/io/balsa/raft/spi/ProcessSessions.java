@@ -32,7 +32,7 @@ public final class ProcessSessions {
     CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
 
     /**
-     * Receives a failure of a request before {@link #execute}, for the status of a node. Must not
+     * Receives a failure of a request before {@link #execute}, for the status or the log. Must not
      * block.
      *
      * @param failure a refusal because of overload, or an error such as a lack of memory

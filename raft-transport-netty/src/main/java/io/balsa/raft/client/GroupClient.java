@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A slow periodic tick keeps the sessions alive. While there are other requests, further ticks
  * give their deadlines a better resolution.
  */
-final class GroupClient {
+final class GroupClient implements ProcessSessions.Access {
   /** Resolution of deadlines and backoffs. */
   private static final Duration TICK = Duration.ofMillis(10);
 
@@ -30,13 +30,16 @@ final class GroupClient {
   private final ProcessSessions sessions;
   private boolean isTickScheduled;
 
+  /** The failure of a request that no node has seen, until the next tick logs it. */
+  private volatile Throwable refusal;
+
   GroupClient(String group, ClientGroups client) {
     groups = client.groups();
     thread = client.thread();
     limits = client.limits().share();
     sessions =
         new ProcessSessions(
-            (request, deadline) -> execute((ClientRequest) request, deadline),
+            this,
             client.clock(),
             thread.callbacks(),
             thread::executeCallbackFirst,
@@ -64,6 +67,17 @@ final class GroupClient {
 
   ReadToken token() {
     return dispatcher.token();
+  }
+
+  @Override
+  public void onFailed(Throwable failure) {
+    refusal = failure;
+  }
+
+  @Override
+  public CompletableFuture<ClientResponse> execute(
+      ClientRequest.SessionRequest request, long deadline) {
+    return execute((ClientRequest) request, deadline);
   }
 
   /** Returns a future that completes on the client's thread. */
@@ -96,6 +110,11 @@ final class GroupClient {
   }
 
   void tick() {
+    Throwable failure = refusal;
+    if (failure != null) {
+      refusal = null;
+      thread.warn("a request was not sent: " + failure.getMessage());
+    }
     if (dispatcher.isUnused() && sessions.isEmpty()) {
       return; // a client may know thousands of groups that it no longer uses
     }

@@ -272,6 +272,9 @@ public final class RaftClient implements AutoCloseable {
    * While {@link io.balsa.raft.StateMachine#query} returns null, the query runs again when a
    * command has {@linkplain io.balsa.raft.CommandContext#changed changed} the topic.
    *
+   * <p>A query counts towards the limits until its result or its timeout, even if its future is
+   * cancelled. So choose a short timeout if callers often give up.
+   *
    * @param topic names the part of the state that the query reads. The state machine chooses the
    *     names.
    * @param query the argument of {@code StateMachine.query}. The query and the topic have at most 2
@@ -352,12 +355,18 @@ public final class RaftClient implements AutoCloseable {
     try {
       copy = group.limits().copy(query);
     } catch (NotExecutedException refusal) {
+      group.onFailed(refusal);
       return CompletableFuture.failedFuture(refusal);
     }
-    return execute(
-        new ClientRequest.Read(copy, consistency),
-        response -> result.apply((ClientResponse.Value) response),
-        () -> group.limits().release(copy));
+    try {
+      return execute(
+          new ClientRequest.Read(copy, consistency),
+          response -> result.apply((ClientResponse.Value) response),
+          () -> group.limits().release(copy));
+    } catch (OutOfMemoryError e) {
+      group.limits().release(copy);
+      throw e;
+    }
   }
 
   /** Uses no chain of futures, which would lose a failure while memory is exhausted. */

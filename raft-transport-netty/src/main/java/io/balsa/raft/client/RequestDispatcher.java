@@ -93,9 +93,9 @@ final class RequestDispatcher implements ResponseReceiver {
     }
   }
 
-  /** Returns whether there is neither a request nor a connection. */
+  /** Returns whether there is no request, no connection and no warning. */
   boolean isUnused() {
-    return requests.isEmpty() && leader.isDisconnected();
+    return requests.isEmpty() && leader.isDisconnected() && unreported == null;
   }
 
   /** Returns whether requests wait, other than keep-alives, which may wait for long. */
@@ -227,15 +227,11 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
   void onLeaderLost() {
     if (requests.connectionClosed() >= LOST_CONNECTIONS) {
-      report(
+      unreported =
           "a request has lost %d connections in a row before its response: %s"
-              .formatted(LOST_CONNECTIONS, leader.lastError()));
+              .formatted(LOST_CONNECTIONS, leader.lastError());
+      leader.report(unreported);
     }
-  }
-
-  private void report(String problem) {
-    unreported = problem;
-    leader.report(problem);
   }
 
   /** Returns whether the client waits for a response, other than the response to a probe. */
@@ -355,8 +351,11 @@ final class RequestDispatcher implements ResponseReceiver {
             ? new OutcomeUnknownException("no response within the time limit: " + reason)
             : new NotExecutedException(
                 "the request was not executed within the time limit: " + reason));
-    if (leader.isReady() && !request.waits()) {
-      report("a request had no result within its timeout: " + reason);
+    if (!request.waits()) {
+      unreported = "a request had no result within its timeout: " + reason;
+      if (leader.isReady()) {
+        leader.report(unreported);
+      }
     }
   }
 

@@ -33,6 +33,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decisions of a client, with a simulated clock and network. */
 class RequestDispatcherTest {
@@ -99,6 +101,7 @@ class RequestDispatcherTest {
     Runnable tick;
     Runnable nextTick;
     Runnable end;
+    Runnable onCallbacks = () -> {};
 
     @Override
     public boolean execute(Runnable task) {
@@ -157,6 +160,7 @@ class RequestDispatcherTest {
 
     @Override
     public Executor callbacks() {
+      onCallbacks.run();
       return Runnable::run;
     }
 
@@ -281,6 +285,40 @@ class RequestDispatcherTest {
     advance(Duration.ofSeconds(9));
     advance(Duration.ofSeconds(1));
     assertThat(warnings).singleElement().asString().contains("Too many open files");
+  }
+
+  /** Each request ends before the client has searched for 10 seconds. */
+  @Test
+  void logsWhyARequestWithAShortTimeoutFindsNoLeader() {
+    read(Duration.ofMillis(100));
+    connector.client.onDisconnected("Too many open files");
+    advance(Duration.ofMillis(100));
+    advance(Duration.ofMillis(100));
+    assertThat(warnings).singleElement().asString().contains("Too many open files");
+  }
+
+  /** No node sees these requests. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logsThatTheClientRefusesRequests(boolean isCommand) {
+    byte[] large = new byte[600_000];
+    client.read(large);
+    assertThat(isCommand ? client.propose(large) : client.read(large)).isCompletedExceptionally();
+    advance(Duration.ofMillis(10));
+    advance(Duration.ofMillis(10));
+    assertThat(warnings).singleElement().asString().contains("overloaded", "bytesInFlight");
+  }
+
+  @Test
+  void queryWithoutMemoryReturnsItsBytes() {
+    byte[] large = new byte[600_000];
+    thread.onCallbacks =
+        () -> {
+          throw new OutOfMemoryError("test");
+        };
+    assertThatThrownBy(() -> client.read(large)).isInstanceOf(OutOfMemoryError.class);
+    thread.onCallbacks = () -> {};
+    assertThat(client.read(large)).isNotDone();
   }
 
   /** A lock repeats its requests without telling its caller. */

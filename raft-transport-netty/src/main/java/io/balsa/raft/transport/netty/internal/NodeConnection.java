@@ -120,6 +120,10 @@ public final class NodeConnection {
 
   private void onDialed(ChannelFuture attempt, InetAddress chosen) {
     if (!attempt.isSuccess()) {
+      Throwable error = TransportThread.errorOfJvm(attempt.cause());
+      if (error != null) { // the first socket of a process loads classes and a native library
+        reactor.logAndEndIfFatal(error);
+      }
       disconnect(reason(attempt.cause(), chosen.getHostAddress()));
     }
   }
