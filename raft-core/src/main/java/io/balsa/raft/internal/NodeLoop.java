@@ -546,6 +546,9 @@ public final class NodeLoop {
         context.applier().state.sessions().problem(),
         requests.cutOffReason(log, now),
         log.snapshotProblem());
+    if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
+      context.disk().tick(ticks);
+    }
     if (query != null && !health.canApply()) {
       query.blocksNode();
     }

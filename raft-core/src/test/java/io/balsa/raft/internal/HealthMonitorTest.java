@@ -38,7 +38,6 @@ class HealthMonitorTest {
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
       nanos += 100_000_000;
-      disk.endWrite();
       monitor.tick(1, "", "", "", "", "");
     }
     return monitor.current();
@@ -116,7 +115,7 @@ class HealthMonitorTest {
     assertThat(monitor.current().problem()).isEqualTo("too many sessions");
     disk.beginWrite();
     for (int i = 0; i < 100; i++) {
-      monitor.tick(1, "", "", "too many sessions", "", "");
+      disk.tick(1);
     }
     assertThat(monitor.current().problem()).startsWith("the disk is slow");
     monitor.tick(1, "a callback blocks thread callbacks-1", "", "too many sessions", "", "");

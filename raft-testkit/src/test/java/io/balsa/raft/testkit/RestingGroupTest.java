@@ -222,6 +222,25 @@ class RestingGroupTest {
     assertThat(node.status().health().problem()).isEmpty();
   }
 
+  /** A slow write precedes the failure, and is forgotten after ten election timeouts. */
+  @Test
+  void reportsNoRecoveryOfTheDiskWhileTheStorageFails() {
+    disk.beforeForce(
+        () -> {
+          disk.beforeForce(() -> {});
+          runFor(1);
+          disk.setReadOnly(true);
+        });
+    node.propose(new byte[0]);
+    runFor(20);
+    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
+    assertThat(node.events().toString()).contains("disk is slow").doesNotContain("works normally");
+
+    disk.setReadOnly(false);
+    runFor(3);
+    assertThat(node.events().toString()).contains("works normally");
+  }
+
   @Test
   void noticesThatTheWriteOfAnotherGroupHasFailed() throws IOException {
     RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();

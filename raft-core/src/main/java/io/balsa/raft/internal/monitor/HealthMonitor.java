@@ -111,7 +111,6 @@ public final class HealthMonitor {
     sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
     connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
     snapshotProblem = snapshots;
-    disk.tick(ticks);
   }
 
   /** Looks for missing results. Called after {@link #tick}, with the latest status. */
