@@ -149,13 +149,18 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
-  /** Reports an exception of the query, unless it refuses a malformed query. */
+  /**
+   * Reports an exception of the query, unless it refuses a malformed query. Most runtime exceptions
+   * can be normal results, so they count only while no query succeeds.
+   */
   private void reportFault(Throwable thrown) {
     Throwable e = thrown;
     for (int i = 0; i < Throwables.MAX_CAUSES && e != null; i++) {
-      if (e instanceof IllegalArgumentException) {
+      if (e.getClass() == IllegalArgumentException.class) {
         return;
-      } else if (!(e instanceof RuntimeException)) {
+      } else if (!(e instanceof RuntimeException)
+          || e instanceof NullPointerException
+          || e instanceof ClassCastException) {
         context.measurements().requests.readFailed("a query threw " + Throwables.brief(e));
         return;
       }

@@ -916,6 +916,27 @@ class MissingResultsTest {
   }
 
   @Test
+  void probeHidesNoBugOfOtherQueries() {
+    for (int i = 0; i < 7; i++) {
+      leader.read(state -> 1);
+      leader.read(state -> beforeCommand.get("missing").hashCode());
+      runFor(1000);
+    }
+    assertThat(leader.status().health().problem()).contains("NullPointerException");
+    assertThat(lines).anyMatch(line -> line.contains("NullPointerException"));
+  }
+
+  /** Only the exact class means that a query is malformed. */
+  @Test
+  void namesASubclassOfIllegalArgumentException() {
+    for (int i = 0; i < 7; i++) {
+      leader.read(state -> Long.parseLong("truncated"));
+      runFor(1000);
+    }
+    assertThat(leader.status().health().problem()).contains("NumberFormatException");
+  }
+
+  @Test
   void longElectionTimeoutHidesNoBlockedExecutor() throws IOException {
     List<Runnable> queued = new ArrayList<>();
     RaftNode<?> single =
