@@ -157,8 +157,9 @@ public final class SessionTable {
     List<Long> own = new ArrayList<>(sessions.keySet());
     own.removeIf(id -> !sessions.get(id).owner.equals(owner));
     if (own.isEmpty()) {
-      return refusal(
-          "%s has no session. Most sessions belong to: %s".formatted(owner, quota.largestOwners()));
+      String others =
+          sessions.isEmpty() ? "" : ". Most sessions belong to: " + quota.largestOwners();
+      return refusal(owner + " has no session" + others);
     }
     own.forEach(this::end);
     return SessionResponse.done();
