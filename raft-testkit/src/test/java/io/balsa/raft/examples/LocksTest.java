@@ -50,6 +50,14 @@ class LocksTest {
   }
 
   @Test
+  void laterAcquireSetsALongerTime() {
+    long token = execute(new Acquire("a", "ann", Duration.ofSeconds(3)));
+    assertThat(acquire("ann")).isEqualTo(token);
+    driver.advance(HALF);
+    assertThat(acquire("bob")).isEqualTo(NOT_HELD);
+  }
+
+  @Test
   void endsWithTheSession() {
     Session session = driver.openSession();
     LockCommand.CODEC.send(new Acquire("a", "ann", MINUTE), session::propose).join();

@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the storage on an ext4 file system whose disk has no more blocks for a while, like a
  * thin-provisioned one. The file system is in a sparse file on a small tmpfs. Needs Linux, root and
  * a loop device; skipped otherwise.
+ *
+ * <p>The test fails if recovery trusts the refused blocks. It fails for a rewrite in place only on
+ * kernels that keep these blocks marked as unwritten, which Linux 7.3 does not. {@code
+ * FaultyDiskTest} simulates the earlier kernels.
  */
 class Ext4IT {
   private static final int BLOCK = 4096;
