@@ -60,7 +60,7 @@ class CrashStatesTest {
     workload.onChange(states::expect);
     run.run(workload);
     workload.close();
-    int deaths = EXHAUSTIVE || states.points() < 80 ? 1 : 11;
+    int deaths = EXHAUSTIVE ? 1 : states.points() < 80 ? 3 : 11;
     int[] seen = new int[1];
     int count =
         states.forEach(

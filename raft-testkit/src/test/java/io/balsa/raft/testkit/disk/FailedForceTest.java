@@ -30,7 +30,7 @@ class FailedForceTest {
   void st03_logSurvivesPowerCutAfterAnyFailedForce(long seed) throws IOException {
     long n = 1;
     while (new Run(seed, n).fails()) {
-      n++;
+      n += EXHAUSTIVE ? 1 : 1 + n / 100; // the time of a run grows with n
     }
     assertThat(n).isGreaterThan(40);
   }

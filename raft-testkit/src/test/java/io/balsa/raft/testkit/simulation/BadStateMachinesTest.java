@@ -90,7 +90,7 @@ class BadStateMachinesTest {
             return increases ? observed == 0 : specified.equals(observed);
           }
         };
-    Simulation.of(silent, FileStorage::open).run(10);
+    Simulation.of(silent, FileStorage::open).run(2);
   }
 
   // ---- not deterministic

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulationTest {
   private final Simulation simulation =
@@ -22,14 +21,18 @@ class SimulationTest {
         .isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 22, 333})
-  void repeatsARunFromItsSeed(long seed) {
+  @Test
+  void repeatsARunFromItsSeed() {
+    assertThat(LongStream.of(1, 22, 333).mapToObj(this::playTwice).map(SeedResult::traceHash))
+        .doesNotHaveDuplicates();
+  }
+
+  private SeedResult playTwice(long seed) {
     SeedResult first = simulation.play(seed, null);
     SeedResult again = simulation.play(seed, null);
-    assertThat(again.traceHash()).isEqualTo(first.traceHash());
+    assertThat(again.traceHash()).as("seed %d", seed).isEqualTo(first.traceHash());
     assertThat(again.events()).isEqualTo(first.events());
     assertThat(again.counts().faults()).isEqualTo(first.counts().faults());
-    assertThat(simulation.play(seed + 1, null).traceHash()).isNotEqualTo(first.traceHash());
+    return first;
   }
 }
