@@ -24,7 +24,11 @@ final class GrantSession {
   private final RequestSender sender;
   private final Session session;
   private final Duration timeout;
-  private final CommandQueue commands = new CommandQueue();
+  private final CommandQueue lockCommands = new CommandQueue();
+
+  /** Separate, so that a burst of writes delays no lock, in this or another process. */
+  private final CommandQueue writes = new CommandQueue();
+
   private final WaitingClaims waitingClaims;
   private final Set<Grant> grants = new LinkedHashSet<>();
 
@@ -111,7 +115,7 @@ final class GrantSession {
   }
 
   boolean isIdle() {
-    return commands.isIdle();
+    return lockCommands.isIdle() && writes.isIdle();
   }
 
   ClusterAccess access() {
@@ -136,13 +140,20 @@ final class GrantSession {
               close();
               result.completeExceptionally(error);
             });
-    Runnable send = () -> send(command, result, guard);
+    CommandQueue commands = command instanceof CoordinationCommand.Write ? writes : lockCommands;
+    long queuedAt = access().nanoTime();
+    Runnable send =
+        () -> {
+          send(command, commands, result, guard);
+          sender.waitedSince(queuedAt);
+        };
     Runnable guarded = () -> guard.run(send);
     guard.run(() -> commands.add(guarded)); // an error can lose the command of any caller
   }
 
   private void send(
       CoordinationCommand command,
+      CommandQueue commands,
       CompletableFuture<CoordinationResult> result,
       CallbackGuard guard) {
     guard.whenComplete(
@@ -157,7 +168,8 @@ final class GrantSession {
               failure == null
                   ? () -> result.complete(response)
                   : () -> result.completeExceptionally(failure);
-          if (commands.isSendingThread()) { // a callback of the service would block all commands
+          // A callback of the service would block all commands.
+          if (lockCommands.isSendingThread() || writes.isSendingThread()) {
             access().runElsewhere(() -> guard.run(finish));
           } else {
             finish.run();

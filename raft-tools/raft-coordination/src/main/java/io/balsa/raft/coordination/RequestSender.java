@@ -223,6 +223,16 @@ final class RequestSender {
     }
   }
 
+  /** The queues of a session have no timeout, and the node does not see their commands. */
+  void waitedSince(long queuedAt) {
+    if (!isClosed && access.nanoTime() - queuedAt >= sessionTimeout.toNanos()) {
+      failures.report(
+          "locks or map entries of this process wait behind many others for a session timeout",
+          "send fewer of them at once, and check the latency of commands",
+          null);
+    }
+  }
+
   void sessionEnded() {
     if (!isClosed) {
       processEntries.restore();

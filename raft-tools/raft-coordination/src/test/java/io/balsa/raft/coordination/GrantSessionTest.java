@@ -1,0 +1,117 @@
+package io.balsa.raft.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Session;
+import io.balsa.raft.coordination.CoordinationCommand.Change;
+import io.balsa.raft.coordination.CoordinationCommand.Write;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+class GrantSessionTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final List<CompletableFuture<byte[]>> sent = new ArrayList<>();
+  private final List<String> reports = new ArrayList<>();
+  private long now;
+
+  private final ClusterAccess cluster =
+      new MapWatchTest.UnusedAccess() {
+        @Override
+        public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void report(String problem) {
+          reports.add(problem);
+        }
+
+        @Override
+        public long nanoTime() {
+          return now;
+        }
+      };
+
+  private static Session sessionOf(InvocationHandler calls) {
+    Class<?>[] type = {Session.class};
+    return (Session) Proxy.newProxyInstance(type[0].getClassLoader(), type, calls);
+  }
+
+  /** Returns a session with two more writes than it can send. */
+  private GrantSession withWaitingWrites() {
+    Session session =
+        sessionOf(
+            (proxy, method, arguments) -> {
+              CompletableFuture<byte[]> result = new CompletableFuture<>();
+              return method.getName().equals("propose") && sent.add(result) ? result : null;
+            });
+    GrantSession grants = new GrantSession(new RequestSender(cluster, TIMEOUT), session, TIMEOUT);
+    Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
+    for (int i = 0; i < CommandQueue.LIMIT + 2; i++) {
+      grants.execute(new Write("map", List.of(change)));
+    }
+    assertThat(sent).hasSize(CommandQueue.LIMIT);
+    return grants;
+  }
+
+  private void complete(int command) {
+    sent.get(command).complete(CoordinationResult.done(1).encode());
+  }
+
+  /** Other processes would wait for the lock. */
+  @Test
+  void releaseWaitsForNoWrite() {
+    GrantSession grants = withWaitingWrites();
+    grants.release("lock", 1, Duration.ZERO);
+    assertThat(sent).hasSize(CommandQueue.LIMIT + 1);
+    complete(CommandQueue.LIMIT);
+    assertThat(grants.isIdle()).isFalse();
+  }
+
+  /** The queue has no timeout, and the node does not see its commands. */
+  @Test
+  void reportsACommandThatHasWaitedLong() {
+    withWaitingWrites();
+    now += TIMEOUT.toNanos() - 1;
+    complete(0);
+    assertThat(reports).isEmpty();
+    now += 1;
+    complete(1);
+    assertThat(reports).singleElement().asString().contains("wait behind");
+  }
+
+  /** Otherwise, an elected task would continue beside that of the next process. */
+  @Test
+  void grantsAreLostAlthoughThereIsNoMemoryAtFirst() {
+    Queue<Runnable> actions = new ArrayDeque<>();
+    AtomicBoolean hasMemory = new AtomicBoolean();
+    InvocationHandler calls =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("onEnd")) {
+            actions.add((Runnable) arguments[0]);
+          } else if (!hasMemory.getAndSet(true)) {
+            throw new OutOfMemoryError("test");
+          }
+          return null;
+        };
+    GrantSession grants =
+        new GrantSession(new RequestSender(cluster, TIMEOUT), sessionOf(calls), TIMEOUT);
+    Grant grant = new Grant(grants, "lock", 1, 1);
+    grants.add(grant);
+    AtomicBoolean isLost = new AtomicBoolean();
+    grant.onLost(() -> isLost.set(true));
+    while (!actions.isEmpty()) {
+      actions.remove().run();
+    }
+    assertThat(isLost).isTrue();
+  }
+}
