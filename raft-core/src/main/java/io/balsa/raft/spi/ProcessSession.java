@@ -36,6 +36,10 @@ import java.util.function.Predicate;
 final class ProcessSession implements Session {
   private static final BackgroundLogger LOG = new BackgroundLogger(Session.class);
 
+  private static final String FULL =
+      "the session had no room for the command within the timeout, because earlier commands wait."
+          + " Send fewer commands at once, or give a large job a session of its own";
+
   /** A command without a result. */
   private static final class Command {
     final byte[] bytes;
@@ -456,12 +460,11 @@ final class ProcessSession implements Session {
   /** Commands that fail again wait for the next tick. */
   void tick(long now) {
     long before = lastTick;
-    failUnsent(
-        command -> now - command.deadline >= 0,
-        new NotExecutedException(
-            key == null
-                ? openFailure
-                : "the session had no room for the command within the timeout: " + key));
+    RaftException why =
+        key == null ? new NotExecutedException(openFailure) : NotExecutedException.overload(FULL);
+    if (failUnsent(command -> now - command.deadline >= 0, why)) {
+      process.access.onFailed(why);
+    }
     // Each request has a result one tick after its deadline, unless an error has lost the result.
     failSent(
         command -> before - command.deadline >= 0,
@@ -501,8 +504,8 @@ final class ProcessSession implements Session {
     }
   }
 
-  /** Fails some unsent commands. Needs no memory after their removal. */
-  private void failUnsent(Predicate<Command> isOver, RaftException why) {
+  /** Fails some unsent commands, and returns whether there were any. Then needs no memory. */
+  private boolean failUnsent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
     synchronized (monitor) {
       over = new ArrayList<>(unsent.size());
@@ -512,6 +515,7 @@ final class ProcessSession implements Session {
       complete(over.get(i), null, why);
     }
     closeIfIdle();
+    return !over.isEmpty();
   }
 
   private void failSent(Predicate<Command> isOver, RaftException why) {

@@ -113,7 +113,7 @@ final class GroupClient implements ProcessSessions.Access {
     Throwable failure = refusal;
     if (failure != null) {
       refusal = null;
-      thread.warn("a request was not sent: " + failure.getMessage());
+      thread.warn("a request was not sent: " + failure);
     }
     if (dispatcher.isUnused() && sessions.isEmpty()) {
       return; // a client may know thousands of groups that it no longer uses

@@ -351,7 +351,7 @@ final class RequestDispatcher implements ResponseReceiver {
             ? new OutcomeUnknownException("no response within the time limit: " + reason)
             : new NotExecutedException(
                 "the request was not executed within the time limit: " + reason));
-    if (!request.waits()) {
+    if (!request.waits() || !leader.isReady()) {
       unreported = "a request had no result within its timeout: " + reason;
       if (leader.isReady()) {
         leader.report(unreported);

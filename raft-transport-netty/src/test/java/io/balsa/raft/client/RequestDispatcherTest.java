@@ -288,9 +288,11 @@ class RequestDispatcherTest {
   }
 
   /** Each request ends before the client has searched for 10 seconds. */
-  @Test
-  void logsWhyARequestWithAShortTimeoutFindsNoLeader() {
-    read(Duration.ofMillis(100));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void logsWhyARequestWithAShortTimeoutFindsNoLeader(boolean waits) {
+    RaftClient impatient = client.withTimeout(Duration.ofMillis(100));
+    add(waits ? impatient.readWhen("topic", new byte[1]) : impatient.read(new byte[1]));
     connector.client.onDisconnected("Too many open files");
     advance(Duration.ofMillis(100));
     advance(Duration.ofMillis(100));
@@ -307,6 +309,23 @@ class RequestDispatcherTest {
     advance(Duration.ofMillis(10));
     advance(Duration.ofMillis(10));
     assertThat(warnings).singleElement().asString().contains("overloaded", "bytesInFlight");
+  }
+
+  /** For example, an import with a long timeout fills the session. */
+  @Test
+  void logsThatACommandHasFoundNoRoomInItsSession() {
+    openSessionAndPropose();
+    for (int i = 0; i < ClientRequest.Propose.MAX_PENDING; i++) {
+      propose();
+    }
+    add(client.withTimeout(Duration.ofMillis(100)).propose(new byte[1]));
+    advance(Duration.ofMillis(100));
+    advance(Duration.ofMillis(100));
+    assertThat(results)
+        .singleElement()
+        .isInstanceOfSatisfying(
+            NotExecutedException.class, refusal -> assertThat(refusal.isOverload()).isTrue());
+    assertThat(warnings).singleElement().asString().contains("no room");
   }
 
   @Test
