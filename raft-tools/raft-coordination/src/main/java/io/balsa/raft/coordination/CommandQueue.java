@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandQueue {
   /**
-   * Half of the numbers that a session can use at the same time, because it has two queues, and a
-   * late result keeps all later numbers in use.
+   * Half of the numbers that a session can use at the same time, because a late result keeps all
+   * later numbers in use.
    */
   static final int LIMIT = 128;
 

@@ -24,10 +24,9 @@ final class GrantSession {
   private final RequestSender sender;
   private final Session session;
   private final Duration timeout;
-  private final CommandQueue lockCommands = new CommandQueue();
 
-  /** Separate, so that a burst of writes delays no lock, in this or another process. */
-  private final CommandQueue writes = new CommandQueue();
+  /** One queue for locks and writes, so that a release follows the writes of its holder. */
+  private final CommandQueue commands = new CommandQueue();
 
   private final WaitingClaims waitingClaims;
   private final Set<Grant> grants = new LinkedHashSet<>();
@@ -115,7 +114,7 @@ final class GrantSession {
   }
 
   boolean isIdle() {
-    return lockCommands.isIdle() && writes.isIdle();
+    return commands.isIdle();
   }
 
   ClusterAccess access() {
@@ -140,11 +139,10 @@ final class GrantSession {
               close();
               result.completeExceptionally(error);
             });
-    CommandQueue commands = command instanceof CoordinationCommand.Write ? writes : lockCommands;
     long queuedAt = access().nanoTime();
     Runnable send =
         () -> {
-          send(command, commands, result, guard);
+          send(command, result, guard);
           sender.waitedSince(queuedAt);
         };
     Runnable guarded = () -> guard.run(send);
@@ -153,7 +151,6 @@ final class GrantSession {
 
   private void send(
       CoordinationCommand command,
-      CommandQueue commands,
       CompletableFuture<CoordinationResult> result,
       CallbackGuard guard) {
     guard.whenComplete(
@@ -168,8 +165,7 @@ final class GrantSession {
               failure == null
                   ? () -> result.complete(response)
                   : () -> result.completeExceptionally(failure);
-          // A callback of the service would block all commands.
-          if (lockCommands.isSendingThread() || writes.isSendingThread()) {
+          if (commands.isSendingThread()) { // a callback of the service would block all commands
             access().runElsewhere(() -> guard.run(finish));
           } else {
             finish.run();

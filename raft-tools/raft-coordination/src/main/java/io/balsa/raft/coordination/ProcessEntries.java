@@ -62,10 +62,22 @@ final class ProcessEntries {
     entries.keySet().forEach(this::restoreInTurn);
   }
 
+  /** Restores only the entries of one write. */
+  void restore(Write write) {
+    write.changes().forEach(change -> restoreInTurn(List.of(write.map(), change.key())));
+  }
+
   private synchronized void restoreInTurn(List<String> entry) {
+    long queuedAt = sender.access().nanoTime();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(entry, failure)));
-    Runnable step = () -> guard.then(restore(entry, MapTable.ABSENT), done::complete);
+    Runnable step =
+        () -> {
+          if (entries.size() > CommandQueue.LIMIT) { // a few wait only during an outage
+            sender.waitedSince(queuedAt);
+          }
+          guard.then(restore(entry, MapTable.ABSENT), done::complete);
+        };
     // A series of steps that end at once would overflow the stack.
     guard.then(restoring, before -> sender.access().runElsewhere(() -> guard.run(step)));
     restoring = done;

@@ -195,8 +195,8 @@ final class RequestSender {
             executed,
             result -> {
               record(write, result.checkLimit());
-              if (!open.isOpen()) { // perhaps before the entry was recorded
-                sessionEnded();
+              if (!open.isOpen() && !isClosed) { // perhaps before the entry was recorded
+                processEntries.restore(write);
               }
               written.complete(result);
             });
@@ -223,7 +223,7 @@ final class RequestSender {
     }
   }
 
-  /** The queues of a session have no timeout, and the node does not see their commands. */
+  /** The queues of a process have no timeout, and the node does not see their commands. */
   void waitedSince(long queuedAt) {
     if (!isClosed && access.nanoTime() - queuedAt >= sessionTimeout.toNanos()) {
       failures.report(

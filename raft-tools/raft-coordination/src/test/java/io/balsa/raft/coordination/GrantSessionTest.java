@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class GrantSessionTest {
@@ -67,14 +68,13 @@ class GrantSessionTest {
     sent.get(command).complete(CoordinationResult.done(1).encode());
   }
 
-  /** Other processes would wait for the lock. */
+  /** Otherwise, the writes could replace those of the next holder. */
   @Test
-  void releaseWaitsForNoWrite() {
-    GrantSession grants = withWaitingWrites();
-    grants.release("lock", 1, Duration.ZERO);
-    assertThat(sent).hasSize(CommandQueue.LIMIT + 1);
-    complete(CommandQueue.LIMIT);
-    assertThat(grants.isIdle()).isFalse();
+  void releaseFollowsEarlierWrites() {
+    withWaitingWrites().release("lock", 1, Duration.ZERO);
+    assertThat(sent).hasSize(CommandQueue.LIMIT);
+    IntStream.range(0, 3).forEach(this::complete);
+    assertThat(sent).hasSize(CommandQueue.LIMIT + 3);
   }
 
   /** The queue has no timeout, and the node does not see its commands. */

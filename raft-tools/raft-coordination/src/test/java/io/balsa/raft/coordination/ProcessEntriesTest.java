@@ -15,8 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Entries with the lifetime of a process survive its sessions. */
 class ProcessEntriesTest {
@@ -65,6 +68,8 @@ class ProcessEntriesTest {
     private final List<Session> ended = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private boolean losesNextResponse;
+    private final List<String> reports = new ArrayList<>();
+    private long now;
     private boolean isBroken;
     private Runnable duringCommand = () -> {};
     private Executor elsewhere = Runnable::run;
@@ -78,6 +83,16 @@ class ProcessEntriesTest {
     @Override
     public CompletableFuture<Session> openSession(Duration timeout) {
       return majority.thenCompose(m -> cluster.openSession(timeout)).thenApply(FaultySession::new);
+    }
+
+    @Override
+    public long nanoTime() {
+      return now;
+    }
+
+    @Override
+    public void report(String problem) {
+      reports.add(problem);
     }
 
     @Override
@@ -234,6 +249,43 @@ class ProcessEntriesTest {
     access.ended.forEach(Session::close);
     runAll(tasks);
     assertThat(value()).isEqualTo("ann");
+  }
+
+  /** Otherwise, each write in flight would restore all entries once more. */
+  @Test
+  void lateResponseRestoresOnlyItsOwnEntries() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("other", "", Lifetime.ofProcess()).join();
+    GrantSession first = process.sender().session().join();
+    AtomicInteger commands = new AtomicInteger();
+    access.duringCommand =
+        () -> {
+          if (commands.incrementAndGet() == 1) {
+            first.close();
+          }
+        };
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    access.ended.forEach(Session::close);
+    assertThat(value()).isEqualTo("ann");
+    assertThat(commands).as("the write, and two attempts for each entry").hasValue(5);
+  }
+
+  /** A few entries are back at once, even if the process has waited long for a session. */
+  @ParameterizedTest
+  @CsvSource({"2, false", "200, true"})
+  void slowRestorationOfManyEntriesIsAProblem(int count, boolean isProblem) {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    for (int key = 0; key < count; key++) {
+      process.map("m").put("k" + key, "", Lifetime.ofProcess()).join();
+    }
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    access.elsewhere = tasks::add;
+    process.sender().session().join().close();
+    access.now += Duration.ofMinutes(1).toNanos();
+    runAll(tasks);
+    assertThat(access.reports.toString().contains("wait behind")).isEqualTo(isProblem);
   }
 
   /** The response can arrive while one thread sends the commands of all. */
