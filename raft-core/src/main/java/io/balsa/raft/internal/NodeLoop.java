@@ -556,6 +556,7 @@ public final class NodeLoop {
     health.setDisagreement(replicas.disagreement());
     leaveLeadershipIfStuck();
     measurements.foundLate(requests.expire(nanoTime, now, log, health.isDiverged()), status);
+    measurements.requests.foundWaiting(context.sessions().longestWait());
     String reported = context.applier().state.takeProblem();
     if (reported != null && status.ready().ok()) { // else the command may be old
       measurements.requests.reported(reported);

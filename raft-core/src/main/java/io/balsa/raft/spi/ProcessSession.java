@@ -43,6 +43,7 @@ final class ProcessSession implements Session {
   /** A command without a result. */
   private static final class Command {
     final byte[] bytes;
+    final long proposedAt;
     final long deadline;
     final ServiceFuture<byte[]> result;
     long sequence;
@@ -53,8 +54,9 @@ final class ProcessSession implements Session {
     boolean mayBeExecuted;
     boolean hasResult;
 
-    Command(byte[] bytes, long deadline, ServiceFuture<byte[]> result) {
+    Command(byte[] bytes, long proposedAt, long deadline, ServiceFuture<byte[]> result) {
       this.bytes = bytes;
+      this.proposedAt = proposedAt;
       this.deadline = deadline;
       this.result = result;
     }
@@ -271,7 +273,8 @@ final class ProcessSession implements Session {
     Command command;
     boolean isAdded = false;
     try {
-      command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
+      command =
+          new Command(copy, process.clock.now(), deadline, new ServiceFuture<>(process.callbacks));
       synchronized (monitor) {
         if (closedBy != null) {
           return CompletableFuture.failedFuture(closedBy);
@@ -483,6 +486,13 @@ final class ProcessSession implements Session {
     if (key != null && !hasEnded) {
       isOpen(); // runs the actions if it has ended
       sendKeepAlive(now);
+    }
+  }
+
+  /** Returns the nanoseconds for which the first unsent command has waited, or 0. */
+  long longestWait() {
+    synchronized (monitor) {
+      return unsent.isEmpty() ? 0 : process.clock.now() - unsent.element().proposedAt;
     }
   }
 

@@ -50,6 +50,7 @@ class MissingResultsTest {
   private boolean dropsOutcomes;
   private Runnable beforeTransportCloses = () -> {};
   private int timersToSchedule;
+  private long proposedBytes = 1 << 14;
   private Consumer<CompletableFuture<?>> whileClosing = drained -> {};
   private final Map<String, LongConsumer> beforeCommand = new HashMap<>();
   private RaftNode<?> leader;
@@ -72,7 +73,7 @@ class MissingResultsTest {
         public Limits limits() {
           Limits l = super.limits();
           return new Limits(
-              1 << 14,
+              proposedBytes,
               l.cacheBytes(),
               l.applyBytes(),
               l.batchBytes(),
@@ -913,6 +914,24 @@ class MissingResultsTest {
       runFor(500);
     }
     assertThat(leader.status().health().problem()).contains("index is closed");
+  }
+
+  /** Each command in flight is fast, and none fails. A new one would wait behind all others. */
+  @Test
+  void namesCommandsThatWaitLongInTheirSession() throws IOException {
+    proposedBytes = 1 << 20;
+    RaftNode<?> single = start(builder("n4").members("n4=memory:4"));
+    turns.runUntil(() -> single.status().ready().ok());
+    beforeCommand.put("n4", count -> hangs = name -> name.endsWith("n4-log"));
+    for (int i = 0; i < 13_000; i++) {
+      single.withTimeout(Duration.ofMinutes(10)).proposeOnce(TestCluster.bytes(1));
+    }
+    for (int step = 1; step <= 40; step++) {
+      runFor(400);
+      resume();
+      assertThat(step < 37 ? single.status().health().problem() : "").isEmpty();
+    }
+    assertThat(single.status().health().problem()).contains("has waited for more than 15 s");
   }
 
   @Test

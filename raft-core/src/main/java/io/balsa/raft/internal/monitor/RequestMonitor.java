@@ -193,7 +193,12 @@ public final class RequestMonitor {
     if (late.timedOut() > 0) {
       log.accept(() -> describeTimeout(late.timedOut(), status));
     }
-    if (late.longestWait() > LONG_WAIT_NANOS) {
+    foundWaiting(late.longestWait());
+  }
+
+  /** A request has had no result for this time. */
+  public void foundWaiting(long nanos) {
+    if (nanos > LONG_WAIT_NANOS) {
       longWaitAt = now();
     }
   }
