@@ -1,18 +1,22 @@
 package io.balsa.raft.coordination;
 
 import static io.balsa.raft.coordination.CallbackGuard.compose;
+import static io.balsa.raft.coordination.CallbackGuard.map;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,42 +24,87 @@ import org.jspecify.annotations.Nullable;
  * unless another process has an entry with the same key by then.
  */
 final class ProcessEntries {
+  /** The number of entries that are restored at the same time. Locks keep most of the queue. */
+  private static final int LANES = CommandQueue.LIMIT / 4;
+
+  /** The cluster has ended older sessions long ago. */
+  private static final int REMEMBERED_SESSIONS = 100;
+
+  private record Key(String map, String key) {}
+
+  /**
+   * The latest acknowledged write of an entry.
+   *
+   * @param restored the latest restoration, or null
+   */
+  private record Known(@Nullable String value, long version, @Nullable Restored restored) {}
+
+  private record Restored(long version, GrantSession session) {}
+
+  /** A session that may have entries in the cluster, and its writes without a result. */
+  private record Writer(long session, Set<CompletableFuture<?>> writes) {}
 
   private final RequestSender sender;
   private final FailureReporter failures;
 
-  /** The changes that restore the entries, by map and key. They expect the latest version. */
-  private final Map<List<String>, Change> entries = new ConcurrentHashMap<>();
+  /** Each change holds the monitor of this map. */
+  private final Map<Key, Known> entries = new ConcurrentHashMap<>();
 
-  /**
-   * The sessions of the attempts to restore an entry, by map and key. The cluster may have executed
-   * an attempt without a result.
-   */
-  private final Map<List<String>, Set<Long>> attempts = new ConcurrentHashMap<>();
+  private final List<Writer> writers = new CopyOnWriteArrayList<>();
 
-  /** Restores the entries one after the other, so that each has one writer. */
-  private CompletableFuture<@Nullable Void> restoring = CompletableFuture.completedFuture(null);
+  /** The latest restoration in each lane. A key has one lane, and therefore one writer. */
+  private final List<CompletableFuture<@Nullable Void>> lanes =
+      new ArrayList<>(Collections.nCopies(LANES, CompletableFuture.completedFuture(null)));
 
   ProcessEntries(RequestSender sender) {
     this.sender = sender;
     failures = new FailureReporter(sender.access());
   }
 
-  /** Records the changes of this process. */
-  void written(Write write, long version) {
-    for (Change change : write.changes()) {
-      List<String> entry = List.of(write.map(), change.key());
-      entries.compute(
-          entry,
-          (e, known) ->
-              known != null && known.expected() > version
-                  ? known
-                  : change.lifetime().isOfProcess() ? expecting(change, version) : null);
+  /** Records a write before it is sent. Its result follows the call of {@link #written}. */
+  void writing(GrantSession session, CompletableFuture<?> result) {
+    Set<CompletableFuture<?>> writes = addWriter(session).writes;
+    writes.add(result);
+    CallbackGuard.of(result).whenComplete(result, (value, failure) -> writes.remove(result));
+  }
+
+  private Writer addWriter(GrantSession session) {
+    synchronized (writers) {
+      Writer writer = findWriter(session.id());
+      if (writer == null) {
+        writer = new Writer(session.id(), ConcurrentHashMap.newKeySet());
+        writers.add(0, writer);
+        if (writers.size() > REMEMBERED_SESSIONS) {
+          writers.remove(REMEMBERED_SESSIONS);
+        }
+      }
+      return writer;
     }
   }
 
-  private static Change expecting(Change change, long version) {
-    return new Change(change.key(), change.value(), version, change.lifetime());
+  private @Nullable Writer findWriter(long session) {
+    return writers.stream().filter(writer -> writer.session == session).findAny().orElse(null);
+  }
+
+  /** Records the changes of this process. */
+  void written(Write write, long version) {
+    for (Change change : write.changes()) {
+      Key key = new Key(write.map(), change.key());
+      Known before;
+      synchronized (entries) {
+        before = entries.get(key);
+        if (before != null && before.version > version) {
+          continue;
+        } else if (change.lifetime().isOfProcess()) {
+          entries.put(key, new Known(change.value(), version, null));
+        } else {
+          entries.remove(key);
+        }
+      }
+      if (before != null && before.restored != null && before.restored.version > version) {
+        undo(key, before.restored);
+      }
+    }
   }
 
   void restore() {
@@ -64,83 +113,102 @@ final class ProcessEntries {
 
   /** Restores only the entries of one write. */
   void restore(Write write) {
-    write.changes().forEach(change -> restoreInTurn(List.of(write.map(), change.key())));
+    write.changes().forEach(change -> restoreInTurn(new Key(write.map(), change.key())));
   }
 
-  private synchronized void restoreInTurn(List<String> entry) {
+  private synchronized void restoreInTurn(Key key) {
     long queuedAt = sender.access().nanoTime();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(entry, failure)));
+    CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(key, failure)));
     Runnable step =
         () -> {
           if (entries.size() > CommandQueue.LIMIT) { // a few wait only during an outage
             sender.waitedSince(queuedAt);
           }
-          guard.then(restore(entry, MapTable.ABSENT), done::complete);
+          guard.then(restore(key, MapTable.ABSENT), done::complete);
         };
+    int lane = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), LANES);
     // A series of steps that end at once would overflow the stack.
-    guard.then(restoring, before -> sender.access().runElsewhere(() -> guard.run(step)));
-    restoring = done;
+    guard.then(lanes.get(lane), before -> sender.access().runElsewhere(() -> guard.run(step)));
+    lanes.set(lane, done);
   }
 
   /** For example, the maps are full for some time. */
-  private @Nullable Void failed(List<String> entry, Throwable failure) {
+  private @Nullable Void failed(Key key, Throwable failure) {
     if (!sender.isClosed() && !(failure instanceof ClosedException)) {
       failures.report("an entry of this process is missing in a map", "trying again", failure);
-      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(entry));
+      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(key));
     }
     return null;
   }
 
-  private CompletableFuture<@Nullable Void> restore(List<String> entry, long expected) {
-    Change change = entries.get(entry);
-    return change == null
-        ? CompletableFuture.completedFuture(null)
-        : compose(sender.session(), open -> restore(entry, change, expected, open));
+  private CompletableFuture<@Nullable Void> restore(Key key, long expected) {
+    if (!entries.containsKey(key)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return compose(
+        sender.retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isRefused),
+        open -> restore(key, expected, open));
   }
 
-  private CompletableFuture<@Nullable Void> restore(
-      List<String> entry, Change change, long expected, GrantSession open) {
-    Set<Long> sessions = attempts.computeIfAbsent(entry, e -> new ConcurrentSkipListSet<>());
-    sessions.add(open.id());
+  /** A write of an earlier session can still turn out to be later than the known one. */
+  private GrantSession checkOnlyWriter(GrantSession open) {
+    for (Writer writer : writers) {
+      if (writer.session != open.id() && !writer.writes.stream().allMatch(w -> w.isDone())) {
+        throw new NotExecutedException("a write of an earlier session has no result");
+      }
+    }
+    return open;
+  }
+
+  private CompletableFuture<@Nullable Void> restore(Key key, long expected, GrantSession open) {
+    Known known = entries.get(key);
+    if (known == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    addWriter(open);
+    Change change = new Change(key.key, known.value, expected, Lifetime.ofProcess());
     return compose(
-        open.execute(new Write(entry.get(0), List.of(expecting(change, expected)))),
+        open.execute(new Write(key.map, List.of(change))),
         result -> {
           if (result.checkLimit().status() == Status.CONFLICT) {
-            sessions.remove(open.id()); // a later change of this process has this session
-            return resolve(entry, change, sessions);
+            return resolve(key, known, open);
           }
-          attempts.remove(entry);
-          restored(entry, change, result.value(), open);
+          Restored restored = new Restored(result.value(), open);
+          if (!replace(key, known, new Known(known.value, known.version, restored))) {
+            undo(key, restored);
+          }
           return CompletableFuture.completedFuture(null);
         });
   }
 
   /** Replaces an entry of an earlier session of this process, because it ends with that session. */
-  private CompletableFuture<@Nullable Void> resolve(
-      List<String> entry, Change change, Set<Long> earlierSessions) {
-    GetEntry query = new GetEntry(entry.get(0), entry.get(1));
+  private CompletableFuture<@Nullable Void> resolve(Key key, Known known, GrantSession open) {
+    GetEntry query = new GetEntry(key.map, key.key);
     return compose(
         sender.retry(() -> sender.read(query), RequestSender::isRefused),
         found -> {
           if (found == null) {
-            return restore(entry, MapTable.ABSENT);
-          } else if (found.version() == change.expected()
-              || earlierSessions.contains(found.session())) {
-            entries.replace(entry, change, expecting(change, found.version()));
-            return restore(entry, found.version());
+            return restore(key, MapTable.ABSENT);
+          } else if (findWriter(found.session()) == null) {
+            replace(key, known, null);
+          } else if (found.session() < open.id()) { // ids are log indexes
+            return restore(key, found.version());
           }
-          attempts.remove(entry);
-          entries.remove(entry, change);
           return CompletableFuture.completedFuture(null);
         });
   }
 
-  private void restored(List<String> entry, Change change, long version, GrantSession open) {
-    if (!entries.replace(entry, change, expecting(change, version))) {
-      // This process has removed or replaced the entry meanwhile.
-      Change removal = new Change(change.key(), null, version, Lifetime.UNLIMITED);
-      open.execute(new Write(entry.get(0), List.of(removal))); // or the entry ends with the session
+  /** Returns false if this process has removed or replaced the entry meanwhile. */
+  private boolean replace(Key key, Known known, @Nullable Known next) {
+    synchronized (entries) {
+      return next == null ? entries.remove(key, known) : entries.replace(key, known, next);
     }
+  }
+
+  /** Removes a restored entry that is outdated. After a failure, it ends with its session. */
+  private static void undo(Key key, Restored restored) {
+    Change removal = new Change(key.key, null, restored.version, Lifetime.UNLIMITED);
+    restored.session.execute(new Write(key.map, List.of(removal)));
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import static io.balsa.raft.coordination.CallbackGuard.map;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
@@ -190,16 +191,25 @@ final class RequestSender {
   private void write(
       GrantSession open, Write write, CompletableFuture<CoordinationResult> written) {
     CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
-    CallbackGuard.of(written)
-        .then(
-            executed,
-            result -> {
-              record(write, result.checkLimit());
-              if (!open.isOpen() && !isClosed) { // perhaps before the entry was recorded
-                processEntries.restore(write);
-              }
-              written.complete(result);
-            });
+    CallbackGuard guard = CallbackGuard.of(written);
+    guard.whenComplete(
+        executed,
+        (result, failure) -> {
+          if (failure == null) {
+            record(write, result);
+          }
+          if (!open.isOpen() && !isClosed) { // perhaps before the write was recorded
+            processEntries.restore(write);
+          }
+          if (failure == null) {
+            written.complete(result.checkLimit());
+          } else if (failure instanceof ClosedException && !isClosed) {
+            guard.fail(new NotExecutedException("the session ended before the write: try again"));
+          } else {
+            guard.fail(failure);
+          }
+        });
+    processEntries.writing(open, written);
     open.execute(write, executed);
   }
 

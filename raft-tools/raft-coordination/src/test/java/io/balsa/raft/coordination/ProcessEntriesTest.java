@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries with the lifetime of a process survive its sessions. */
 class ProcessEntriesTest {
@@ -74,6 +75,10 @@ class ProcessEntriesTest {
     private Runnable duringCommand = () -> {};
     private Executor elsewhere = Runnable::run;
     private Runnable beforeLoss = () -> {};
+
+    /** Delays the response to the next command. */
+    private CompletableFuture<Void> response = CompletableFuture.completedFuture(null);
+
     private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
 
     FaultyAccess(ClusterAccess cluster) {
@@ -106,9 +111,18 @@ class ProcessEntriesTest {
       return new CompletableFuture<>();
     }
 
+    void passTime() {
+      List<Runnable> due = List.copyOf(timers);
+      timers.clear();
+      due.forEach(Runnable::run);
+    }
+
     @Override
     public CompletableFuture<byte[]> propose(byte[] command) {
-      return cluster.propose(command);
+      CompletableFuture<byte[]> result = cluster.propose(command);
+      CompletableFuture<Void> delay = response;
+      response = CompletableFuture.completedFuture(null);
+      return delay.thenCompose(over -> result);
     }
 
     @Override
@@ -146,7 +160,9 @@ class ProcessEntriesTest {
           beforeLoss.run();
           return CompletableFuture.failedFuture(new OutcomeUnknownException("on purpose"));
         }
-        return result;
+        CompletableFuture<Void> delay = response;
+        response = CompletableFuture.completedFuture(null);
+        return delay.thenCompose(over -> result);
       }
 
       @Override
@@ -186,6 +202,73 @@ class ProcessEntriesTest {
   }
 
   @Test
+  void returnAfterAnUpdateWithUnknownOutcome() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterMap map = new Coordination(access, Duration.ofMinutes(1)).map("m");
+    map.put("k", "old", Lifetime.ofProcess()).join();
+    access.losesNextResponse = true;
+    assertThat(map.put("k", "new", Lifetime.ofProcess())).isCompletedExceptionally();
+    access.passTime();
+    access.ended.forEach(Session::close);
+    assertThat(value()).isEqualTo("old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void neverReplaceAnUpdateWhoseResponseIsLate(boolean clusterEndsSessionFirst) {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("k", "old", Lifetime.ofProcess()).join();
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    CompletableFuture<?> update = process.map("m").put("k", "new", Lifetime.ofProcess());
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    access.elsewhere = tasks::add;
+    process.sender().session().join().close();
+    if (clusterEndsSessionFirst) {
+      access.ended.forEach(Session::close);
+    }
+    runAll(tasks);
+    assertThat(value()).isNotEqualTo("old");
+    response.complete(null);
+    runAll(tasks);
+    access.passTime();
+    runAll(tasks);
+    access.ended.forEach(Session::close);
+    assertThat(update).isCompleted();
+    assertThat(value()).isEqualTo("new");
+  }
+
+  @Test
+  void stayRemovedIfTheResponseToTheRemovalIsLate() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    process.map("m").remove("k");
+    process.sender().session().join().close();
+    response.complete(null);
+    assertThat(value()).isNull();
+  }
+
+  @Test
+  void returnSideBySide() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("a", "", Lifetime.ofProcess()).join();
+    process.map("m").put("b", "", Lifetime.ofProcess()).join();
+    AtomicInteger commands = new AtomicInteger();
+    access.duringCommand =
+        () -> {
+          commands.incrementAndGet();
+          access.response = new CompletableFuture<>();
+        };
+    process.sender().session().join().close();
+    assertThat(commands).hasValue(2);
+  }
+
+  @Test
   void outcomeStaysUnknownWhenTheProcessCloses() {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
     Coordination process = new Coordination(access, Duration.ofMinutes(1));
@@ -193,6 +276,16 @@ class ProcessEntriesTest {
     access.beforeLoss = process.sender()::close;
     assertThatThrownBy(process.map("m").put("k", "ann", Lifetime.ofProcess())::join)
         .hasCauseInstanceOf(OutcomeUnknownException.class);
+  }
+
+  /** A {@code ClosedException} would tell the caller that no later write can succeed. */
+  @Test
+  void writeInAnEndedSessionIsNotExecuted() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterMap map = new Coordination(access, Duration.ofMinutes(1)).map("m");
+    access.duringCommand = () -> cluster.loseSession(ann);
+    assertThatThrownBy(map.put("k", "ann", Lifetime.ofProcess())::join)
+        .hasCauseInstanceOf(NotExecutedException.class);
   }
 
   @Test
@@ -266,6 +359,7 @@ class ProcessEntriesTest {
           }
         };
     process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    access.passTime();
     access.ended.forEach(Session::close);
     assertThat(value()).isEqualTo("ann");
     assertThat(commands).as("the write, and two attempts for each entry").hasValue(5);
