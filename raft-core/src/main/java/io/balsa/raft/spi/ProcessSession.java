@@ -12,10 +12,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -52,7 +50,6 @@ final class ProcessSession implements Session {
     int received;
 
     boolean mayBeExecuted;
-    boolean hasResult;
 
     Command(byte[] bytes, long proposedAt, long deadline, ServiceFuture<byte[]> result) {
       this.bytes = bytes;
@@ -73,12 +70,15 @@ final class ProcessSession implements Session {
   private final Queue<Command> unsent = new LinkedList<>();
 
   /**
-   * The other commands without a result, by their sequence numbers. These start at 1, rise by one
-   * and are never reused.
+   * The other commands without a result, by their sequence numbers modulo the length. The numbers
+   * start at 1, rise by one and are never reused. A change needs neither memory nor stack.
    */
-  private final NavigableMap<Long, Command> sent = new TreeMap<>();
+  private final Command[] sent = new Command[ClientRequest.Propose.MAX_PENDING];
 
   private long lastSequence;
+
+  /** All commands with lower sequence numbers are completed. Never decreases. */
+  private volatile long completedBelow = 1;
 
   /** The commands that are sent again at the next tick. */
   private final Queue<Command> retries = new ArrayDeque<>();
@@ -124,6 +124,9 @@ final class ProcessSession implements Session {
     synchronized (monitor) {
       openingDeadline = deadline;
       promised = opened;
+      if (closedBy != null) {
+        return CompletableFuture.failedFuture(closedBy);
+      }
     }
     open(deadline, opened);
     return opened;
@@ -136,9 +139,7 @@ final class ProcessSession implements Session {
   /** Ends the wait of a caller for this session, if an error has lost the result. */
   private void failOpening() {
     if (promised != null && !promised.isDone()) {
-      NotExecutedException why = new NotExecutedException(openFailure);
-      close(why);
-      promised.completeExceptionally(why);
+      close(new NotExecutedException(openFailure));
     }
   }
 
@@ -300,6 +301,9 @@ final class ProcessSession implements Session {
    * idle session, because it may close its node next.
    */
   void close(RaftException why) {
+    if (promised != null && !promised.isDone()) {
+      promised.completeExceptionally(why); // first, because no tick reaches a removed session
+    }
     boolean isOver;
     synchronized (monitor) {
       closedBy = closedBy == null ? why : closedBy;
@@ -337,13 +341,13 @@ final class ProcessSession implements Session {
   private Command nextUnsent() {
     long deadline;
     synchronized (monitor) {
-      boolean hasRoom = lastSequence - completedBelow() < ClientRequest.Propose.MAX_PENDING - 1;
+      boolean hasRoom = lastSequence - completedBelow < sent.length - 1;
       isSending = key != null && !unsent.isEmpty() && hasRoom && !hasEnded;
       if (isSending) {
-        Command next = unsent.element();
-        sent.put(lastSequence + 1, next);
+        Command next = unsent.remove();
         next.sequence = ++lastSequence;
-        return unsent.remove();
+        sent[(int) (lastSequence % sent.length)] = next;
+        return next;
       } else if (key != null || isOpening || unsent.isEmpty() || hasEnded) {
         return null;
       }
@@ -381,17 +385,10 @@ final class ProcessSession implements Session {
     return ClientRequest.Propose.next(
         key,
         command.sequence,
-        completedBelow(),
+        completedBelow,
         command.bytes,
         command.received,
         process.limits.partBytes);
-  }
-
-  /** Returns a sequence number: all commands with lower ones are completed. Never decreases. */
-  private long completedBelow() {
-    synchronized (monitor) {
-      return sent.isEmpty() ? lastSequence + 1 : sent.firstKey();
-    }
   }
 
   private void settle(Command command, ClientResponse response, Throwable failure) {
@@ -426,11 +423,14 @@ final class ProcessSession implements Session {
     byte[] value = failure == null ? ((ClientResponse.Executed) response).response() : null;
     Throwable why = explain(command, failure);
     synchronized (monitor) { // only now, because an error may have occurred
-      if (command.hasResult) {
+      int place = (int) (command.sequence % sent.length);
+      if (sent[place] != command) {
         return;
       }
-      command.hasResult = true;
-      sent.remove(command.sequence);
+      sent[place] = null;
+      while (completedBelow <= lastSequence && sent[(int) (completedBelow % sent.length)] == null) {
+        completedBelow++;
+      }
     }
     complete(command, value, why);
     sendUnsent();
@@ -501,7 +501,7 @@ final class ProcessSession implements Session {
       keepAlives.sent(now);
       process
           .access
-          .execute(new ClientRequest.KeepAlive(key, completedBelow()), process.clock.deadline())
+          .execute(new ClientRequest.KeepAlive(key, completedBelow), process.clock.deadline())
           .whenComplete((done, failure) -> onKeepAlive(failure, now));
     }
   }
@@ -529,9 +529,14 @@ final class ProcessSession implements Session {
   }
 
   private void failSent(Predicate<Command> isOver, RaftException why) {
-    List<Command> over;
+    List<Command> over = new ArrayList<>();
     synchronized (monitor) {
-      over = sent.values().stream().filter(isOver).toList();
+      for (long sequence = completedBelow; sequence <= lastSequence; sequence++) {
+        Command command = sent[(int) (sequence % sent.length)];
+        if (command != null && isOver.test(command)) {
+          over.add(command);
+        }
+      }
     }
     over.forEach(command -> finish(command, null, why));
   }
@@ -576,7 +581,7 @@ final class ProcessSession implements Session {
   /** Returns whether the caller must end the session in the cluster. */
   private boolean removeIfIdle() {
     synchronized (monitor) {
-      boolean isIdle = closedBy != null && unsent.isEmpty() && sent.isEmpty();
+      boolean isIdle = closedBy != null && unsent.isEmpty() && completedBelow > lastSequence;
       return isIdle && process.remove(this) && !hasEnded;
     }
   }

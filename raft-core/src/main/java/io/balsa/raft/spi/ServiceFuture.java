@@ -32,6 +32,9 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
 
   private static final long PAUSE_NANOS = 1_000_000;
 
+  /** A constant, because the first use of a class needs memory. */
+  private static final Class<?> WRAPPER = CompletionException.class;
+
   private static final ThreadLocal<Boolean> IS_NODE_THREAD = ThreadLocal.withInitial(() -> false);
 
   @SuppressWarnings("rawtypes")
@@ -182,7 +185,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
           if (failure == null) {
             future.succeed(value);
           } else {
-            future.fail(failure instanceof CompletionException ? failure.getCause() : failure);
+            future.fail(WRAPPER.isInstance(failure) ? failure.getCause() : failure);
           }
         });
     return future;

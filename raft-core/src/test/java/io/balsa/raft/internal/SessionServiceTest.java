@@ -546,13 +546,11 @@ class SessionServiceTest {
 
   /** The event loop can end the node while another thread opens the session. */
   @Test
-  void sessionThatIsOpenedByAnEndedNodeEndsAtOnce() {
+  void endedNodeOpensNoSession() {
     CompletableFuture<Session> opened = service.open(TIMEOUT, 0);
     service.close(new ClosedException("closed", null));
     last().executed(8, SessionResponse.opened(8));
-    AtomicInteger ends = new AtomicInteger();
-    opened.join().onEnd(ends::incrementAndGet);
-    assertThat(ends).hasValue(1);
+    assertThatThrownBy(() -> opened.getNow(null)).hasCauseInstanceOf(ClosedException.class);
   }
 
   @Test

@@ -126,6 +126,17 @@ class ProcessSessionTest {
   }
 
   @Test
+  void callerGetsAResultIfTheProcessEndsAfterALostResponseToTheOpening() {
+    fault = Fault.LOST_RESPONSE;
+    CompletableFuture<Session> before = sessions.open(Duration.ofMinutes(1), clock.deadline());
+    sessions.close(new ClosedException("test", null));
+    sessions.abandon();
+    CompletableFuture<Session> after = sessions.open(Duration.ofMinutes(1), clock.deadline());
+    assertThatThrownBy(() -> before.getNow(null)).hasCauseInstanceOf(ClosedException.class);
+    assertThatThrownBy(() -> after.getNow(null)).hasCauseInstanceOf(ClosedException.class);
+  }
+
+  @Test
   void opensAgainAfterALostResponse() {
     CompletableFuture<byte[]> first = propose(Fault.LOST_RESPONSE);
     passDeadline();

@@ -2,8 +2,8 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ServiceFuture;
 import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
 
 /** A request that has no response yet. Confined to the client's thread. */
 final class PendingRequest {
@@ -17,7 +17,7 @@ final class PendingRequest {
 
   final ClientRequest request;
   final long deadline;
-  final CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+  final ServiceFuture<ClientResponse> response = new ServiceFuture<>(ServiceFuture.IN_PLACE);
 
   /** Position in the order in which requests were submitted. */
   long number;

@@ -83,14 +83,19 @@ final class RequestDispatcher implements ResponseReceiver {
   // ---- calls of the client
 
   void submit(PendingRequest request) {
-    submittedAt = nanoTime.getAsLong();
-    quietAt = requests.isEmpty() ? submittedAt : quietAt;
-    requests.add(request);
     if (closedBy != null) {
-      fail(request, closedBy);
-    } else {
-      advance();
+      request.response.fail(closedBy);
+      return;
     }
+    try {
+      submittedAt = nanoTime.getAsLong();
+      quietAt = requests.isEmpty() ? submittedAt : quietAt;
+      requests.add(request);
+    } catch (Error e) { // no tick would find the request
+      request.response.fail(e);
+      throw e;
+    }
+    advance();
   }
 
   /** Returns whether there is no request, no connection and no warning. */
@@ -365,8 +370,8 @@ final class RequestDispatcher implements ResponseReceiver {
     } else if (response instanceof ClientResponse.Value value) {
       advanceToken(value.index());
     }
+    request.response.complete(response); // first, because an error may follow
     requests.remove(request);
-    request.response.complete(response);
   }
 
   private void advanceToken(long index) {

@@ -181,6 +181,7 @@ class RequestDispatcherTest {
   private long now = Long.MAX_VALUE - 1_000_000_000L; // clocks may overflow
   private final Random random = new Random(1);
   private boolean hasEnded;
+  private boolean hasMemoryInThread = true;
   private int errors;
   private final TestConnector connector = new TestConnector();
   private final TestThread thread = new TestThread();
@@ -189,7 +190,7 @@ class RequestDispatcherTest {
   private final List<Object> results = new ArrayList<>();
 
   private RaftClient client(boolean acceptsFollowers, String... addresses) {
-    RequestClock clock = new RequestClock(() -> now, TIMEOUT);
+    RequestClock clock = new RequestClock(this::nanoTime, TIMEOUT);
     ClientGroups groups =
         new ClientGroups(
             List.of(addresses),
@@ -200,6 +201,13 @@ class RequestDispatcherTest {
             thread,
             new HashMap<>());
     return new RaftClient(groups, groups.group("default"), clock);
+  }
+
+  private long nanoTime() {
+    if (thread.isRunning && !hasMemoryInThread) {
+      throw new OutOfMemoryError("test");
+    }
+    return now;
   }
 
   private void add(CompletableFuture<byte[]> result) {
@@ -1161,6 +1169,14 @@ class RequestDispatcherTest {
     respond(new ClientResponse.Executed(5, new byte[0]));
     assertThat(results).hasSize(3);
     assertThat(results.subList(1, 3)).allMatch(r -> r instanceof byte[]);
+  }
+
+  /** No deadline would end a request that the thread could not store. */
+  @Test
+  void cl05_readEndsIfTheThreadHasNoMemoryForIt() {
+    hasMemoryInThread = false;
+    read(TIMEOUT);
+    assertThat(results).singleElement().isInstanceOf(OutOfMemoryError.class);
   }
 
   @Test
