@@ -43,6 +43,9 @@ class TransportThread {
   /** The time for which a lack of memory is a warning. */
   private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+  /** The time for which an error of the same class is not logged again. */
+  private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   /** A constant, because the first use of a class needs memory. */
   private static final Class<?> FATAL = LinkageError.class;
 
@@ -86,6 +89,11 @@ class TransportThread {
   private volatile boolean hadShortage;
 
   private volatile long shortageAt;
+
+  /** The class of the latest error in the log, and its time. */
+  private volatile @Nullable Class<?> loggedError;
+
+  private volatile long loggedAt;
 
   TransportThread(String name, LongSupplier nanoTime) {
     MetaspaceReserve.take();
@@ -216,21 +224,28 @@ class TransportThread {
     if (error instanceof RejectedExecutionException && isEnding()) {
       return; // follows from the end, for each connection and group
     }
-    boolean isRepeated = false;
+    long now = nanoTime.getAsLong();
+    boolean isRepeated = error.getClass() == loggedError && now - loggedAt < QUIET_NANOS;
     if (SHORTAGE.isInstance(error)) {
       isRepeated = lacksMemory();
-      shortageAt = nanoTime.getAsLong();
+      shortageAt = now;
       hadShortage = true;
     }
     boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
     if (isMetaspaceFull || !isRepeated) {
-      LOG.error(problem, error);
+      loggedError = error.getClass();
+      loggedAt = now;
+      logError(error);
     }
     if (isMetaspaceFull || FATAL.isInstance(error)) {
       isRunning = false; // first, because the next steps may need classes
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
+  }
+
+  void logError(Throwable error) {
+    LOG.error(problem, error);
   }
 
   /**

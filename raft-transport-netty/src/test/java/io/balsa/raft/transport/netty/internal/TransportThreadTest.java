@@ -15,8 +15,14 @@ class TransportThreadTest {
 
   private final AtomicLong nanos = new AtomicLong();
   private volatile boolean stands;
+  private final List<String> logged = new ArrayList<>();
   private final TransportThread thread =
-      new TransportThread("test", () -> stands ? nanos.get() : nanos.incrementAndGet());
+      new TransportThread("test", () -> stands ? nanos.get() : nanos.incrementAndGet()) {
+        @Override
+        void logError(Throwable error) {
+          logged.add(error.getMessage());
+        }
+      };
 
   @AfterEach
   void close() {
@@ -107,6 +113,17 @@ class TransportThreadTest {
     }
     assertThat(warnings)
         .containsExactly(false, false, false, false, false, false, true, true, false);
+  }
+
+  /** A periodic task can fail a hundred times in each second. */
+  @Test
+  void logsARepeatedErrorOnceAMinute() {
+    for (int second = 0; second < 100; second += 25) {
+      thread.logAndEndIfFatal(new IllegalStateException("at " + second));
+      nanos.addAndGet(Duration.ofSeconds(25).toNanos());
+    }
+    thread.logAndEndIfFatal(new ArithmeticException("other"));
+    assertThat(logged).containsExactly("at 0", "at 75", "other");
   }
 
   @Test
