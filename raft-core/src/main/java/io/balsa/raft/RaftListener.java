@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *       change.
  *   <li>The node calls one method of a listener at a time, on one of its own threads.
  *   <li>If a listener blocks, the node still calls the other listeners. If a listener throws an
- *       exception, the node logs it and continues.
+ *       exception, the node logs it and continues. After an exception in {@link #leadershipGained},
+ *       the status names a problem until the leadership ends.
  *   <li>After an {@link OutOfMemoryError}, for example because no thread can be started, the node
  *       repeats the call.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.

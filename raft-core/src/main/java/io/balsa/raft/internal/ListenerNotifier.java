@@ -39,6 +39,10 @@ public final class ListenerNotifier {
       "a listener has failed, for example without memory or threads, so it has missed a change, or"
           + " a LeaderTask does not run; the node calls the listener again until it succeeds";
 
+  private static final String NOT_STARTED =
+      "a listener threw an exception in leadershipGained, so its work may not run on this leader."
+          + " See the log, and transfer the leadership, or use a LeaderTask";
+
   private static final String STILL_RUNS =
       "a task still runs two election timeouts after the end of its leadership or lock, so it"
           + " may run beside the next one, and cannot start again here. See the stack of the thread"
@@ -108,7 +112,7 @@ public final class ListenerNotifier {
     boolean isStopping = false;
     List<String> problems = new ArrayList<>(0);
     for (Recipient recipient : recipients) {
-      String problem = recipient.hasFailed ? FAILED : recipient.taskProblem();
+      String problem = recipient.problem();
       if (!problem.isEmpty() && !problems.contains(problem)) {
         problems.add(problem);
       }
@@ -124,7 +128,7 @@ public final class ListenerNotifier {
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */
   boolean needsTicks() {
     for (Recipient recipient : recipients) {
-      if (recipient.hasFailed || !recipient.taskProblem().isEmpty() || recipient.isStopping()) {
+      if (!recipient.problem().isEmpty() || recipient.isStopping()) {
         return true;
       }
     }
@@ -155,6 +159,9 @@ public final class ListenerNotifier {
     /** Whether the latest call has failed, and is repeated. */
     private volatile boolean hasFailed;
 
+    /** Whether the listener threw an exception at the start of the present leadership. */
+    private volatile boolean hasMissedLeadership;
+
     Recipient(RaftListener listener) {
       this.listener = listener;
       task = listener instanceof TaskListener runner ? runner : null;
@@ -165,8 +172,11 @@ public final class ListenerNotifier {
       return task != null && task.isStopping();
     }
 
-    String taskProblem() {
-      return task == null ? "" : task.problem();
+    String problem() {
+      if (hasFailed) {
+        return FAILED;
+      }
+      return task != null ? task.problem() : hasMissedLeadership ? NOT_STARTED : "";
     }
 
     void notifySoon() {
@@ -206,11 +216,12 @@ public final class ListenerNotifier {
       if (term != state.leadershipTerm && term != 0) {
         call(reportLoss);
         leadershipTerm = 0;
+        hasMissedLeadership = false;
       } else if (!state.leader.equals(leader)) {
         call(() -> listener.leaderChanged(state.leader.orElse(null)));
         leader = state.leader;
       } else if (term != state.leadershipTerm) {
-        call(() -> listener.leadershipGained(state.leadershipTerm));
+        hasMissedLeadership = !call(() -> listener.leadershipGained(state.leadershipTerm));
         leadershipTerm = state.leadershipTerm;
       } else if (!state.configuration.equals(configuration)) {
         call(() -> listener.configurationChanged(state.configuration));
@@ -224,15 +235,17 @@ public final class ListenerNotifier {
       return true;
     }
 
-    /** Throws if the call must be repeated. */
-    private void call(Runnable method) {
+    /** Returns whether the call has succeeded. Throws if the call must be repeated. */
+    private boolean call(Runnable method) {
       try {
         method.run();
+        return true;
       } catch (Throwable e) {
         if (task != null || NO_MEMORY.isInstance(e)) {
           throw e;
         }
         warn(e);
+        return false;
       }
     }
 

@@ -216,6 +216,22 @@ class ListenerNotifierTest {
     }
   }
 
+  @Test
+  void exceptionAtTheStartOfALeadershipIsAProblemUntilItsEnd() {
+    ListenerNotifier direct = new ListenerNotifier(events, Runnable::run);
+    direct.update(1, status(N1, NodeStatus.State.OK));
+    direct.add(
+        new RaftListener() {
+          @Override
+          public void leadershipGained(long term) {
+            throw new IllegalStateException("test");
+          }
+        });
+    assertThat(direct.tick(1, 10)).contains("leadershipGained");
+    direct.update(0, status(null, NodeStatus.State.OK));
+    assertThat(direct.tick(1, 10)).isEmpty();
+  }
+
   /** For example, a class could not be loaded because there was no file descriptor. */
   @Test
   void taskThatCannotStartIsAProblemUntilItStarts() {

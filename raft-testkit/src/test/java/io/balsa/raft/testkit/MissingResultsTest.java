@@ -837,7 +837,7 @@ class MissingResultsTest {
 
   /** The follower applies its commands, but their results come from the leader. */
   @ParameterizedTest
-  @CsvSource({"10, they reach their timeout", "90, has waited for more than 15 s"})
+  @CsvSource({"10, they reach their timeout", "90, has waited for more than 8 s"})
   void followerNamesCommandsWithoutResultAlthoughReadsSucceed(int timeout, String problem) {
     RaftNode<?> follower = followerAfter(1);
     dropsOutcomes = true;
@@ -926,12 +926,12 @@ class MissingResultsTest {
     for (int i = 0; i < 13_000; i++) {
       single.withTimeout(Duration.ofMinutes(10)).proposeOnce(TestCluster.bytes(1));
     }
-    for (int step = 1; step <= 40; step++) {
+    for (int step = 1; step <= 23; step++) {
       runFor(400);
       resume();
-      assertThat(step < 37 ? single.status().health().problem() : "").isEmpty();
+      assertThat(step < 19 ? single.status().health().problem() : "").isEmpty();
     }
-    assertThat(single.status().health().problem()).contains("has waited for more than 15 s");
+    assertThat(single.status().health().problem()).contains("has waited for more than 8 s");
   }
 
   @Test

@@ -30,8 +30,11 @@ public final class RequestMonitor {
   /** A wait of callers that is a problem with any election timeout. */
   public static final long LONG_WAIT_NANOS = Duration.ofSeconds(15).toNanos();
 
+  /** The same for the wait in a session, which a command with the default timeout must outlast. */
+  private static final long SESSION_WAIT_NANOS = Duration.ofSeconds(8).toNanos();
+
   private static final String LONG_WAIT =
-      "a request of this node has waited for more than 15 s. Check whether commands or queries take"
+      "a request of this node has waited for more than 8 s. Check whether commands or queries take"
           + " too long, or are too many, and see the status of the leader";
 
   private final FailureSeries failures;
@@ -193,12 +196,14 @@ public final class RequestMonitor {
     if (late.timedOut() > 0) {
       log.accept(() -> describeTimeout(late.timedOut(), status));
     }
-    foundWaiting(late.longestWait());
+    if (late.longestWait() > LONG_WAIT_NANOS) {
+      longWaitAt = now();
+    }
   }
 
-  /** A request has had no result for this time. */
+  /** A command has waited for room in its session for this time. */
   public void foundWaiting(long nanos) {
-    if (nanos > LONG_WAIT_NANOS) {
+    if (nanos > SESSION_WAIT_NANOS) {
       longWaitAt = now();
     }
   }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -227,11 +226,12 @@ final class MapTable {
     return new MapChanges(lastChange(), true, found);
   }
 
-  /** Returns whether further entries may follow this part of a listing. */
+  /** Returns whether further entries or changes may follow this answer to a watch. */
   static boolean isFull(Map<String, @Nullable Entry> part) {
     long size = 0;
-    for (Map.Entry<String, @Nullable Entry> entry : part.entrySet()) {
-      size += memory(entry.getKey(), Objects.requireNonNull(entry.getValue()).value);
+    for (Map.Entry<String, @Nullable Entry> change : part.entrySet()) {
+      Entry entry = change.getValue();
+      size += memory(change.getKey(), entry == null ? "" : entry.value);
     }
     return size >= ANSWER_BYTES;
   }

@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
 import io.balsa.raft.coordination.MapTable.Entry;
 import io.balsa.raft.spi.BackgroundLogger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ public final class MapWatch implements AutoCloseable {
   /** The listener may have processed only a part of the latest change. */
   private static final Long UNKNOWN_VERSION = 0L;
 
+  private static final long LONG_BEHIND_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final RequestSender sender;
   private final FailureReporter listenerFailures;
   private final String map;
@@ -43,6 +46,9 @@ public final class MapWatch implements AutoCloseable {
 
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
+
+  /** The time that the listener has needed for the latest answers, all of which were full. */
+  private long nanosBehind;
 
   /** The answer that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
@@ -165,12 +171,19 @@ public final class MapWatch implements AutoCloseable {
 
   private void reportInTime(MapChanges changes) {
     reporting = changes;
+    long start = sender.access().nanoTime();
     Future<?> timer = checkLater(changes, true);
     try {
       report(changes);
     } finally {
       reporting = null;
       timer.cancel(false);
+    }
+    long nanos = sender.access().nanoTime() - start;
+    nanosBehind = MapTable.isFull(changes.entries()) ? nanosBehind + nanos : 0;
+    if (nanosBehind > LONG_BEHIND_NANOS) {
+      String problem = "the listener of the map " + map + " is behind by more than 10 s";
+      listenerFailures.report(problem, "make the listener faster, or the map smaller", null);
     }
   }
 

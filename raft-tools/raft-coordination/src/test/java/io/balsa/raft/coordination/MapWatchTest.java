@@ -21,6 +21,8 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches see the map as it is, although they get large changes in parts. */
 class MapWatchTest {
@@ -201,6 +203,12 @@ class MapWatchTest {
                 new CompletableFuture<>()));
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private String problem = "";
+    private long now;
+
+    @Override
+    public long nanoTime() {
+      return now;
+    }
 
     void passTime() {
       for (int due = timers.size(); due > 0; due--) {
@@ -278,6 +286,26 @@ class MapWatchTest {
     access.passTime();
     assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("has not returned"));
     assertThat(access.problem).isEmpty();
+  }
+
+  /** Each answer is reported in time, but further ones wait. */
+  @ParameterizedTest
+  @CsvSource({"1, false", "8, true"})
+  void listenerThatStaysBehindIsAProblem(int valuesPerAnswer, boolean isProblem) {
+    RefusingAccess access = new RefusingAccess();
+    access.answers.clear();
+    for (int index = 1; index <= 6; index++) {
+      NavigableMap<String, MapTable.Entry> changes = new TreeMap<>();
+      for (int key = 0; key < valuesPerAnswer; key++) {
+        changes.put("k" + key, new MapTable.Entry(large(1000), index, 0, 0));
+      }
+      access.answers.add(CompletableFuture.completedFuture(new MapChanges(index, false, changes)));
+    }
+    access.answers.add(new CompletableFuture<>());
+    new Coordination(access, Duration.ofMinutes(1))
+        .map("m")
+        .watch((key, entry) -> access.now += Duration.ofSeconds(3).toNanos() / valuesPerAnswer);
+    assertThat(access.problem.contains("is behind")).isEqualTo(isProblem);
   }
 
   /** A node has room for a limited number of waiting queries. */
