@@ -15,8 +15,10 @@ import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -90,10 +92,8 @@ class TransportThread {
 
   private volatile long shortageAt;
 
-  /** The class of the latest error in the log, and its time. */
-  private volatile @Nullable Class<?> loggedError;
-
-  private volatile long loggedAt;
+  /** The time of the latest line for each class of errors, except for a lack of memory. */
+  private final Map<Class<?>, Long> loggedAt = new ConcurrentHashMap<>();
 
   TransportThread(String name, LongSupplier nanoTime) {
     MetaspaceReserve.take();
@@ -225,16 +225,16 @@ class TransportThread {
       return; // follows from the end, for each connection and group
     }
     long now = nanoTime.getAsLong();
-    boolean isRepeated = error.getClass() == loggedError && now - loggedAt < QUIET_NANOS;
+    boolean isRepeated;
     if (SHORTAGE.isInstance(error)) {
       isRepeated = lacksMemory();
       shortageAt = now;
       hadShortage = true;
+    } else {
+      isRepeated = !FATAL.isInstance(error) && isRepeated(error, now);
     }
     boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
     if (isMetaspaceFull || !isRepeated) {
-      loggedError = error.getClass();
-      loggedAt = now;
       logError(error);
     }
     if (isMetaspaceFull || FATAL.isInstance(error)) {
@@ -242,6 +242,19 @@ class TransportThread {
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private boolean isRepeated(Throwable error, long now) {
+    try {
+      Long before = loggedAt.get(error.getClass());
+      if (before != null && now - before < QUIET_NANOS) {
+        return true;
+      }
+      loggedAt.put(error.getClass(), now);
+    } catch (OutOfMemoryError e) {
+      HeapReserve.releaseAfter(e); // the caller still logs the error
+    }
+    return false;
   }
 
   void logError(Throwable error) {

@@ -120,10 +120,10 @@ class TransportThreadTest {
   void logsARepeatedErrorOnceAMinute() {
     for (int second = 0; second < 100; second += 25) {
       thread.logAndEndIfFatal(new IllegalStateException("at " + second));
+      thread.logAndEndIfFatal(new ArithmeticException("other"));
       nanos.addAndGet(Duration.ofSeconds(25).toNanos());
     }
-    thread.logAndEndIfFatal(new ArithmeticException("other"));
-    assertThat(logged).containsExactly("at 0", "at 75", "other");
+    assertThat(logged).containsExactly("at 0", "other", "at 75", "other");
   }
 
   @Test
