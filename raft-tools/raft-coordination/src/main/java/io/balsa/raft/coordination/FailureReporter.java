@@ -2,6 +2,8 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +15,9 @@ final class FailureReporter {
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final ClusterAccess access;
-  private String logged = "";
-  private long loggedAt;
+
+  /** The time of the latest line for each problem. An action has only a few problems. */
+  private final Map<String, Long> loggedAt = new HashMap<>();
 
   FailureReporter(ClusterAccess access) {
     this.access = access;
@@ -27,10 +30,10 @@ final class FailureReporter {
    */
   synchronized void report(String problem, String details, @Nullable Throwable cause) {
     long now = access.nanoTime();
-    if (!problem.equals(logged) || now - loggedAt >= QUIET_NANOS) {
+    Long before = loggedAt.get(problem);
+    if (before == null || now - before >= QUIET_NANOS) {
       LOG.error("{}; {}", problem, details, cause);
-      logged = problem;
-      loggedAt = now;
+      loggedAt.put(problem, now);
     }
     access.report(problem + "; see the log");
   }

@@ -45,7 +45,8 @@ public final class Lifetime {
    * processes run.
    *
    * <p>If the process loses its session and continues, it writes the entry again, unless the key
-   * has an entry of another process. It does so even if another process has removed the entry. To
+   * has an entry of another process. Then it logs an error and gives up the entry, so each process
+   * needs its own key. The process also writes an entry again that another process has removed. To
    * remove the entry for ever, remove it through the same {@code Coordination}.
    *
    * @return the lifetime

@@ -47,8 +47,8 @@ public final class MapWatch implements AutoCloseable {
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
 
-  /** The time that the listener has needed for the latest answers, all of which were full. */
-  private long nanosBehind;
+  /** The time since which all answers were full, or null. */
+  private @Nullable Long behindSince;
 
   /** The answer that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
@@ -171,7 +171,7 @@ public final class MapWatch implements AutoCloseable {
 
   private void reportInTime(MapChanges changes) {
     reporting = changes;
-    long start = sender.access().nanoTime();
+    checkBacklog(changes);
     Future<?> timer = checkLater(changes, true);
     try {
       report(changes);
@@ -179,11 +179,18 @@ public final class MapWatch implements AutoCloseable {
       reporting = null;
       timer.cancel(false);
     }
-    long nanos = sender.access().nanoTime() - start;
-    nanosBehind = MapTable.isFull(changes.entries()) ? nanosBehind + nanos : 0;
-    if (nanosBehind > LONG_BEHIND_NANOS) {
-      String problem = "the listener of the map " + map + " is behind by more than 10 s";
-      listenerFailures.report(problem, "make the listener faster, or the map smaller", null);
+  }
+
+  private void checkBacklog(MapChanges changes) {
+    long now = sender.access().nanoTime();
+    if (!MapTable.isFull(changes.entries())) {
+      behindSince = null;
+    } else if (behindSince == null) {
+      behindSince = now;
+    } else if (now - behindSince > LONG_BEHIND_NANOS) {
+      String problem = "the listener of the map " + map + " has been behind for more than 10 s";
+      listenerFailures.report(
+          problem, "use faster listeners, fewer watches or a smaller map", null);
     }
   }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,14 +31,19 @@ final class ProcessEntries {
   /** The cluster has ended older sessions long ago. */
   private static final int REMEMBERED_SESSIONS = 100;
 
+  /** The number of session timeouts in which the cluster may still execute a failed write. */
+  private static final int CHECKS = 3;
+
   private record Key(String map, String key) {}
 
   /**
    * The latest acknowledged write of an entry.
    *
+   * @param cluster the cluster to which the version belongs
    * @param restored the latest restoration, or null
    */
-  private record Known(@Nullable String value, long version, @Nullable Restored restored) {}
+  private record Known(
+      @Nullable String value, Object cluster, long version, @Nullable Restored restored) {}
 
   private record Restored(long version, GrantSession session) {}
 
@@ -45,6 +51,7 @@ final class ProcessEntries {
   private record Writer(long session, Set<CompletableFuture<?>> writes) {}
 
   private final RequestSender sender;
+  private final Duration sessionTimeout;
   private final FailureReporter failures;
 
   /** Each change holds the monitor of this map. */
@@ -52,12 +59,19 @@ final class ProcessEntries {
 
   private final List<Writer> writers = new CopyOnWriteArrayList<>();
 
+  /** The entries whose restoration has not begun. */
+  private final Set<Key> queued = ConcurrentHashMap.newKeySet();
+
+  /** The entries that a failed write can still move into its session, with which they would end. */
+  private final Set<Key> doubtful = ConcurrentHashMap.newKeySet();
+
   /** The latest restoration in each lane. A key has one lane, and therefore one writer. */
   private final List<CompletableFuture<@Nullable Void>> lanes =
       new ArrayList<>(Collections.nCopies(LANES, CompletableFuture.completedFuture(null)));
 
-  ProcessEntries(RequestSender sender) {
+  ProcessEntries(RequestSender sender, Duration sessionTimeout) {
     this.sender = sender;
+    this.sessionTimeout = sessionTimeout;
     failures = new FailureReporter(sender.access());
   }
 
@@ -73,6 +87,9 @@ final class ProcessEntries {
       Writer writer = findWriter(session.id());
       if (writer == null) {
         writer = new Writer(session.id(), ConcurrentHashMap.newKeySet());
+        if (!writers.isEmpty()) {
+          checkLater(session, CHECKS);
+        }
         writers.add(0, writer);
         if (writers.size() > REMEMBERED_SESSIONS) {
           writers.remove(REMEMBERED_SESSIONS);
@@ -82,21 +99,38 @@ final class ProcessEntries {
     }
   }
 
+  /** While this session is open, the time of the cluster passes, so earlier sessions expire. */
+  private void checkLater(GrantSession session, int checksLeft) {
+    Runnable check =
+        () -> {
+          if (session.isOpen()) {
+            doubtful.forEach(this::restoreInTurn);
+            if (checksLeft > 1) {
+              checkLater(session, checksLeft - 1);
+            } else {
+              doubtful.clear();
+            }
+          }
+        };
+    sender.access().schedule(sessionTimeout, check);
+  }
+
   private @Nullable Writer findWriter(long session) {
     return writers.stream().filter(writer -> writer.session == session).findAny().orElse(null);
   }
 
   /** Records the changes of this process. */
   void written(Write write, long version) {
+    Object cluster = sender.access().clusterId();
     for (Change change : write.changes()) {
       Key key = new Key(write.map(), change.key());
       Known before;
       synchronized (entries) {
         before = entries.get(key);
-        if (before != null && before.version > version) {
+        if (before != null && before.cluster.equals(cluster) && before.version > version) {
           continue;
         } else if (change.lifetime().isOfProcess()) {
-          entries.put(key, new Known(change.value(), version, null));
+          entries.put(key, new Known(change.value(), cluster, version, null));
         } else {
           entries.remove(key);
         }
@@ -116,25 +150,46 @@ final class ProcessEntries {
     write.changes().forEach(change -> restoreInTurn(new Key(write.map(), change.key())));
   }
 
+  /** Records a write that the cluster may execute after the end of its session in this process. */
+  void mayBeWritten(Write write) {
+    for (Change change : write.changes()) {
+      Key key = new Key(write.map(), change.key());
+      if (entries.containsKey(key)) {
+        doubtful.add(key);
+      }
+    }
+  }
+
   private synchronized void restoreInTurn(Key key) {
+    if (queued.contains(key)) {
+      return;
+    }
     long queuedAt = sender.access().nanoTime();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(key, failure)));
     Runnable step =
         () -> {
+          queued.remove(key);
           if (entries.size() > CommandQueue.LIMIT) { // a few wait only during an outage
             sender.waitedSince(queuedAt);
           }
           guard.then(restore(key, MapTable.ABSENT), done::complete);
         };
     int lane = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), LANES);
-    // A series of steps that end at once would overflow the stack.
-    guard.then(lanes.get(lane), before -> sender.access().runElsewhere(() -> guard.run(step)));
-    lanes.set(lane, done);
+    guard.run(
+        () -> {
+          queued.add(key);
+          // A series of steps that end at once would overflow the stack.
+          guard.then(
+              lanes.get(lane), before -> sender.access().runElsewhere(() -> guard.run(step)));
+          lanes.set(lane, done);
+        });
   }
 
   /** For example, the maps are full for some time. */
   private @Nullable Void failed(Key key, Throwable failure) {
+    queued.remove(key);
+    doubtful.add(key);
     if (!sender.isClosed() && !(failure instanceof ClosedException)) {
       failures.report("an entry of this process is missing in a map", "trying again", failure);
       sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(key));
@@ -175,7 +230,8 @@ final class ProcessEntries {
             return resolve(key, known, open);
           }
           Restored restored = new Restored(result.value(), open);
-          if (!replace(key, known, new Known(known.value, known.version, restored))) {
+          if (!replace(
+              key, known, new Known(known.value, known.cluster, known.version, restored))) {
             undo(key, restored);
           }
           return CompletableFuture.completedFuture(null);
@@ -191,12 +247,21 @@ final class ProcessEntries {
           if (found == null) {
             return restore(key, MapTable.ABSENT);
           } else if (findWriter(found.session()) == null) {
-            replace(key, known, null);
-          } else if (found.session() < open.id()) { // ids are log indexes
+            giveUp(key, known);
+          } else if (found.session() != open.id() && open.isOpen()) { // else it may be a later one
             return restore(key, found.version());
           }
           return CompletableFuture.completedFuture(null);
         });
+  }
+
+  private void giveUp(Key key, Known known) {
+    if (replace(key, known, null)) {
+      failures.report(
+          "this process has given up an entry, because another process has written its key",
+          "the key was %s in the map %s. Give each process its own key".formatted(key.key, key.map),
+          null);
+    }
   }
 
   /** Returns false if this process has removed or replaced the entry meanwhile. */

@@ -39,7 +39,7 @@ final class RequestSender {
     this.access = access;
     this.sessionTimeout = sessionTimeout;
     failures = new FailureReporter(access);
-    processEntries = new ProcessEntries(this);
+    processEntries = new ProcessEntries(this, sessionTimeout);
   }
 
   ClusterAccess access() {
@@ -197,6 +197,8 @@ final class RequestSender {
         (result, failure) -> {
           if (failure == null) {
             record(write, result);
+          } else {
+            processEntries.mayBeWritten(write);
           }
           if (!open.isOpen() && !isClosed) { // perhaps before the write was recorded
             processEntries.restore(write);

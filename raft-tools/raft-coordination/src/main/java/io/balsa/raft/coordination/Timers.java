@@ -26,6 +26,7 @@ final class Timers {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(Timers.class);
   private static final Consumer<Runnable> RUN = Runnable::run;
+  private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
   private static final String LATE =
       "retries and time limits of locks and watches wait for a thread or memory";
 
@@ -35,8 +36,8 @@ final class Timers {
   /** Reports a problem for each user, because one waiting task delays those of all users. */
   private final Map<Object, Consumer<String>> users = new ConcurrentHashMap<>();
 
-  /** Whether the latest start of a task has failed. Confined to the timer thread. */
-  private boolean isLate;
+  /** The time of the latest warning. Confined to the timer thread. */
+  private long warnedAt = System.nanoTime() - QUIET_NANOS;
 
   Timers(ThreadFactory threads) {
     clock = new ScheduledThreadPoolExecutor(1, task -> threads.newThread(() -> runClock(task)));
@@ -93,12 +94,11 @@ final class Timers {
   private void start(Runnable task) {
     try {
       workers.execute(() -> CallbackGuard.untilDone(RUN, task));
-      isLate = false;
     } catch (OutOfMemoryError e) {
-      if (!isLate) {
+      if (System.nanoTime() - warnedAt >= QUIET_NANOS) {
         LOG.warn("{}: {}", LATE, e.toString());
+        warnedAt = System.nanoTime();
       }
-      isLate = true;
       users.values().forEach(report -> report.accept(LATE));
       throw e;
     }

@@ -288,24 +288,27 @@ class MapWatchTest {
     assertThat(access.problem).isEmpty();
   }
 
-  /** Each answer is reported in time, but further ones wait. */
+  /** The listener is fast, but each answer waits for a busy executor. */
   @ParameterizedTest
   @CsvSource({"1, false", "8, true"})
-  void listenerThatStaysBehindIsAProblem(int valuesPerAnswer, boolean isProblem) {
+  void watchThatStaysBehindIsAProblem(int valuesPerAnswer, boolean isProblem) {
     RefusingAccess access = new RefusingAccess();
     access.answers.clear();
+    access.answers.add(new CompletableFuture<>());
+    CompletableFuture<MapChanges> answer = access.answers.element();
+    new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> {});
     for (int index = 1; index <= 6; index++) {
       NavigableMap<String, MapTable.Entry> changes = new TreeMap<>();
       for (int key = 0; key < valuesPerAnswer; key++) {
         changes.put("k" + key, new MapTable.Entry(large(1000), index, 0, 0));
       }
-      access.answers.add(CompletableFuture.completedFuture(new MapChanges(index, false, changes)));
+      CompletableFuture<MapChanges> next = new CompletableFuture<>();
+      access.answers.add(next);
+      access.now += Duration.ofSeconds(3).toNanos();
+      answer.complete(new MapChanges(index, false, changes));
+      answer = next;
     }
-    access.answers.add(new CompletableFuture<>());
-    new Coordination(access, Duration.ofMinutes(1))
-        .map("m")
-        .watch((key, entry) -> access.now += Duration.ofSeconds(3).toNanos() / valuesPerAnswer);
-    assertThat(access.problem.contains("is behind")).isEqualTo(isProblem);
+    assertThat(access.problem.contains("been behind")).isEqualTo(isProblem);
   }
 
   /** A node has room for a limited number of waiting queries. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
+import io.balsa.raft.coordination.CoordinationCommand.Change;
+import io.balsa.raft.coordination.CoordinationCommand.Write;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,12 +67,13 @@ class ProcessEntriesTest {
 
   /** Loses a response on request. The cluster learns of the end of a session later. */
   private static final class FaultyAccess implements ClusterAccess {
-    private final ClusterAccess cluster;
+    private ClusterAccess cluster;
     private final List<Session> ended = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private boolean losesNextResponse;
     private final List<String> reports = new ArrayList<>();
     private long now;
+    private Object clusterId = "first";
     private boolean isBroken;
     private Runnable duringCommand = () -> {};
     private Executor elsewhere = Runnable::run;
@@ -93,6 +96,11 @@ class ProcessEntriesTest {
     @Override
     public long nanoTime() {
       return now;
+    }
+
+    @Override
+    public Object clusterId() {
+      return clusterId;
     }
 
     @Override
@@ -250,6 +258,68 @@ class ProcessEntriesTest {
     process.sender().session().join().close();
     response.complete(null);
     assertThat(value()).isNull();
+  }
+
+  /** The network has delayed the write, and lost the request to close its session. */
+  @Test
+  void returnAfterAFailedWriteIsExecutedLate() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterMap map = new Coordination(access, Duration.ofMinutes(1)).map("m");
+    map.put("k", "old", Lifetime.ofProcess()).join();
+    access.losesNextResponse = true;
+    map.put("k", "new", Lifetime.ofProcess());
+    access.passTime();
+    Change late = new Change("k", "new", MapTable.ANY, Lifetime.ofProcess());
+    new Write("m", List.of(late)).send(access.ended.get(0)::propose).join();
+    access.ended.forEach(Session::close);
+    for (int i = 0; i < 5; i++) {
+      access.passTime();
+    }
+    assertThat(value()).isEqualTo("old");
+    assertThat(access.timers).as("the checks end").isEmpty();
+  }
+
+  @Test
+  void waitOnlyOnceForTheirRestoration() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    access.elsewhere = tasks::add;
+    for (int i = 0; i < 10; i++) {
+      process.sender().session().join().close();
+    }
+    access.ended.forEach(Session::close);
+    AtomicInteger commands = new AtomicInteger();
+    access.duringCommand = commands::incrementAndGet;
+    runAll(tasks);
+    assertThat(commands).hasValue(1);
+  }
+
+  @Test
+  void followTheLowerVersionsOfAnotherCluster() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    for (int i = 0; i < 10; i++) {
+      process.map("m").put("k", "old", Lifetime.ofProcess()).join();
+    }
+    access.cluster = new LocalCoordination().connect().sender().access();
+    access.clusterId = "second";
+    process.sender().session().join().close();
+    process.map("m").put("k", "new", Lifetime.ofProcess()).join();
+    process.sender().session().join().close();
+    access.ended.forEach(Session::close);
+    assertThat(process.map("m").get("k").join().value()).isEqualTo("new");
+  }
+
+  @Test
+  void entryOfAnotherProcessIsAProblem() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    bob.map("m").put("k", "bob", Lifetime.ofProcess()).join();
+    process.sender().session().join().close();
+    assertThat(access.reports).singleElement().asString().contains("has given up an entry");
   }
 
   @Test
