@@ -10,6 +10,7 @@ import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -182,8 +183,10 @@ final class RequestSender {
     CompletableFuture<GrantSession> opened = map(session(), open -> open);
     if (!opened.isDone()) {
       String reason = "the cluster has opened no session for this process in time: try again";
-      access.schedule(
-          sessionTimeout, () -> opened.completeExceptionally(new NotExecutedException(reason)));
+      Future<?> timer =
+          access.schedule(
+              sessionTimeout, () -> opened.completeExceptionally(new NotExecutedException(reason)));
+      CallbackGuard.of(opened).whenComplete(opened, (open, failure) -> timer.cancel(false));
     }
     return opened;
   }

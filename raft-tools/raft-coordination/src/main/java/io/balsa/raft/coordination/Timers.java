@@ -36,8 +36,8 @@ final class Timers {
   /** Reports a problem for each user, because one waiting task delays those of all users. */
   private final Map<Object, Consumer<String>> users = new ConcurrentHashMap<>();
 
-  /** The time of the latest warning. Confined to the timer thread. */
-  private long warnedAt = System.nanoTime() - QUIET_NANOS;
+  /** The earliest time of the next warning. Confined to the timer thread. */
+  private long quietUntil = System.nanoTime();
 
   Timers(ThreadFactory threads) {
     clock = new ScheduledThreadPoolExecutor(1, task -> threads.newThread(() -> runClock(task)));
@@ -95,9 +95,9 @@ final class Timers {
     try {
       workers.execute(() -> CallbackGuard.untilDone(RUN, task));
     } catch (OutOfMemoryError e) {
-      if (System.nanoTime() - warnedAt >= QUIET_NANOS) {
+      if (System.nanoTime() - quietUntil >= 0) {
         LOG.warn("{}: {}", LATE, e.toString());
-        warnedAt = System.nanoTime();
+        quietUntil = System.nanoTime() + QUIET_NANOS;
       }
       users.values().forEach(report -> report.accept(LATE));
       throw e;

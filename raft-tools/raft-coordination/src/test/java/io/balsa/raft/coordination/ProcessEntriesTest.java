@@ -116,7 +116,9 @@ class ProcessEntriesTest {
     @Override
     public Future<?> schedule(Duration delay, Runnable task) {
       timers.add(task);
-      return new CompletableFuture<>();
+      CompletableFuture<?> timer = new CompletableFuture<>();
+      timer.whenComplete((value, cancelled) -> timers.remove(task));
+      return timer;
     }
 
     void passTime() {
@@ -368,6 +370,17 @@ class ProcessEntriesTest {
     assertThatThrownBy(() -> put.getNow(null)).hasCauseInstanceOf(NotExecutedException.class);
     access.majority.complete(null);
     assertThat(value()).isNull();
+  }
+
+  /** Thousands of them would delay all other timers of a process that can start no thread. */
+  @Test
+  void writeThatGetsItsSessionLeavesNoTimer() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    access.majority = new CompletableFuture<>();
+    new Coordination(access, Duration.ofMinutes(1)).map("m").put("k", "ann", Lifetime.ofProcess());
+    assertThat(access.timers).hasSize(1);
+    access.majority.complete(null);
+    assertThat(access.timers).isEmpty();
   }
 
   @Test
