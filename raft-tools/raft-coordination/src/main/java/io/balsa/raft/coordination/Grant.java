@@ -210,13 +210,17 @@ public final class Grant implements AutoCloseable {
         return false;
       }
       long next = access().nanoTime() + time.toNanos();
-      Future<?> before = endTimer;
-      endTimer = access().schedule(time, this::checkLimit); // first, because it needs memory
+      checkLimitAfter(time); // first, because it needs memory
       end = next;
-      if (before != null) {
-        before.cancel(false);
-      }
       return true;
+    }
+  }
+
+  private void checkLimitAfter(Duration delay) {
+    Future<?> before = endTimer;
+    endTimer = access().schedule(delay, this::checkLimit);
+    if (before != null) {
+      before.cancel(false);
     }
   }
 
@@ -233,7 +237,12 @@ public final class Grant implements AutoCloseable {
   private void loseAtLimit() {
     Future<?> late;
     synchronized (monitor) {
-      if (state != State.HELD || nanosLeft() > 0) { // closed or extended at the same time
+      if (state != State.HELD) {
+        return;
+      }
+      long left = nanosLeft();
+      if (left > 0) { // extended at the same time, or the clock of this processor is behind
+        checkLimitAfter(Duration.ofNanos(left));
         return;
       }
       // The actions come before the release, but must not prevent it if they block.

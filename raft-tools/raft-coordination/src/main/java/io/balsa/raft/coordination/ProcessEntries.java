@@ -152,12 +152,7 @@ final class ProcessEntries {
 
   /** Records a write that the cluster may execute after the end of its session in this process. */
   void mayBeWritten(Write write) {
-    for (Change change : write.changes()) {
-      Key key = new Key(write.map(), change.key());
-      if (entries.containsKey(key)) {
-        doubtful.add(key);
-      }
-    }
+    write.changes().forEach(change -> doubtful.add(new Key(write.map(), change.key())));
   }
 
   private synchronized void restoreInTurn(Key key) {

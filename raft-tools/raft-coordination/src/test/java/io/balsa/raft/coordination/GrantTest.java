@@ -52,6 +52,20 @@ class GrantTest {
         .hasMessageContaining("does not belong");
   }
 
+  /** The clocks of two processors can differ by milliseconds. */
+  @Test
+  void limitEndsTheGrantAlthoughItsTimerIsEarly() throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    acquire(new Coordination(access, MINUTE)).limit(MINUTE);
+    access.now += MINUTE.minus(MILLISECOND).toNanos();
+    access.passTime();
+    assertThat(losses).isEmpty();
+    access.now += MILLISECOND.toNanos();
+    access.passTime();
+    assertThat(losses).hasSize(1);
+    assertThat(acquire(bob)).isNotNull();
+  }
+
   /** A service may use them to let only one of its threads work with the lock. */
   @Test
   void monitorsOfTheServiceDelayNoLoss() throws Exception {

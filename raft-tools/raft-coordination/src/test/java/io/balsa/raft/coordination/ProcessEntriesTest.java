@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,140 +61,6 @@ class ProcessEntriesTest {
     ann.map("m").remove("k").join();
     cluster.loseSession(ann);
     assertThat(value()).isNull();
-  }
-
-  /** Loses a response on request. The cluster learns of the end of a session later. */
-  private static final class FaultyAccess implements ClusterAccess {
-    private ClusterAccess cluster;
-    private final List<Session> ended = new ArrayList<>();
-    private final List<Runnable> timers = new ArrayList<>();
-    private boolean losesNextResponse;
-    private final List<String> reports = new ArrayList<>();
-    private long now;
-    private Object clusterId = "first";
-    private boolean isBroken;
-    private Runnable duringCommand = () -> {};
-    private Executor elsewhere = Runnable::run;
-    private Runnable beforeLoss = () -> {};
-
-    /** Delays the response to the next command. */
-    private CompletableFuture<Void> response = CompletableFuture.completedFuture(null);
-
-    private CompletableFuture<Void> majority = CompletableFuture.completedFuture(null);
-
-    FaultyAccess(ClusterAccess cluster) {
-      this.cluster = cluster;
-    }
-
-    @Override
-    public CompletableFuture<Session> openSession(Duration timeout) {
-      return majority.thenCompose(m -> cluster.openSession(timeout)).thenApply(FaultySession::new);
-    }
-
-    @Override
-    public long nanoTime() {
-      return now;
-    }
-
-    @Override
-    public Object clusterId() {
-      return clusterId;
-    }
-
-    @Override
-    public void report(String problem) {
-      reports.add(problem);
-    }
-
-    @Override
-    public void runElsewhere(Runnable task) {
-      elsewhere.execute(task);
-    }
-
-    @Override
-    public Future<?> schedule(Duration delay, Runnable task) {
-      timers.add(task);
-      CompletableFuture<?> timer = new CompletableFuture<>();
-      timer.whenComplete((value, cancelled) -> timers.remove(task));
-      return timer;
-    }
-
-    void passTime() {
-      List<Runnable> due = List.copyOf(timers);
-      timers.clear();
-      due.forEach(Runnable::run);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> propose(byte[] command) {
-      CompletableFuture<byte[]> result = cluster.propose(command);
-      CompletableFuture<Void> delay = response;
-      response = CompletableFuture.completedFuture(null);
-      return delay.thenCompose(over -> result);
-    }
-
-    @Override
-    public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-      return cluster.read(query);
-    }
-
-    @Override
-    public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-      return cluster.readWhen(topic, query);
-    }
-
-    private final class FaultySession implements Session {
-      private final Session session;
-      private final CompletableFuture<Void> end = new CompletableFuture<>();
-
-      FaultySession(Session session) {
-        this.session = session;
-      }
-
-      @Override
-      public long id() {
-        return session.id();
-      }
-
-      @Override
-      public CompletableFuture<byte[]> propose(byte[] command) {
-        duringCommand.run();
-        if (isBroken) {
-          throw new IllegalStateException("on purpose");
-        }
-        CompletableFuture<byte[]> result = session.propose(command);
-        if (losesNextResponse) {
-          losesNextResponse = false;
-          beforeLoss.run();
-          return CompletableFuture.failedFuture(new OutcomeUnknownException("on purpose"));
-        }
-        CompletableFuture<Void> delay = response;
-        response = CompletableFuture.completedFuture(null);
-        return delay.thenCompose(over -> result);
-      }
-
-      @Override
-      public CompletableFuture<byte[]> propose(byte[] command, Duration timeout) {
-        return propose(command);
-      }
-
-      @Override
-      public boolean isOpen() {
-        return !end.isDone();
-      }
-
-      @Override
-      public void onEnd(Runnable action) {
-        end.thenRun(action);
-      }
-
-      @Override
-      public void close() {
-        if (end.complete(null)) {
-          ended.add(session);
-        }
-      }
-    }
   }
 
   @Test
@@ -263,13 +127,15 @@ class ProcessEntriesTest {
   }
 
   /** The network has delayed the write, and lost the request to close its session. */
-  @Test
-  void returnAfterAFailedWriteIsExecutedLate() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void returnAfterAFailedWriteIsExecutedLate(boolean isFirstWrite) {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
     ClusterMap map = new Coordination(access, Duration.ofMinutes(1)).map("m");
-    map.put("k", "old", Lifetime.ofProcess()).join();
+    map.put(isFirstWrite ? "other" : "k", "old", Lifetime.ofProcess()).join();
     access.losesNextResponse = true;
     map.put("k", "new", Lifetime.ofProcess());
+    map.put("k", "repeated", Lifetime.ofProcess()).join();
     access.passTime();
     Change late = new Change("k", "new", MapTable.ANY, Lifetime.ofProcess());
     new Write("m", List.of(late)).send(access.ended.get(0)::propose).join();
@@ -277,7 +143,7 @@ class ProcessEntriesTest {
     for (int i = 0; i < 5; i++) {
       access.passTime();
     }
-    assertThat(value()).isEqualTo("old");
+    assertThat(value()).isEqualTo("repeated");
     assertThat(access.timers).as("the checks end").isEmpty();
   }
 
