@@ -96,7 +96,7 @@ public final class MapWorkload
     Action[] actions = Action.values();
     return new Request(
         actions[random.nextInt(actions.length)],
-        "key" + random.nextInt(8),
+        "key" + random.nextInt(16),
         "v" + random.nextLong());
   }
 

@@ -59,7 +59,7 @@ public final class ClusterMap {
         sender.read(new AwaitChanges(name, -1, key)),
         part -> {
           part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
-          return MapTable.isFull(part.entries())
+          return part.hasMore()
               ? readBehind(part.entries().lastKey(), found)
               : CompletableFuture.completedFuture(found);
         });

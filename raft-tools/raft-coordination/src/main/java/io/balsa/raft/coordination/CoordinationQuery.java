@@ -123,6 +123,7 @@ sealed interface CoordinationQuery<R> {
     public void writeResult(MapChanges changes, DataOutputStream out) throws IOException {
       out.writeLong(changes.index());
       out.writeBoolean(changes.isListing());
+      out.writeBoolean(changes.hasMore());
       out.writeInt(changes.entries().size());
       for (Map.Entry<String, @Nullable Entry> change : changes.entries().entrySet()) {
         out.writeUTF(change.getKey());
@@ -137,11 +138,12 @@ sealed interface CoordinationQuery<R> {
     public MapChanges readResult(DataInputStream in) throws IOException {
       long index = in.readLong();
       boolean isListing = in.readBoolean();
+      boolean hasMore = in.readBoolean();
       NavigableMap<String, @Nullable Entry> entries = new TreeMap<>();
       for (int left = in.readInt(); left > 0; left--) {
         entries.put(in.readUTF(), in.readBoolean() ? MapTable.readEntry(in) : null);
       }
-      return new MapChanges(index, isListing, entries);
+      return new MapChanges(index, isListing, hasMore, entries);
     }
   }
 

@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the log index of the latest change up to which the answer is complete
  * @param isListing whether the answer contains the entries behind a key, and not the changes since
- *     an index. The last part of a listing is not {@linkplain MapTable#isFull full}.
+ *     an index
+ * @param hasMore whether the answer had no room for further entries or changes
  * @param entries the entries by key, or null for each removed entry
  */
-record MapChanges(long index, boolean isListing, NavigableMap<String, @Nullable Entry> entries) {}
+record MapChanges(
+    long index,
+    boolean isListing,
+    boolean hasMore,
+    NavigableMap<String, @Nullable Entry> entries) {}

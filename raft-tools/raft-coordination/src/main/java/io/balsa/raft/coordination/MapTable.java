@@ -223,17 +223,7 @@ final class MapTable {
         break;
       }
     }
-    return new MapChanges(lastChange(), true, found);
-  }
-
-  /** Returns whether further entries or changes may follow this answer to a watch. */
-  static boolean isFull(Map<String, @Nullable Entry> part) {
-    long size = 0;
-    for (Map.Entry<String, @Nullable Entry> change : part.entrySet()) {
-      Entry entry = change.getValue();
-      size += memory(change.getKey(), entry == null ? "" : entry.value);
-    }
-    return size >= ANSWER_BYTES;
+    return new MapChanges(lastChange(), true, size >= ANSWER_BYTES, found);
   }
 
   /**
@@ -248,7 +238,7 @@ final class MapTable {
     long index = 0;
     for (ChangeLog.Change change : later) {
       if (change.index() != index && size >= ANSWER_BYTES) {
-        return new MapChanges(index, false, found);
+        return new MapChanges(index, false, true, found);
       }
       index = change.index();
       if (!found.containsKey(change.key())) {
@@ -260,7 +250,7 @@ final class MapTable {
         return null;
       }
     }
-    return new MapChanges(lastChange(), false, found);
+    return new MapChanges(lastChange(), false, false, found);
   }
 
   /** For tests. */

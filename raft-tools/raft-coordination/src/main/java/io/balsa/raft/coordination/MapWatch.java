@@ -47,7 +47,7 @@ public final class MapWatch implements AutoCloseable {
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
 
-  /** The time since which all answers were full, or null. */
+  /** The time since which no answer had room for all changes, or null. */
   private @Nullable Long behindSince;
 
   /** The answer that the watch waits for. */
@@ -183,7 +183,7 @@ public final class MapWatch implements AutoCloseable {
 
   private void checkBacklog(MapChanges changes) {
     long now = sender.access().nanoTime();
-    if (!MapTable.isFull(changes.entries())) {
+    if (!changes.hasMore()) {
       behindSince = null;
     } else if (behindSince == null) {
       behindSince = now;
@@ -222,7 +222,7 @@ public final class MapWatch implements AutoCloseable {
     if (behind.isEmpty()) {
       listedAt = changes.index();
     }
-    boolean isComplete = !MapTable.isFull(changes.entries()); // a further part may never be empty
+    boolean isComplete = !changes.hasMore();
     Map<String, Long> known =
         isComplete
             ? reported.tailMap(behind, false)

@@ -14,14 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** Uses a node of this process. */
 final class NodeAccess implements ClusterAccess, TaskListener {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
-  private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final RaftNode<?> node;
   private final Function<Object, CoordinationState> state;
   private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
+  private final RecentProblems problems = new RecentProblems();
   private boolean isListening;
-  private volatile String reported = "";
-  private volatile long reportedAt;
 
   /** Creates the access. {@code state} returns the state of the node for its state machine. */
   NodeAccess(RaftNode<?> node, Function<Object, CoordinationState> state) {
@@ -61,8 +59,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   @Override
   public void report(String problem) {
-    reportedAt = nanoTime();
-    reported = problem;
+    problems.add(problem, nanoTime());
     listen();
   }
 
@@ -76,8 +73,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   @Override
   public String problem() {
-    String problem = reported;
-    return nanoTime() - reportedAt < REPORT_NANOS ? problem : "";
+    return problems.describe(nanoTime());
   }
 
   @Override

@@ -41,8 +41,16 @@ class MapTableTest {
         part = table.awaitChanges("m", part.index(), "")) {
       assertThat(part.isListing()).isFalse();
       sizes.add(part.entries().size());
+      assertThat(part.hasMore()).isEqualTo(sizes.size() < 3);
     }
     assertThat(sizes).containsExactly(1400, 1400, 700);
+  }
+
+  @Test
+  void watchThatGetsOneLargeCommandIsNotBehind() {
+    write("m", "old", 1, "v");
+    write("m", "new", 1000, "a value of some length");
+    assertThat(table.awaitChanges("m", 1, "").hasMore()).isFalse();
   }
 
   @Test

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches see the map as it is, although they get large changes in parts. */
 class MapWatchTest {
@@ -195,11 +195,14 @@ class MapWatchTest {
     private final Deque<CompletableFuture<MapChanges>> answers =
         new ArrayDeque<>(
             List.of(
-                CompletableFuture.completedFuture(new MapChanges(1, true, new TreeMap<>())),
+                CompletableFuture.completedFuture(new MapChanges(1, true, false, new TreeMap<>())),
                 CompletableFuture.failedFuture(NotExecutedException.permanent("not permitted")),
                 CompletableFuture.completedFuture(
                     new MapChanges(
-                        2, false, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 2, 0, 0))))),
+                        2,
+                        false,
+                        false,
+                        new TreeMap<>(Map.of("a", new MapTable.Entry("1", 2, 0, 0))))),
                 new CompletableFuture<>()));
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private String problem = "";
@@ -290,25 +293,21 @@ class MapWatchTest {
 
   /** The listener is fast, but each answer waits for a busy executor. */
   @ParameterizedTest
-  @CsvSource({"1, false", "8, true"})
-  void watchThatStaysBehindIsAProblem(int valuesPerAnswer, boolean isProblem) {
+  @ValueSource(booleans = {false, true})
+  void watchThatStaysBehindIsAProblem(boolean hasMore) {
     RefusingAccess access = new RefusingAccess();
     access.answers.clear();
     access.answers.add(new CompletableFuture<>());
     CompletableFuture<MapChanges> answer = access.answers.element();
     new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> {});
     for (int index = 1; index <= 6; index++) {
-      NavigableMap<String, MapTable.Entry> changes = new TreeMap<>();
-      for (int key = 0; key < valuesPerAnswer; key++) {
-        changes.put("k" + key, new MapTable.Entry(large(1000), index, 0, 0));
-      }
       CompletableFuture<MapChanges> next = new CompletableFuture<>();
       access.answers.add(next);
       access.now += Duration.ofSeconds(3).toNanos();
-      answer.complete(new MapChanges(index, false, changes));
+      answer.complete(new MapChanges(index, false, hasMore, new TreeMap<>()));
       answer = next;
     }
-    assertThat(access.problem.contains("been behind")).isEqualTo(isProblem);
+    assertThat(access.problem.contains("been behind")).isEqualTo(hasMore);
   }
 
   /** A node has room for a limited number of waiting queries. */
@@ -356,9 +355,9 @@ class MapWatchTest {
     @Override
     public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
       NavigableMap<String, MapTable.Entry> first = new TreeMap<>();
-      first.put("a", new MapTable.Entry("1".repeat(1 << 18), 1, 0, 0)); // fills a part
+      first.put("a", new MapTable.Entry("1", 1, 0, 0));
       @SuppressWarnings("unchecked")
-      R answer = (R) new MapChanges(1, true, first);
+      R answer = (R) new MapChanges(1, true, true, first);
       return queries++ == 0 ? CompletableFuture.completedFuture(answer) : new CompletableFuture<>();
     }
 
@@ -415,7 +414,7 @@ class MapWatchTest {
     ErrorBetweenChanges changes = new ErrorBetweenChanges();
     changes.put("a", new MapTable.Entry("1", 1, 0, 0));
     changes.put("b", new MapTable.Entry("1", 2, 0, 0));
-    MapChanges answer = new MapChanges(2, false, changes);
+    MapChanges answer = new MapChanges(2, false, false, changes);
     IdleAccess access = new IdleAccess();
     CompletableFuture<List<String>> reported = new CompletableFuture<>();
     List<String> keys = new ArrayList<>();
@@ -441,7 +440,7 @@ class MapWatchTest {
             .map("m")
             .localCopy()
             .thenApply(listed -> access.queries.size());
-    access.answer(0, new MapChanges(1, true, new TreeMap<>()));
+    access.answer(0, new MapChanges(1, true, false, new TreeMap<>()));
     assertThat(queriesInCallback).isCompletedWithValue(2);
   }
 
@@ -450,7 +449,8 @@ class MapWatchTest {
   void readsASmallMapInOneQuery() {
     Deque<MapChanges> answers = new ArrayDeque<>();
     answers.add(
-        new MapChanges(1, true, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 1, 0, 0)))));
+        new MapChanges(
+            1, true, false, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 1, 0, 0)))));
     ClusterAccess access =
         new UnusedAccess() {
           @Override

@@ -1,0 +1,27 @@
+package io.balsa.raft.coordination;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+
+/** The problems that the status of a node names for some seconds. Thread-safe. */
+final class RecentProblems {
+  private static final int MAX_NAMED = 3;
+  private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private final Map<String, Long> reportedAt = new ConcurrentSkipListMap<>();
+
+  void add(String problem, long now) {
+    reportedAt.put(problem, now);
+  }
+
+  /** Returns an empty string if there is no recent problem. */
+  String describe(long now) {
+    if (reportedAt.isEmpty()) {
+      return "";
+    }
+    reportedAt.values().removeIf(time -> now - time >= RECENT_NANOS);
+    return reportedAt.keySet().stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
+  }
+}
