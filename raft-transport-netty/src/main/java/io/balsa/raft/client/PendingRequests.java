@@ -19,14 +19,14 @@ final class PendingRequests {
   private final TreeSet<PendingRequest> all = new TreeSet<>(PendingRequest.BY_DEADLINE);
 
   /**
-   * On a slow connection, the requests with the earliest deadlines are sent first. Waiting queries
-   * precede them, because their late deadlines do not mean that they can be late.
+   * The oldest requests are sent first, so that a long timeout causes no long wait. Waiting queries
+   * precede them, because they have their own room on the connection.
    */
   private final TreeSet<PendingRequest> queue =
       new TreeSet<>(
           Comparator.comparing((PendingRequest request) -> !request.isUrgent())
               .thenComparing(request -> !request.waits())
-              .thenComparing(PendingRequest.BY_DEADLINE));
+              .thenComparingLong(request -> request.number));
 
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
   private int waitingInFlight;

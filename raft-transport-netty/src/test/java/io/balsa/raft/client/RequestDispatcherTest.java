@@ -707,6 +707,18 @@ class RequestDispatcherTest {
     assertThat(connector.disconnects).isEqualTo(1);
   }
 
+  /** Otherwise, a busy client would send such a request only shortly before its deadline. */
+  @Test
+  void cl07_laterRequestsDoNotOvertakeOneWithALongTimeout() {
+    openSessionAndPropose();
+    connector.capacity = 1;
+    read(Duration.ofMinutes(5));
+    propose();
+    connector.sent.clear();
+    connector.client.onWritable();
+    assertThat(connector.sent.element().request()).isInstanceOf(ClientRequest.Read.class);
+  }
+
   @Test
   void cl07_sendsOldestOfCommandsAndReadsFirst() {
     openSessionAndPropose();
