@@ -32,6 +32,10 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
   private int chain;
   private long size;
   private boolean failed;
+
+  /** The failure of a block. The stream of a state machine may hide it. */
+  private IOException failure;
+
   private boolean closed;
 
   SnapshotFileWriter(FileSnapshots store, Path file, SnapshotHeader header) throws IOException {
@@ -68,7 +72,12 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
     int length = block.limit();
     chain = FileIo.checksum(chain, block.duplicate().position(SnapshotFormat.CRC));
     failed = true;
-    FileIo.write(channel, block.putInt(0, chain), size);
+    try {
+      FileIo.write(channel, block.putInt(0, chain), size);
+    } catch (IOException e) {
+      failure = e;
+      throw e;
+    }
     failed = false;
     size += length;
     block.clear().position(SnapshotFormat.CRC);
@@ -76,8 +85,11 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
 
   private void checkUsable() throws StorageException {
     store.checkOpen();
-    if (closed || failed) {
-      throw new StorageException(file + (closed ? " is closed" : ": an earlier write failed"));
+    if (closed) {
+      throw new StorageException(file + " is closed");
+    } else if (failed) {
+      String cause = failure == null ? "" : ": " + failure.getMessage();
+      throw new StorageException(file + ": an earlier write failed" + cause, failure);
     }
   }
 

@@ -24,7 +24,7 @@ final class SimulatedLog {
   /** The data of an entry. A segment has room for 13 entries. */
   private static final int DATA_BYTES = 100;
 
-  private static final Configuration MEMBERS = Configuration.of(List.of(Member.parse("n1=host:1")));
+  static final Configuration MEMBERS = Configuration.of(List.of(Member.parse("n1=host:1")));
 
   private SimulatedLog() {}
 

@@ -9,14 +9,17 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
+import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.LogStore;
+import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.testkit.ForwardingEnvironment;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -233,6 +237,21 @@ class StorageWorkTest {
       disk.limitSpace(10 << 20);
       LogStore again = storage.open("group", SimulatedLog.NODE, largeFiles);
       assertThat(again.recovered().hardState().term()).isEqualTo(1);
+    }
+  }
+
+  /** A {@link PrintStream} of the state machine hides the first exception. */
+  @Test
+  void snapshotNamesAFailureThatItsWriterHasIgnored() throws IOException {
+    try (FileStorage storage = FileStorage.open(directory);
+        SnapshotStore.Writer image =
+            SimulatedLog.open(storage)
+                .snapshots()
+                .create(new UUID(2, 1), new LogPosition(1, 1), 0, SimulatedLog.MEMBERS)) {
+      disk.limitSpace(0);
+      new PrintStream(image).write(new byte[1 << 20]);
+      disk.heal();
+      assertThatThrownBy(image::publish).hasMessageContaining("No space left on device");
     }
   }
 
