@@ -46,8 +46,9 @@ public final class Lifetime {
    *
    * <p>If the process loses its session and continues, it writes the entry again, unless the key
    * has an entry of another process. Then it logs an error and gives up the entry, so each process
-   * needs its own key. The process also writes an entry again that another process has removed. To
-   * remove the entry for ever, remove it through the same {@code Coordination}.
+   * needs its own key. Another process can remove or replace the entry at any time. The writer does
+   * not notice that, and writes a removed entry again only after the loss of its session. To remove
+   * the entry for ever, remove it through the same {@code Coordination}.
    *
    * @return the lifetime
    */

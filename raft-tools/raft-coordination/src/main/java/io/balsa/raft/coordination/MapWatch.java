@@ -47,8 +47,10 @@ public final class MapWatch implements AutoCloseable {
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
 
-  /** The time since which no answer had room for all changes, or null. */
-  private @Nullable Long behindSince;
+  /** The time of the latest answer if it had no room for all changes, otherwise null. */
+  private @Nullable Long behindAt;
+
+  private long nanosBehind;
 
   /** The answer that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
@@ -183,11 +185,11 @@ public final class MapWatch implements AutoCloseable {
 
   private void checkBacklog(MapChanges changes) {
     long now = sender.access().nanoTime();
-    if (!changes.hasMore()) {
-      behindSince = null;
-    } else if (behindSince == null) {
-      behindSince = now;
-    } else if (now - behindSince > LONG_BEHIND_NANOS) {
+    boolean staysBehind = behindAt != null && changes.hasMore();
+    // A single long wait is an outage of the cluster.
+    nanosBehind = staysBehind ? nanosBehind + Math.min(now - behindAt, LONG_BEHIND_NANOS / 3) : 0;
+    behindAt = changes.hasMore() ? now : null;
+    if (nanosBehind > LONG_BEHIND_NANOS) {
       String problem = "the listener of the map " + map + " has been behind for more than 10 s";
       listenerFailures.report(
           problem, "use faster listeners, fewer watches or a smaller map", null);

@@ -22,6 +22,8 @@ final class RecentProblems {
       return "";
     }
     reportedAt.values().removeIf(time -> now - time >= RECENT_NANOS);
-    return reportedAt.keySet().stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
+    String named = reportedAt.keySet().stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
+    int others = reportedAt.size() - MAX_NAMED;
+    return others > 0 ? named + "; the log names " + others + " more of this process" : named;
   }
 }

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches see the map as it is, although they get large changes in parts. */
 class MapWatchTest {
@@ -291,23 +291,24 @@ class MapWatchTest {
     assertThat(access.problem).isEmpty();
   }
 
-  /** The listener is fast, but each answer waits for a busy executor. */
+  /** The listener is fast, but each answer waits for a busy executor. An outage is no backlog. */
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void watchThatStaysBehindIsAProblem(boolean hasMore) {
+  @CsvSource({"false, 6, 3, false", "true, 6, 3, true", "true, 3, 60, false"})
+  void watchThatStaysBehindIsAProblem(
+      boolean hasMore, int answers, int seconds, boolean isProblem) {
     RefusingAccess access = new RefusingAccess();
     access.answers.clear();
     access.answers.add(new CompletableFuture<>());
     CompletableFuture<MapChanges> answer = access.answers.element();
     new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> {});
-    for (int index = 1; index <= 6; index++) {
+    for (int index = 1; index <= answers; index++) {
       CompletableFuture<MapChanges> next = new CompletableFuture<>();
       access.answers.add(next);
-      access.now += Duration.ofSeconds(3).toNanos();
+      access.now += Duration.ofSeconds(seconds).toNanos();
       answer.complete(new MapChanges(index, false, hasMore, new TreeMap<>()));
       answer = next;
     }
-    assertThat(access.problem.contains("been behind")).isEqualTo(hasMore);
+    assertThat(access.problem.contains("been behind")).isEqualTo(isProblem);
   }
 
   /** A node has room for a limited number of waiting queries. */
