@@ -19,14 +19,22 @@ final class PendingRequests {
   private final TreeSet<PendingRequest> all = new TreeSet<>(PendingRequest.BY_DEADLINE);
 
   /**
-   * The oldest requests are sent first, so that a long timeout causes no long wait. Waiting queries
-   * precede them, because they have their own room on the connection.
+   * The requests by their age. Waiting queries precede the others, because they have their own room
+   * on the connection.
    */
   private final TreeSet<PendingRequest> queue =
       new TreeSet<>(
           Comparator.comparing((PendingRequest request) -> !request.isUrgent())
               .thenComparing(request -> !request.waits())
               .thenComparingLong(request -> request.number));
+
+  /**
+   * The ordinary requests of the queue. The oldest one and the one with the earliest deadline take
+   * turns, so that no kind of request waits for all of another kind.
+   */
+  private final TreeSet<PendingRequest> byDeadline = new TreeSet<>(PendingRequest.BY_DEADLINE);
+
+  private boolean isTurnOfOldest;
 
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
   private int waitingInFlight;
@@ -36,11 +44,14 @@ final class PendingRequests {
   void add(PendingRequest request) {
     request.number = ++lastNumber;
     all.add(request);
-    queue.add(request);
+    enqueue(request);
   }
 
   void enqueue(PendingRequest request) {
     queue.add(request);
+    if (!request.isUrgent() && !request.waits()) {
+      byDeadline.add(request);
+    }
   }
 
   boolean isEmpty() {
@@ -49,6 +60,10 @@ final class PendingRequests {
 
   boolean hasOtherThanKeepAlives() {
     return all.stream().anyMatch(pending -> !(pending.request instanceof ClientRequest.KeepAlive));
+  }
+
+  boolean isFull() {
+    return inFlight.size() - waitingInFlight >= MAX_IN_FLIGHT;
   }
 
   boolean hasInFlight() {
@@ -78,8 +93,21 @@ final class PendingRequests {
       return null;
     }
     PendingRequest next = queue.first();
-    boolean hasRoom = next.waits() || inFlight.size() - waitingInFlight < MAX_IN_FLIGHT;
-    return next.isUrgent() || !onlyUrgent && hasRoom ? queue.pollFirst() : null;
+    boolean hasRoom = next.waits() || !isFull();
+    if (!next.isUrgent() && (onlyUrgent || !hasRoom)) {
+      return null;
+    }
+    if (byDeadline.contains(next)) {
+      isTurnOfOldest = !isTurnOfOldest;
+      next = isTurnOfOldest ? next : byDeadline.first();
+    }
+    dequeue(next);
+    return next;
+  }
+
+  private void dequeue(PendingRequest request) {
+    byDeadline.remove(request);
+    queue.remove(request);
   }
 
   void sent(PendingRequest request, long messageId) {
@@ -116,7 +144,7 @@ final class PendingRequests {
 
   void remove(PendingRequest request) {
     all.remove(request);
-    queue.remove(request);
+    dequeue(request);
     responded(request.messageId);
   }
 }

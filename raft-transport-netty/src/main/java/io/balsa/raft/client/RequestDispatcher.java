@@ -349,7 +349,9 @@ final class RequestDispatcher implements ResponseReceiver {
             ? "the query had no result"
             : leader.isReady() && !wasInFlight && !leader.isWritable()
                 ? "the connection to the leader is congested"
-                : leader.lastError();
+                : leader.isReady() && !wasInFlight && !request.wasRefused && requests.isFull()
+                    ? "the request waited behind many others of this client"
+                    : leader.lastError();
     fail(
         request,
         request.isMaybeExecuted()

@@ -707,16 +707,33 @@ class RequestDispatcherTest {
     assertThat(connector.disconnects).isEqualTo(1);
   }
 
-  /** Otherwise, a busy client would send such a request only shortly before its deadline. */
   @Test
-  void cl07_laterRequestsDoNotOvertakeOneWithALongTimeout() {
+  void cl07_namesTheOtherRequestsBehindWhichOneHasWaited() {
+    openSessionAndPropose();
+    for (int i = 0; i < 600; i++) {
+      read(Duration.ofMinutes(5));
+    }
+    read(Duration.ofMillis(100));
+    advance(Duration.ofMillis(100));
+    assertThat(results).singleElement().asString().contains("behind many others");
+  }
+
+  @Test
+  void cl07_requestsWithLongAndShortTimeoutsShareABusyConnection() {
     openSessionAndPropose();
     connector.capacity = 1;
-    read(Duration.ofMinutes(5));
-    propose();
+    for (int i = 0; i < 10; i++) {
+      read(Duration.ofMinutes(5));
+    }
+    for (int i = 0; i < 10; i++) {
+      propose();
+    }
+    connector.capacity = 4;
     connector.sent.clear();
     connector.client.onWritable();
-    assertThat(connector.sent.element().request()).isInstanceOf(ClientRequest.Read.class);
+    assertThat(connector.sent)
+        .filteredOn(s -> s.request() instanceof ClientRequest.Read)
+        .hasSize(2);
   }
 
   @Test
