@@ -103,9 +103,10 @@ final class ReloadingCredentials {
       lastError = "";
       log.info("{}: now uses the new keys from {}", next.self(), now.chain().path());
       return true;
-    } catch (IOException e) {
-      if (!e.getMessage().equals(lastError)) {
-        lastError = e.getMessage();
+    } catch (IOException | RuntimeException | VirtualMachineError e) {
+      String error = e instanceof IOException ? e.getMessage() : e.toString();
+      if (!error.equals(lastError)) {
+        lastError = error;
         log.warn("{}: new keys rejected, the old ones stay in use: {}", current.self(), lastError);
       }
       return false;

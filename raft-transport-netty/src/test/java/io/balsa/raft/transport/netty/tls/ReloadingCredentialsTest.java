@@ -7,10 +7,15 @@ import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ReloadingCredentialsTest {
   private final Authority authority = new Authority("a");
@@ -35,6 +40,22 @@ class ReloadingCredentialsTest {
             .toArray(X509Certificate[]::new);
     assertThatThrownBy(() -> credentials.current().check(chain, false))
         .hasMessageContaining(refusal);
+  }
+
+  /** For example, the process has no direct memory left to read the files. */
+  @Test
+  void warnsOfAnUncheckedFailureOfTheRenewal(@TempDir Path directory) throws IOException {
+    KeyDirectory keys = KeyDirectory.of(authority, KeyDirectory.node("n1"));
+    ReloadingCredentials failing;
+    try (FileSystem zip =
+        FileSystems.newFileSystem(directory.resolve("keys.zip"), Map.of("create", "true"))) {
+      Path chain = Files.copy(keys.tls().certificateChain(), zip.getPath("own.pem"));
+      failing =
+          new ReloadingCredentials(
+              keys.settings().certificateChain(chain).build(), new BackgroundLogger(getClass()));
+    }
+    assertThat(failing.reload()).isFalse();
+    assertThat(failing.warning()).contains("ClosedFileSystemException");
   }
 
   @Test
