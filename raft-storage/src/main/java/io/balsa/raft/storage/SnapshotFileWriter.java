@@ -88,7 +88,7 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
     if (closed) {
       throw new StorageException(file + " is closed");
     } else if (failed) {
-      String cause = failure == null ? "" : ": " + failure.getMessage();
+      String cause = failure == null ? "" : ": " + failure;
       throw new StorageException(file + ": an earlier write failed" + cause, failure);
     }
   }
