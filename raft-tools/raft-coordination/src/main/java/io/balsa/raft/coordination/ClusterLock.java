@@ -70,7 +70,22 @@ public final class ClusterLock {
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire() throws InterruptedException {
-    return await(tryAcquireAsync(), Coordination.SHORTEST_SESSION);
+    long start = sender.access().nanoTime();
+    return reportIfLate(start, await(tryAcquireAsync(), Coordination.SHORTEST_SESSION));
+  }
+
+  @Nullable Grant tryAcquireUninterruptibly() {
+    long start = sender.access().nanoTime();
+    return reportIfLate(
+        start, awaitUninterruptibly(tryAcquireAsync(), Coordination.SHORTEST_SESSION));
+  }
+
+  private @Nullable Grant reportIfLate(long start, @Nullable Grant grant) {
+    if (grant == null
+        && sender.access().nanoTime() - start >= Coordination.SHORTEST_SESSION.toNanos()) {
+      sender.attemptTimedOut();
+    }
+    return grant;
   }
 
   /** Returns null after the time limit. Without a result, the caller leaves the queue. */

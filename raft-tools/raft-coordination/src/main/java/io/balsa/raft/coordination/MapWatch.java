@@ -50,7 +50,12 @@ public final class MapWatch implements AutoCloseable {
   /** The time of the latest answer if it had no room for all changes, otherwise null. */
   private @Nullable Long behindAt;
 
+  /**
+   * The waits between such answers, without the longest one, which may be an outage of the cluster.
+   */
   private long nanosBehind;
+
+  private long longestWait;
 
   /** The answer that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
@@ -185,9 +190,8 @@ public final class MapWatch implements AutoCloseable {
 
   private void checkBacklog(MapChanges changes) {
     long now = sender.access().nanoTime();
-    boolean staysBehind = behindAt != null && changes.hasMore();
-    // A single long wait is an outage of the cluster.
-    nanosBehind = staysBehind ? nanosBehind + Math.min(now - behindAt, LONG_BEHIND_NANOS / 3) : 0;
+    nanosBehind = behindAt == null ? 0 : nanosBehind + Math.min(now - behindAt, longestWait);
+    longestWait = behindAt == null ? 0 : Math.max(now - behindAt, longestWait);
     behindAt = changes.hasMore() ? now : null;
     if (nanosBehind > LONG_BEHIND_NANOS) {
       String problem = "the listener of the map " + map + " has been behind for more than 10 s";

@@ -82,11 +82,7 @@ final class ReentrantAdapter implements Lock {
 
   @Override
   public boolean tryLock() {
-    return hasOwnership()
-        ? reenterOrEnd()
-        : own(
-            ClusterLock.awaitUninterruptibly(
-                lock.tryAcquireAsync(), Coordination.SHORTEST_SESSION));
+    return hasOwnership() ? reenterOrEnd() : own(lock.tryAcquireUninterruptibly());
   }
 
   @Override

@@ -17,6 +17,7 @@ final class FaultyAccess implements ClusterAccess {
   boolean losesNextResponse;
   final List<String> reports = new ArrayList<>();
   long now;
+  long nanosOfRead;
   Object clusterId = "first";
   boolean isBroken;
   Runnable duringCommand = () -> {};
@@ -81,6 +82,7 @@ final class FaultyAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
+    now += nanosOfRead;
     return cluster.read(query);
   }
 

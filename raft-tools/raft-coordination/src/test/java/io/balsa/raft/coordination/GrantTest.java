@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules for grants, without a cluster. */
 class GrantTest {
@@ -50,6 +52,19 @@ class GrantTest {
     assertThat(acquire(ann).isValid()).isTrue();
     assertThatThrownBy(() -> new LocalCoordination().loseSession(ann))
         .hasMessageContaining("does not belong");
+  }
+
+  /** The caller takes the lock for held, although the request may have reached its time limit. */
+  @ParameterizedTest
+  @CsvSource({"9, 0", "10, 2"})
+  void attemptThatTakesItsWholeTimeIsAProblem(int seconds, int reports) throws Exception {
+    acquire(bob);
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    access.nanosOfRead = TimeUnit.SECONDS.toNanos(seconds);
+    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
+    assertThat(lock.tryAcquire()).isNull();
+    assertThat(lock.asLock().tryLock()).isFalse();
+    assertThat(access.reports).hasSize(reports);
   }
 
   /** The clocks of two processors can differ by milliseconds. */

@@ -293,7 +293,7 @@ class MapWatchTest {
 
   /** The listener is fast, but each answer waits for a busy executor. An outage is no backlog. */
   @ParameterizedTest
-  @CsvSource({"false, 6, 3, false", "true, 6, 3, true", "true, 3, 60, false"})
+  @CsvSource({"false, 6, 3, false", "true, 6, 3, true", "true, 2, 60, false", "true, 4, 8, true"})
   void watchThatStaysBehindIsAProblem(
       boolean hasMore, int answers, int seconds, boolean isProblem) {
     RefusingAccess access = new RefusingAccess();
