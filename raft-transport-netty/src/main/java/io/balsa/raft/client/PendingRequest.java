@@ -22,6 +22,8 @@ final class PendingRequest {
   /** Position in the order in which requests were submitted. */
   long number;
 
+  long submittedAt;
+
   /** Id of the message that carries the request on the current connection, or 0. */
   long messageId;
 

@@ -66,6 +66,12 @@ final class PendingRequests {
     return inFlight.size() - waitingInFlight >= MAX_IN_FLIGHT;
   }
 
+  /** Returns the nanoseconds for which the oldest request has waited for room, or 0. */
+  long longestWait(long now) {
+    boolean waitsForRoom = isFull() && !queue.isEmpty() && byDeadline.contains(queue.first());
+    return waitsForRoom ? now - queue.first().submittedAt : 0;
+  }
+
   boolean hasInFlight() {
     return !inFlight.isEmpty();
   }

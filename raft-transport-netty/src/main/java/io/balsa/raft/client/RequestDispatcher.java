@@ -30,6 +30,10 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 final class RequestDispatcher implements ResponseReceiver {
+  private static final String BACKLOG =
+      "requests wait for more than 8 s behind many others of this client. Send fewer at once, or give a large job a client of its own";
+
+  private static final long LONG_WAIT_NANOS = Duration.ofSeconds(8).toNanos();
   private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -90,6 +94,7 @@ final class RequestDispatcher implements ResponseReceiver {
     try {
       submittedAt = nanoTime.getAsLong();
       quietAt = requests.isEmpty() ? submittedAt : quietAt;
+      request.submittedAt = submittedAt;
       requests.add(request);
     } catch (Error e) { // no tick would find the request
       request.response.fail(e);
@@ -129,7 +134,8 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /**
    * Returns a warning each time that requests have found no leader for 10 seconds, or that one has
-   * lost several connections or timed out, otherwise null. Called at each tick.
+   * lost several connections, timed out or waited long for room, otherwise null. Called at each
+   * tick.
    */
   String outage() {
     if (unreported != null) {
@@ -143,7 +149,10 @@ final class RequestDispatcher implements ResponseReceiver {
       return null;
     }
     quietAt = now;
-    return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
+    if (isSearching) {
+      return "requests have found no leader for 10 s: " + leader.lastError();
+    }
+    return requests.longestWait(now) > LONG_WAIT_NANOS ? BACKLOG : null;
   }
 
   /** Closes the connection after 10 seconds without a request. The next request connects again. */

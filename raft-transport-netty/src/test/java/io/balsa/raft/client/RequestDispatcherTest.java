@@ -719,6 +719,19 @@ class RequestDispatcherTest {
   }
 
   @Test
+  void cl07_warnsOfRequestsThatStayUnsent() {
+    openSessionAndPropose();
+    for (int i = 0; i < 600; i++) {
+      read(Duration.ofMinutes(5));
+    }
+    for (int second = 1; second <= 9; second++) {
+      connector.client.onData();
+      advance(Duration.ofSeconds(1));
+      assertThat(warnings.toString().contains("behind many others")).isEqualTo(second == 9);
+    }
+  }
+
+  @Test
   void cl07_requestsWithLongAndShortTimeoutsShareABusyConnection() {
     openSessionAndPropose();
     connector.capacity = 1;
