@@ -84,6 +84,7 @@ final class Acquisition {
 
   private void claim(GrantSession session) {
     claimedIn = session;
+    long claimedAt = sender.access().nanoTime();
     CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
     guard.whenComplete(
         executed,
@@ -91,6 +92,9 @@ final class Acquisition {
           if (failure != null) {
             retry(failure);
             return;
+          }
+          if (result.isDone()) {
+            sender.claimWasAbandoned(claimedAt);
           }
           long claim = response.value();
           switch (response.status()) {

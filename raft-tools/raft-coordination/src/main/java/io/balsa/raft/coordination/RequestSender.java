@@ -25,6 +25,11 @@ final class RequestSender {
   /** The time in which the loss of another session is a repetition, in session timeouts. */
   private static final int LOSS_MEMORY = 6;
 
+  private static final long LATE_CLAIM_NANOS = Duration.ofMillis(500).toNanos();
+
+  /** The duration of a series of abandoned claims that is a problem, and the pause that ends it. */
+  private static final long SERIES_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final ClusterAccess access;
   private final Duration sessionTimeout;
   private @Nullable CompletableFuture<GrantSession> session;
@@ -35,6 +40,11 @@ final class RequestSender {
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosed;
   private volatile @Nullable Long lostAt;
+
+  /** The latest abandoned claim, and the start of its series. */
+  private volatile @Nullable Long abandonedAt;
+
+  private volatile long abandonedSince;
 
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
@@ -254,6 +264,24 @@ final class RequestSender {
         "an attempt to get a lock had no result within 10 s, so a job may not have run",
         "check the latency of commands, and whether callbacks are slow",
         null);
+  }
+
+  /** Such a claim keeps the lock from other processes until its response arrives. */
+  void claimWasAbandoned(long claimedAt) {
+    long now = access.nanoTime();
+    if (now - claimedAt < LATE_CLAIM_NANOS) {
+      return;
+    }
+    Long before = abandonedAt;
+    abandonedAt = now;
+    if (before == null || now - before > SERIES_NANOS) {
+      abandonedSince = now;
+    } else if (now - abandonedSince > SERIES_NANOS) {
+      failures.report(
+          "requests for locks get their results after their callers have given up, and keep the locks from other processes meanwhile",
+          "check the latency of commands, and whether callbacks are slow",
+          null);
+    }
   }
 
   void sessionEnded() {

@@ -67,6 +67,22 @@ class GrantTest {
     assertThat(access.reports).hasSize(reports);
   }
 
+  /** Each such claim keeps the lock from other processes until its response arrives. */
+  @ParameterizedTest
+  @CsvSource({"2, false", "5, true"})
+  void responsesThatKeepArrivingAfterTheirCallersHaveLeftAreAProblem(int count, boolean isProblem) {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
+    for (int i = 0; i < count; i++) {
+      CompletableFuture<Void> response = new CompletableFuture<>();
+      access.response = response;
+      lock.acquireAsync().cancel(false);
+      access.now += TimeUnit.SECONDS.toNanos(3);
+      response.complete(null);
+    }
+    assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
+  }
+
   /** The clocks of two processors can differ by milliseconds. */
   @Test
   void limitEndsTheGrantAlthoughItsTimerIsEarly() throws Exception {
