@@ -30,7 +30,7 @@ final class PendingRequests {
 
   /**
    * The ordinary requests of the queue. The oldest one and the one with the earliest deadline take
-   * turns, so that no kind of request waits for all of another kind.
+   * turns, so that neither a long nor a short timeout excludes a request. Others can wait for both.
    */
   private final TreeSet<PendingRequest> byDeadline = new TreeSet<>(PendingRequest.BY_DEADLINE);
 
