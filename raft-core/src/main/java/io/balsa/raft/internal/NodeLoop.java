@@ -547,7 +547,7 @@ public final class NodeLoop {
         requests.cutOffReason(log, now),
         log.snapshotProblem());
     if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
-      context.disk().tick(ticks);
+      context.disk().tick(ticks, openStore.hasFailed());
     }
     if (query != null && !health.canApply()) {
       query.blocksNode();

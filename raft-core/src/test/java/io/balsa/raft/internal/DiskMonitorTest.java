@@ -30,7 +30,7 @@ class DiskMonitorTest {
     long ticks = millis * 1_000_000 / settings.tickNanos();
     for (long i = 0; i < ticks; i++) {
       nanos += settings.tickNanos();
-      disk.tick(1);
+      disk.tick(1, false);
     }
   }
 
@@ -53,7 +53,7 @@ class DiskMonitorTest {
     disk.beginWrite();
     pass(100);
     nanos += 5_000_000_000L;
-    disk.tick(1);
+    disk.tick(1, false);
     disk.endWrite();
     pass(100);
     assertThat(disk.problem()).isEmpty();

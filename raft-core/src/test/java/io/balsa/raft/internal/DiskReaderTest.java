@@ -122,7 +122,7 @@ class DiskReaderTest {
   private String problemAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
       disk.endWrite(); // the inspection
-      disk.tick(1);
+      disk.tick(1, false);
     }
     return disk.problem();
   }

@@ -115,7 +115,7 @@ class HealthMonitorTest {
     assertThat(monitor.current().problem()).isEqualTo("too many sessions");
     disk.beginWrite();
     for (int i = 0; i < 100; i++) {
-      disk.tick(1);
+      disk.tick(1, false);
     }
     assertThat(monitor.current().problem()).startsWith("the disk is slow");
     monitor.tick(1, "a callback blocks thread callbacks-1", "", "too many sessions", "", "");

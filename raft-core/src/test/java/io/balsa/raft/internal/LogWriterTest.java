@@ -221,8 +221,8 @@ class LogWriterTest {
 
           /** The event loop sees two ticks meanwhile, which are longer than an election timeout. */
           private String hang(String operation) {
-            disk.tick(100);
-            disk.tick(100);
+            disk.tick(100, false);
+            disk.tick(100, false);
             calls.add(operation + ": " + disk.problem());
             return "";
           }

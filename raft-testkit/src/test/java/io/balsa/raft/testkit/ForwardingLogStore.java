@@ -7,6 +7,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.StorageUsage;
 import java.io.IOException;
 import java.util.List;
 
@@ -71,6 +72,21 @@ class ForwardingLogStore implements LogStore {
   @Override
   public List<Entry> read(long firstIndex, long lastIndex, long maxBytes) throws IOException {
     return log.read(firstIndex, lastIndex, maxBytes);
+  }
+
+  @Override
+  public boolean hasFailed() {
+    return log.hasFailed();
+  }
+
+  @Override
+  public String warning() {
+    return log.warning();
+  }
+
+  @Override
+  public StorageUsage usage() throws IOException {
+    return log.usage();
   }
 
   @Override

@@ -241,14 +241,17 @@ class RestingGroupTest {
     assertThat(node.events().toString()).contains("works normally");
   }
 
-  @Test
-  void noticesThatTheWriteOfAnotherGroupHasFailed() throws IOException {
+  /** Otherwise, the node would lose its next write, for example a vote. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noticesThatTheWriteOfAnotherGroupHasFailed(boolean rests) throws IOException {
     RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();
-    turns.runUntil(() -> other.isResting() && node.isResting());
+    turns.runUntil(() -> rests ? other.isResting() && node.isResting() : other.ready().isDone());
 
     disk.setReadOnly(true);
     other.propose(new byte[0]);
-    runFor(3);
+    assertThat(node.isResting()).isEqualTo(rests);
+    runFor(rests ? 3 : 1);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
 
     disk.setReadOnly(false);

@@ -134,14 +134,15 @@ public final class DiskMonitor {
    * Updates the problem, and records when it begins and ends.
    *
    * @param ticks the number of ticks since the last call, without a pause of the process
+   * @param hasFailed whether the storage accepts no more writes; an inspection reports the cause
    */
-  public void tick(long ticks) {
+  public void tick(long ticks, boolean hasFailed) {
     long now = nanoTime.getAsLong();
     boolean isSlow = takesLong(ticks);
     if (isSlow) {
       slowAt = now;
     }
-    if (!isWriting && Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos) {
+    if (!isWriting && (hasFailed || Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos)) {
       inspectedAt = now;
       beginWrite(); // in a host, the log thread may hang in the write of another group
       inspection.run();

@@ -12,6 +12,7 @@ import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.StorageUsage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -273,6 +274,21 @@ public final class WatchedStorage implements Storage {
     @Override
     public List<Entry> read(long firstIndex, long lastIndex, long maxBytes) throws IOException {
       return store.read(firstIndex, lastIndex, maxBytes);
+    }
+
+    @Override
+    public boolean hasFailed() {
+      return store.hasFailed();
+    }
+
+    @Override
+    public String warning() {
+      return store.warning();
+    }
+
+    @Override
+    public StorageUsage usage() throws IOException {
+      return store.usage();
     }
 
     @Override
