@@ -5,6 +5,7 @@ import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.ThreadState;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
 import io.balsa.raft.spi.Runner;
+import io.balsa.raft.spi.ServiceFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -31,7 +32,7 @@ import java.util.function.Consumer;
  *       because they stop tasks that another node takes over.
  * </ul>
  */
-final class CallbackExecutor implements Executor {
+final class CallbackExecutor implements ServiceFuture.Callbacks {
 
   /** The maximum number of workers that take over at one tick. */
   private static final int MAX_REPLACEMENTS = 64;
@@ -53,7 +54,7 @@ final class CallbackExecutor implements Executor {
   private final Consumer<Runnable> asOwn;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-  /** The ends of a leadership or a session, which must not wait for other callbacks. */
+  /** Tasks that must not wait for other callbacks, such as the end of a leadership. */
   private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
 
   private Runnable check = NOTHING;
@@ -133,7 +134,8 @@ final class CallbackExecutor implements Executor {
   }
 
   /** Runs a task on a thread of the node, before waiting callbacks; any thread may call this. */
-  void executeFirst(Runnable task) {
+  @Override
+  public void executeFirst(Runnable task) {
     add(urgent, task);
   }
 

@@ -165,7 +165,6 @@ public final class NodeRuntime {
             sessionRequests,
             clock,
             callbacks,
-            callbacks::executeFirst,
             environment.random(),
             SHARED_SESSION,
             sessionRequests.ownCommands);

@@ -233,7 +233,8 @@ final class ProcessSession implements Session {
   public void onEnd(Runnable action) {
     Objects.requireNonNull(action, "action");
     ServiceFuture<Void> notice =
-        new ServiceFuture<>(process.urgentCallbacks); // outlasts a lack of memory
+        new ServiceFuture<>(process.callbacks); // outlasts a lack of memory
+    notice.prioritize();
     notice.thenRun(() -> run(action));
     ended.thenRun(() -> notice.succeed(null));
   }

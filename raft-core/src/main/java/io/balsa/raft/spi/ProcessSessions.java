@@ -43,7 +43,6 @@ public final class ProcessSessions {
   final Access access;
   final RequestClock clock;
   final Executor callbacks;
-  final Executor urgentCallbacks;
   final RequestLimits limits;
   private final RandomGenerator secrets;
   private final Duration sharedTimeout;
@@ -64,7 +63,6 @@ public final class ProcessSessions {
    * @param access sends the requests
    * @param clock the clock of the process
    * @param callbacks completes the futures of callers
-   * @param urgentCallbacks runs the actions for the end of a session, before waiting callbacks
    * @param secrets creates the secrets of sessions
    * @param sharedTimeout the timeout of the shared session
    * @param limits limits the commands
@@ -73,14 +71,12 @@ public final class ProcessSessions {
       Access access,
       RequestClock clock,
       Executor callbacks,
-      Executor urgentCallbacks,
       RandomGenerator secrets,
       Duration sharedTimeout,
       RequestLimits limits) {
     this.access = access;
     this.clock = clock;
     this.callbacks = callbacks;
-    this.urgentCallbacks = urgentCallbacks;
     this.secrets = secrets;
     this.sharedTimeout = sharedTimeout;
     this.limits = limits;

@@ -30,10 +30,23 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   /** Completes a future on the thread that has the result. */
   public static final Executor IN_PLACE = Runnable::run;
 
+  /** An executor for callbacks in which a task can precede those that wait. */
+  public interface Callbacks extends Executor {
+    /**
+     * Runs a task on a thread of the library, before the tasks that wait. Does not block.
+     *
+     * @param task the task
+     */
+    void executeFirst(Runnable task);
+  }
+
   private static final long PAUSE_NANOS = 1_000_000;
 
-  /** A constant, because the first use of a class needs memory. */
+  // Constants, because the first use of a class needs memory.
   private static final Class<?> WRAPPER = CompletionException.class;
+
+  @SuppressWarnings("unused")
+  private static final Class<?> CALLBACKS = Callbacks.class;
 
   private static final ThreadLocal<Boolean> IS_NODE_THREAD = ThreadLocal.withInitial(() -> false);
 
@@ -55,6 +68,11 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
 
   /** Whether the completion wakes the receiver. After a race, it only does so twice. */
   private boolean wakesReceiver;
+
+  private volatile boolean isUrgent;
+
+  /** The task that completes this future, once it may wait behind other callbacks. */
+  private volatile Runnable queued;
 
   /**
    * Creates a future.
@@ -81,6 +99,29 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
    */
   public final void fail(Throwable why) {
     finish(null, why);
+  }
+
+  /**
+   * Lets the completion of this future precede the waiting callbacks, even if it already waits
+   * among them. For work of the library that others depend on. Thread-safe, and does not block.
+   */
+  public final void prioritize() {
+    if (!isUrgent && !isDone()) {
+      isUrgent = true;
+      Runnable completion = queued;
+      if (completion != null) {
+        enqueue(completion); // the later of the two runs has no effect
+      }
+    }
+  }
+
+  private void enqueue(Runnable completion) {
+    queued = completion; // first, so that either this thread or prioritize() sees both fields
+    if (isUrgent && callbacks instanceof Callbacks urgent) {
+      urgent.executeFirst(completion);
+    } else {
+      callbacks.execute(completion);
+    }
   }
 
   /**
@@ -123,7 +164,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     Object last = receiver;
     boolean hasCallbacks = getNumberOfDependents() > 1; // one wakes the receiver
     if (last == null || last instanceof Thread && hasCallbacks) {
-      callbacks.execute(completion);
+      enqueue(completion);
     } else if (last instanceof Thread thread) {
       if (RECEIVER.compareAndSet(this, thread, completion)) {
         LockSupport.unpark(thread);

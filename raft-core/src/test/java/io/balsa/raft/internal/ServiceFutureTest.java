@@ -17,6 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ServiceFutureTest {
@@ -50,6 +52,33 @@ class ServiceFutureTest {
         throw (Exception) e.getCause();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void prioritizedFuturePrecedesWaitingCallbacks(boolean hasResult) {
+    ServiceFuture<Integer> urgent =
+        new ServiceFuture<>(
+            new ServiceFuture.Callbacks() {
+              @Override
+              public void execute(Runnable task) {
+                callbacks.add(task);
+              }
+
+              @Override
+              public void executeFirst(Runnable task) {
+                task.run();
+              }
+            });
+    if (hasResult) {
+      urgent.succeed(1);
+      assertThat(urgent).isNotDone();
+      urgent.prioritize();
+    } else {
+      urgent.prioritize();
+      urgent.succeed(1);
+    }
+    assertThat(urgent).isCompletedWithValue(1);
   }
 
   /** A thread that has left with an error must not get the result. */

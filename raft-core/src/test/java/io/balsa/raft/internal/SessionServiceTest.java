@@ -53,13 +53,7 @@ class SessionServiceTest {
   private ProcessSessions newService(Limits limits) {
     SessionService requests = new SessionService("n1", this::propose, clock, limits, failures::add);
     return new ProcessSessions(
-        requests,
-        clock,
-        task -> callbacks.execute(task),
-        task -> callbacks.execute(task),
-        () -> -1,
-        TIMEOUT,
-        requests.ownCommands);
+        requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }
 
   /** Proposes like a node that may be overloaded. */
@@ -413,13 +407,7 @@ class SessionServiceTest {
     PauseDuringCopy limits = new PauseDuringCopy();
     ProcessSessions sessions =
         new ProcessSessions(
-            SessionServiceTest::respondAtOnce,
-            clock,
-            Runnable::run,
-            Runnable::run,
-            () -> -1,
-            TIMEOUT,
-            limits);
+            SessionServiceTest::respondAtOnce, clock, Runnable::run, () -> -1, TIMEOUT, limits);
     assertThat(sessions.propose(new byte[1], Long.MAX_VALUE)).isCompleted();
     limits.pause =
         () -> {

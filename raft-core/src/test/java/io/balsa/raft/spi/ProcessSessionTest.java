@@ -30,7 +30,6 @@ class ProcessSessionTest {
           this::execute,
           clock,
           this::runCallback,
-          this::runCallback,
           new SplittableRandom(1),
           Duration.ofMinutes(1),
           new RequestLimits(1 << 20, 1 << 10, 1 << 10));

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,20 @@ class ClientCoordinationTest extends CoordinationTest {
   Coordination connect(int process, List<String> addresses) throws IOException {
     clients.add(RaftClient.builder(addresses.toArray(String[]::new)).insecure().open());
     return Coordination.connect(clients.get(process));
+  }
+
+  /** The callbacks need 200 seconds. Each is too short to count as blocked. */
+  @Override
+  Runnable delayCallbacks() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    byte[] query = new CoordinationQuery.HasFreePermit("none", 1).encode();
+    CompletableFuture<?>[] slow = new CompletableFuture<?>[2_000];
+    Runnable callback = () -> end.copy().completeOnTimeout(null, 100, TimeUnit.MILLISECONDS).join();
+    Arrays.setAll(slow, i -> clients.get(0).read(query).thenRun(callback));
+    return () -> {
+      assertThat(CompletableFuture.allOf(slow)).isNotDone();
+      end.complete(null);
+    };
   }
 
   /** The cluster refuses further queries without running them. */

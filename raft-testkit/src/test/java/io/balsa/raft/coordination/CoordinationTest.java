@@ -32,6 +32,7 @@ class CoordinationTest {
   private List<String> addresses;
   private Coordination ann;
   private Coordination bob;
+  private volatile boolean holdsCallbacks;
 
   private final MemoryNetwork network = new MemoryNetwork();
 
@@ -65,8 +66,21 @@ class CoordinationTest {
               .members(members)
               .storage(TestStorage.inMemory())
               .transport(transport(address))
+              .callbackExecutor(this::runCallback)
               .start());
     }
+  }
+
+  private void runCallback(Runnable callback) {
+    if (!holdsCallbacks) {
+      callback.run();
+    }
+  }
+
+  /** Lets further callbacks of the first process wait, until the returned check. */
+  Runnable delayCallbacks() {
+    holdsCallbacks = true;
+    return () -> holdsCallbacks = false;
   }
 
   @AfterEach
@@ -103,6 +117,24 @@ class CoordinationTest {
     assertThat(second.join().token()).isGreaterThan(first.token());
     first.close(); // again, so without effect
     assertThat(ann.lock("a").tryAcquire()).isNull();
+  }
+
+  @Test
+  void waitingThreadsAndAbandonedClaimsPrecedeCallbacks() throws Exception {
+    Runnable check = delayCallbacks();
+    Grant first = bob.lock("a").tryAcquire();
+    CompletableFuture<Grant> second = ann.lock("a").acquireAsync();
+    ann.map("m").put("key", "value", Lifetime.ofProcess()).get();
+    awaitClaims("lock/a", 2);
+    first.close();
+    second.join().close();
+
+    CompletableFuture<Grant> abandoned = ann.lock("b").acquireAsync();
+    awaitClaims("lock/b", 1);
+    abandoned.cancel(false);
+    awaitClaims("lock/b", 0);
+    assertThat(ann.lock("b").tryAcquire()).isNotNull();
+    check.run();
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.ThreadFactory;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  *       result waits, only one idle thread remains.
  * </ul>
  */
-final class CallbackThreads implements Executor {
+final class CallbackThreads implements ServiceFuture.Callbacks {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final Duration PERIOD = Duration.ofMillis(250);
   private static final int MAX_THREADS = 4096;
@@ -123,8 +123,8 @@ final class CallbackThreads implements Executor {
     }
   }
 
-  /** Runs a task before those that wait. */
-  void executeFirst(Runnable action) {
+  @Override
+  public void executeFirst(Runnable action) {
     Runnable task = logged(action);
     waiting.addFirst(task);
     if (threads.isShutdown() && waiting.remove(task)) {

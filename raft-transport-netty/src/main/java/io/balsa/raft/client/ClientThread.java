@@ -35,11 +35,6 @@ interface ClientThread {
   /** Completes the futures of callers. */
   Executor callbacks();
 
-  /** Runs a callback before those that wait. */
-  default void executeCallbackFirst(Runnable callback) {
-    callbacks().execute(callback);
-  }
-
   /** Returns the source of pauses and secrets. */
   RandomGenerator random();
 

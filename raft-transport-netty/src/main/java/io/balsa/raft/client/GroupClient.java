@@ -42,7 +42,6 @@ final class GroupClient implements ProcessSessions.Access {
             this,
             client.clock(),
             thread.callbacks(),
-            thread::executeCallbackFirst,
             thread.random(),
             client.sessionTimeout(),
             limits);

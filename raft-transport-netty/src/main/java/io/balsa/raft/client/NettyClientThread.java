@@ -71,11 +71,6 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   }
 
   @Override
-  public void executeCallbackFirst(Runnable callback) {
-    callbacks.executeFirst(callback);
-  }
-
-  @Override
   public boolean isRunning() {
     return reactor.isRunning();
   }

@@ -22,7 +22,7 @@ final class Acquisition {
   private final Acquire command;
 
   /** The result, which the caller can cancel. */
-  private final CompletableFuture<Grant> result = new CompletableFuture<>();
+  private final DependentFuture<Grant> result = new DependentFuture<>();
 
   private final CallbackGuard guard = new CallbackGuard(this::fail);
 
@@ -42,7 +42,13 @@ final class Acquisition {
   }
 
   private void start() {
-    guard.whenComplete(result, (grant, failure) -> sender.requestCompleted());
+    guard.whenComplete(
+        result,
+        (grant, failure) -> {
+          sender.requestCompleted();
+          // An abandoned claim keeps the lock until its response.
+          DependentFuture.prioritize(result);
+        });
     sender.requestStarted();
     if (command.waits() || sender.isBusy()) { // perhaps this process is releasing the lock
       openSession();
@@ -65,7 +71,7 @@ final class Acquisition {
     CompletableFuture<Boolean> answer =
         sender.retry(() -> sender.read(query), RequestSender::isRefused);
     guard.then(
-        answer,
+        result.dependOn(answer),
         isFree -> {
           if (isFree) {
             openSession();
@@ -78,16 +84,16 @@ final class Acquisition {
 
   private void openSession() {
     if (!result.isDone()) {
-      guard.then(sender.session(), this::claim);
+      guard.then(result.dependOn(sender.session()), this::claim);
     }
   }
 
   private void claim(GrantSession session) {
     claimedIn = session;
     long claimedAt = sender.access().nanoTime();
-    CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
+    DependentFuture<CoordinationResult> executed = new DependentFuture<>();
     guard.whenComplete(
-        executed,
+        result.dependOn(executed),
         (response, failure) -> {
           if (failure != null) {
             retry(failure);
@@ -139,7 +145,7 @@ final class Acquisition {
               }
             });
     guard.whenComplete(
-        turn,
+        result.dependOn(turn),
         (token, failure) -> {
           session.waitingClaims().remove(claim);
           if (failure != null) {

@@ -75,17 +75,19 @@ record CallbackGuard(Consumer<Throwable> handler) {
   /** Like {@link CompletableFuture#thenApply}. */
   static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> map(
       CompletableFuture<T> future, Function<T, R> function) {
-    CompletableFuture<R> result = new CompletableFuture<>();
-    of(result).then(future, value -> result.complete(function.apply(value)));
+    DependentFuture<R> result = new DependentFuture<>();
+    of(result).then(result.dependOn(future), value -> result.complete(function.apply(value)));
     return result;
   }
 
   /** Like {@link CompletableFuture#thenCompose}. */
   static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> compose(
       CompletableFuture<T> future, Function<T, CompletableFuture<R>> function) {
-    CompletableFuture<R> result = new CompletableFuture<>();
+    DependentFuture<R> result = new DependentFuture<>();
     CallbackGuard guard = of(result);
-    guard.then(future, value -> guard.then(function.apply(value), result::complete));
+    guard.then(
+        result.dependOn(future),
+        value -> guard.then(result.dependOn(function.apply(value)), result::complete));
     return result;
   }
 

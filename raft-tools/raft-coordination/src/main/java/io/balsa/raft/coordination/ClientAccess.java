@@ -37,10 +37,10 @@ final class ClientAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-    CompletableFuture<R> result = new CompletableFuture<>();
+    DependentFuture<R> result = new DependentFuture<>();
     CallbackGuard.of(result)
         .whenComplete(
-            client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode()),
+            result.dependOn(client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode())),
             (response, failure) -> {
               if (failure == null) {
                 result.complete(query.decodeResult(response));
@@ -60,10 +60,10 @@ final class ClientAccess implements ClusterAccess {
 
   /** If too many queries wait, runs the query once. Without a result, the caller tries again. */
   private <R> void readOnce(
-      CoordinationQuery<R> query, NotExecutedException refusal, CompletableFuture<R> result) {
+      CoordinationQuery<R> query, NotExecutedException refusal, DependentFuture<R> result) {
     CallbackGuard.of(result)
         .then(
-            read(query),
+            result.dependOn(read(query)),
             value -> {
               if (value == null) {
                 result.completeExceptionally(refusal);

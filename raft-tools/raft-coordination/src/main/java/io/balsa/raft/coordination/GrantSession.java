@@ -107,7 +107,8 @@ final class GrantSession {
   /** Ends a claim now, or after some time if it has the lock. */
   void release(String lock, long claim, Duration delay) {
     try {
-      execute(new CoordinationCommand.Release(lock, claim, delay.toMillis()));
+      CoordinationCommand release = new CoordinationCommand.Release(lock, claim, delay.toMillis());
+      DependentFuture.prioritize(execute(release)); // frees its place in the queue
     } catch (Error e) {
       closing.fail(e);
     }
@@ -123,7 +124,7 @@ final class GrantSession {
 
   /** Executes a command exactly once. The future fails only if the session has ended. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
-    CompletableFuture<CoordinationResult> result = new CompletableFuture<>();
+    DependentFuture<CoordinationResult> result = new DependentFuture<>();
     execute(command, result);
     return result;
   }
@@ -132,7 +133,7 @@ final class GrantSession {
    * Completes a future that has its callbacks already. So they never run on the thread of the
    * caller, for which other requests may wait.
    */
-  void execute(CoordinationCommand command, CompletableFuture<CoordinationResult> result) {
+  void execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
     CallbackGuard guard =
         new CallbackGuard(
             error -> {
@@ -151,11 +152,13 @@ final class GrantSession {
 
   private void send(
       CoordinationCommand command,
-      CompletableFuture<CoordinationResult> result,
+      DependentFuture<CoordinationResult> result,
       CallbackGuard guard) {
     guard.whenComplete(
-        sender.retry(
-            () -> command.send(bytes -> session.propose(bytes, timeout)), RequestSender::isRefused),
+        result.dependOn(
+            sender.retry(
+                () -> command.send(bytes -> session.propose(bytes, timeout)),
+                RequestSender::isRefused)),
         (response, failure) -> {
           if (failure instanceof RaftException || failure instanceof Error) {
             close();

@@ -140,7 +140,7 @@ final class RequestSender {
   /** Sends a request again after a pause while it fails with certain exceptions. */
   <T> CompletableFuture<T> retry(
       Supplier<CompletableFuture<T>> request, Predicate<Throwable> isRetryable) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    DependentFuture<T> result = new DependentFuture<>();
     send(request, isRetryable, result);
     return result;
   }
@@ -148,7 +148,7 @@ final class RequestSender {
   private <T> void send(
       Supplier<CompletableFuture<T>> request,
       Predicate<Throwable> isRetryable,
-      CompletableFuture<T> result) {
+      DependentFuture<T> result) {
     if (result.isDone()) {
       return; // the caller has given up
     }
@@ -169,7 +169,7 @@ final class RequestSender {
                 access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               }
             });
-    guard.run(() -> guard.then(request.get(), result::complete));
+    guard.run(() -> guard.then(result.dependOn(request.get()), result::complete));
   }
 
   /** Executes a command that needs no session of this process. */
@@ -183,8 +183,9 @@ final class RequestSender {
     if (!endsWithProcess) {
       return map(execute(write), result -> record(write, result));
     }
-    CompletableFuture<CoordinationResult> written = new CompletableFuture<>();
-    CallbackGuard.of(written).then(sessionInTime(), open -> write(open, write, written));
+    DependentFuture<CoordinationResult> written = new DependentFuture<>();
+    CallbackGuard.of(written)
+        .then(written.dependOn(sessionInTime()), open -> write(open, write, written));
     return written;
   }
 
@@ -201,12 +202,11 @@ final class RequestSender {
     return opened;
   }
 
-  private void write(
-      GrantSession open, Write write, CompletableFuture<CoordinationResult> written) {
-    CompletableFuture<CoordinationResult> executed = new CompletableFuture<>();
+  private void write(GrantSession open, Write write, DependentFuture<CoordinationResult> written) {
+    DependentFuture<CoordinationResult> executed = new DependentFuture<>();
     CallbackGuard guard = CallbackGuard.of(written);
     guard.whenComplete(
-        executed,
+        written.dependOn(executed),
         (result, failure) -> {
           if (failure == null) {
             record(write, result);
@@ -262,7 +262,7 @@ final class RequestSender {
   void attemptTimedOut() {
     failures.report(
         "an attempt to get a lock had no result within 10 s, so a job may not have run",
-        "check the latency of commands, and whether callbacks are slow",
+        "check the latency of commands",
         null);
   }
 
@@ -279,7 +279,7 @@ final class RequestSender {
     } else if (now - abandonedSince > SERIES_NANOS) {
       failures.report(
           "requests for locks get their results after their callers have given up, and keep the locks from other processes meanwhile",
-          "check the latency of commands, and whether callbacks are slow",
+          "check the latency of commands",
           null);
     }
   }
