@@ -121,9 +121,12 @@ public final class ProgressMonitor {
             .filter(follower -> follower.matchIndex() <= status.commitIndex())
             .map(follower -> follower.id().value())
             .collect(Collectors.joining(", "));
+    boolean leads = status.role() == Role.LEADER;
     return "the leader has committed no entry for three election timeouts, so commands wait. "
         + (lagging.isEmpty()
-            ? "See the status of the leader, node " + status.leader()
+            ? leads
+                ? "Check the disk of this node"
+                : "See the status of the leader, node " + status.leader()
             : "Check the disk, memory and network of the nodes that store no entries: " + lagging);
   }
 
