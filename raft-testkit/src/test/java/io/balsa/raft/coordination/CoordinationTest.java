@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -120,20 +121,20 @@ class CoordinationTest {
   }
 
   @Test
-  void waitingThreadsAndAbandonedClaimsPrecedeCallbacks() throws Exception {
+  void blockingCallsAndAbandonedClaimsPrecedeCallbacks() throws Exception {
     Runnable check = delayCallbacks();
     Grant first = bob.lock("a").tryAcquire();
-    CompletableFuture<Grant> second = ann.lock("a").acquireAsync();
-    ann.map("m").put("key", "value", Lifetime.ofProcess()).get();
+    FutureTask<Grant> second = new FutureTask<>(ann.lock("a")::acquire);
+    new Thread(second).start();
     awaitClaims("lock/a", 2);
     first.close();
-    second.join().close();
+    second.get().close();
 
     CompletableFuture<Grant> abandoned = ann.lock("b").acquireAsync();
     awaitClaims("lock/b", 1);
     abandoned.cancel(false);
     awaitClaims("lock/b", 0);
-    assertThat(ann.lock("b").tryAcquire()).isNotNull();
+    ann.lock("b").asLock().lock();
     check.run();
   }
 

@@ -4,7 +4,9 @@ import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -33,6 +35,8 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   private final ThreadPoolExecutor threads;
 
   private final BlockingDeque<Runnable> waiting = new LinkedBlockingDeque<>();
+  private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
+  private final Runnable runUrgent = this::runUrgent;
 
   private final Consumer<String> warn;
 
@@ -125,9 +129,17 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
 
   @Override
   public void executeFirst(Runnable action) {
-    Runnable task = logged(action);
-    waiting.addFirst(task);
-    if (threads.isShutdown() && waiting.remove(task)) {
+    urgent.add(logged(action));
+    waiting.addFirst(runUrgent);
+    if (threads.isShutdown() && waiting.remove(runUrgent)) {
+      runUrgent();
+    }
+  }
+
+  /** Counts as one task, so an endless series of urgent tasks gets more threads, and a warning. */
+  private void runUrgent() {
+    Runnable task;
+    while ((task = urgent.poll()) != null) {
       task.run();
     }
   }

@@ -55,6 +55,7 @@ class CallbackThreadsTest {
               () -> {
                 callbacks.execute(() -> first.complete("callback"));
                 callbacks.executeFirst(() -> first.complete("end"));
+                callbacks.executeFirst(() -> first.complete("later urgent task"));
               });
           first.join();
         },

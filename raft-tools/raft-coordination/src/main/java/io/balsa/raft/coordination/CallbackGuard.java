@@ -83,11 +83,9 @@ record CallbackGuard(Consumer<Throwable> handler) {
   /** Like {@link CompletableFuture#thenCompose}. */
   static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> compose(
       CompletableFuture<T> future, Function<T, CompletableFuture<R>> function) {
-    DependentFuture<R> result = new DependentFuture<>();
+    CompletableFuture<R> result = new CompletableFuture<>();
     CallbackGuard guard = of(result);
-    guard.then(
-        result.dependOn(future),
-        value -> guard.then(result.dependOn(function.apply(value)), result::complete));
+    guard.then(future, value -> guard.then(function.apply(value), result::complete));
     return result;
   }
 

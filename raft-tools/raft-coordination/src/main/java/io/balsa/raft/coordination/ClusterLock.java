@@ -92,6 +92,7 @@ public final class ClusterLock {
   static @Nullable Grant await(CompletableFuture<Grant> request, Duration limit)
       throws InterruptedException {
     try {
+      DependentFuture.prioritize(request);
       return request.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       CallbackGuard.untilDone(CANCEL, request);
@@ -120,6 +121,7 @@ public final class ClusterLock {
   /** Like {@link #await}, but waits also if the thread is interrupted, and preserves its status. */
   static @Nullable Grant awaitUninterruptibly(CompletableFuture<Grant> request, Duration limit) {
     try {
+      DependentFuture.prioritize(request);
       if (!limit.equals(UNLIMITED)) {
         request.completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS);
       }

@@ -2,14 +2,10 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.ServiceFuture;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that depends on one request at a time. If a thread waits for it, the responses to these
- * requests precede the waiting callbacks of the service. Thread-safe.
+ * A future that depends on one request at a time, and can pass a priority on to it. Thread-safe.
  */
 final class DependentFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   private volatile @Nullable CompletableFuture<?> source;
@@ -24,39 +20,17 @@ final class DependentFuture<T extends @Nullable Object> extends CompletableFutur
     return next;
   }
 
-  /** Lets the present and later responses for a future precede the waiting callbacks. */
+  /**
+   * Lets the present and later responses for a future precede the waiting callbacks. The future
+   * must have no callbacks of the service, because slow ones would delay listeners and all other
+   * futures.
+   */
   static void prioritize(@Nullable CompletableFuture<?> future) {
     if (future instanceof DependentFuture<?> dependent) {
       dependent.isUrgent = true;
       prioritize(dependent.source);
     } else if (future instanceof ServiceFuture<?> response) {
       response.prioritize();
-    }
-  }
-
-  @Override
-  public T get() throws InterruptedException, ExecutionException {
-    prioritizeIfPending();
-    return super.get();
-  }
-
-  @Override
-  public T get(long timeout, TimeUnit unit)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    prioritizeIfPending();
-    return super.get(timeout, unit);
-  }
-
-  @Override
-  public T join() {
-    prioritizeIfPending();
-    return super.join();
-  }
-
-  /** A complete future must return its result even if memory is exhausted. */
-  private void prioritizeIfPending() {
-    if (!isDone()) {
-      prioritize(this);
     }
   }
 }

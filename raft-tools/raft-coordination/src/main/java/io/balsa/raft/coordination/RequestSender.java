@@ -183,9 +183,8 @@ final class RequestSender {
     if (!endsWithProcess) {
       return map(execute(write), result -> record(write, result));
     }
-    DependentFuture<CoordinationResult> written = new DependentFuture<>();
-    CallbackGuard.of(written)
-        .then(written.dependOn(sessionInTime()), open -> write(open, write, written));
+    CompletableFuture<CoordinationResult> written = new CompletableFuture<>();
+    CallbackGuard.of(written).then(sessionInTime(), open -> write(open, write, written));
     return written;
   }
 
@@ -202,11 +201,12 @@ final class RequestSender {
     return opened;
   }
 
-  private void write(GrantSession open, Write write, DependentFuture<CoordinationResult> written) {
+  private void write(
+      GrantSession open, Write write, CompletableFuture<CoordinationResult> written) {
     DependentFuture<CoordinationResult> executed = new DependentFuture<>();
     CallbackGuard guard = CallbackGuard.of(written);
     guard.whenComplete(
-        written.dependOn(executed),
+        executed,
         (result, failure) -> {
           if (failure == null) {
             record(write, result);
@@ -253,7 +253,7 @@ final class RequestSender {
     if (!isClosed && access.nanoTime() - queuedAt >= sessionTimeout.toNanos()) {
       failures.report(
           "locks or map entries of this process wait behind many others for a session timeout",
-          "send fewer of them at once, and check the latency of commands",
+          "send fewer of them at once. Check the latency of commands, and whether callbacks are slow",
           null);
     }
   }
