@@ -200,7 +200,9 @@ final class LogWriter {
       attempt(
           () -> {
             store.sync();
-            measurements.synced(startedAt);
+            long nanos = measurements.now() - startedAt;
+            measurements.synced(nanos);
+            disk.synced(nanos);
             lostWriteDetector.afterWrite(saves);
             loop.put(new LoopEvent.Persisted(store, saves.get(saves.size() - 1).token()));
           });

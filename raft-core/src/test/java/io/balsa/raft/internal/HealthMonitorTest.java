@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -106,6 +107,14 @@ class HealthMonitorTest {
     waits = true; // new commands, which this node skips
     healthAfter(2 * BLOCKED);
     assertThat(events.latest()).as("only the first problem").hasSize(1);
+  }
+
+  /** Otherwise, {@code balsa status} would name the problem for some more time. */
+  @Test
+  void reportsTheEndOfALackOfSessions() {
+    monitor.tick(1, "", "", "too many sessions", "", "");
+    healthAfter(2);
+    assertThat(events.latest()).extracting(NodeEvent::isProblem).containsExactly(true, false);
   }
 
   /** These problems do not prevent the node from working. */

@@ -30,6 +30,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -219,6 +220,21 @@ class RestingGroupTest {
     turns.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
     alarm.isDiskFull = false;
     runFor(20);
+    assertThat(node.status().health().problem()).isEmpty();
+  }
+
+  /** No single sync is slow enough to be a problem. */
+  @Test
+  void namesADiskWhoseSyncsStaySlow() {
+    disk.beforeForce(() -> turns.pause(Duration.ofMillis(300)));
+    Runnable write = () -> turns.runUntil(node.propose(new byte[0])::isDone);
+    Collections.nCopies(5, write).forEach(Runnable::run);
+    assertThat(node.status().health().problem()).isEmpty();
+    Collections.nCopies(5, write).forEach(Runnable::run);
+    disk.beforeForce(() -> {});
+    runFor(1);
+    assertThat(node.status().health().problem()).startsWith("the disk is slow");
+    runFor(70); // a group with this problem rests for a minute
     assertThat(node.status().health().problem()).isEmpty();
   }
 

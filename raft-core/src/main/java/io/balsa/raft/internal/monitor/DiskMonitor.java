@@ -13,14 +13,16 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>The log thread reports the begin and the end of each write. The event loop calls {@link
  *       #tick}.
- *   <li>A write is slow if it takes longer than half an election timeout. The disk counts as slow
- *       for {@link #MEMORY} election timeouts after the latest slow write.
+ *   <li>A write is slow if it takes longer than half an election timeout, or if {@link #SERIES}
+ *       syncs in a row take longer than a quarter. The disk counts as slow for {@link #MEMORY}
+ *       election timeouts after the latest slow write.
  *   <li>The duration of a write is counted in ticks, so that a pause of the process does not look
  *       like a slow disk.
  * </ul>
  */
 public final class DiskMonitor {
   private static final int MEMORY = 10;
+  private static final int SERIES = 10;
   private static final String HANGING_READ =
       "the disk has not responded to a read for two election timeouts, so this node or its followers"
           + " cannot catch up. Check the disk, or transfer the leadership";
@@ -53,6 +55,11 @@ public final class DiskMonitor {
   /** The number of the read in progress, or 0. */
   private volatile long read;
 
+  private int slowSyncs;
+
+  /** Whether the latest sync has continued a series of slow ones, and no tick has seen that. */
+  private volatile boolean hasSlowSeries;
+
   private volatile String readFailure = "";
   private volatile long readFailedAt;
   private volatile boolean isWriting;
@@ -82,9 +89,9 @@ public final class DiskMonitor {
     timeoutNanos = electionTimeout.toNanos();
     slowNanos = timeoutNanos / 2;
     slow =
-        ("the disk is slow: a write of the log takes more than %d ms. Check the disk for errors and"
+        ("the disk is slow: writes of the log take more than %d ms. Check the disk for errors and"
                 + " for load of other programs, or replace it")
-            .formatted(slowNanos / 1_000_000);
+            .formatted(slowNanos / 2 / 1_000_000);
     inspectedAt = nanoTime.getAsLong() - INSPECTION * timeoutNanos;
   }
 
@@ -93,6 +100,14 @@ public final class DiskMonitor {
   public void beginWrite() {
     startedAt = nanoTime.getAsLong();
     isWriting = true;
+  }
+
+  /** Records the duration of a write with its sync. */
+  public void synced(long nanos) {
+    slowSyncs = nanos > slowNanos / 2 ? Math.min(slowSyncs + 1, SERIES) : 0;
+    if (slowSyncs == SERIES) {
+      hasSlowSeries = true;
+    }
   }
 
   public void endWrite() {
@@ -138,8 +153,9 @@ public final class DiskMonitor {
    */
   public void tick(long ticks, boolean hasFailed) {
     long now = nanoTime.getAsLong();
-    boolean isSlow = takesLong(ticks);
+    boolean isSlow = takesLong(ticks) || hasSlowSeries;
     if (isSlow) {
+      hasSlowSeries = false;
       slowAt = now;
     }
     if (!isWriting && (hasFailed || Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos)) {

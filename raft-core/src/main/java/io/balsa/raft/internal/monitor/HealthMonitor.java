@@ -108,6 +108,9 @@ public final class HealthMonitor {
     callbackProblem = logBegin(Kind.STATE_MACHINE, callbackProblem, callbacks);
     listenerProblem = logBegin(Kind.STATE_MACHINE, listenerProblem, listeners);
     checkStateMachine(ticks);
+    if (sessions.isEmpty() && !sessionProblem.isEmpty()) {
+      events.info(Kind.STATE_MACHINE, "there is room for sessions again");
+    }
     sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
     connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
     snapshotProblem = snapshots;

@@ -200,8 +200,8 @@ public final class Measurements {
     requests.foundLate(late, status);
   }
 
-  public void synced(long startedAt) {
-    diskSync.record(now() - startedAt);
+  public void synced(long nanos) {
+    diskSync.record(nanos);
   }
 
   public void wroteSnapshot(long startedAt) {

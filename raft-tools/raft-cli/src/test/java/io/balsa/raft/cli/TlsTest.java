@@ -105,7 +105,7 @@ class TlsTest {
           .isEqualTo(ExitCode.NOT_EXECUTED);
       assertThat(output.toString(UTF_8)).contains("Check whether the node requires TLS");
       assertThat(balsa("ops", insecure.address(), "status")).isEqualTo(ExitCode.NOT_EXECUTED);
-      assertThat(output.toString(UTF_8)).contains("Check that the node uses TLS");
+      assertThat(output.toString(UTF_8)).contains("check that it uses TLS");
     }
   }
 

@@ -201,7 +201,7 @@ public final class NodeConnection {
       } else if (handshake.isSuccess()) {
         sendHello();
       } else if (handshake.cause() instanceof ClosedChannelException) {
-        disconnect(CLOSED + ". Check that the node uses TLS, and see its log");
+        disconnect(CLOSED + ". If the node runs, check that it uses TLS, and see its log");
       } else {
         fail(handshake.cause());
       }
