@@ -49,6 +49,20 @@ class DiskMonitorTest {
   }
 
   @Test
+  void seriesOfSlowSyncsLastsUntilAFastOneAndHidesNoOtherProblem() {
+    for (int i = 0; i < 10; i++) {
+      disk.synced(300_000_000);
+    }
+    pass(20_000);
+    disk.setReadFailure("a read has failed");
+    pass(100);
+    assertThat(disk.problem()).contains("the disk is slow", "a read has failed");
+    disk.synced(1);
+    pass(100);
+    assertThat(disk.problem()).isEqualTo("a read has failed");
+  }
+
+  @Test
   void pauseOfProcessDoesNotLookLikeSlowDisk() {
     disk.beginWrite();
     pass(100);

@@ -48,10 +48,10 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   /** The number of checks in a row with a blocked thread. */
   private long blockedChecks;
 
-  /** The number of completed futures that ends the queue of an earlier check. */
-  private long awaited;
+  /** Measures the wait in the queue: a task behind all others. */
+  private FutureTask<Void> marker;
 
-  /** The number of checks since that check. */
+  /** The number of checks for which that task has waited. */
   private long checksAwaited;
 
   /**
@@ -91,13 +91,17 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
       addThreads();
     }
     completedBefore = completed;
-    checkBacklog(completed);
+    checkBacklog();
   }
 
-  private void checkBacklog(long completed) {
-    if (completed >= awaited) {
-      awaited = completed + waiting.size();
+  private void checkBacklog() {
+    if (marker == null || marker.isDone()) {
       checksAwaited = 0;
+      if (!waiting.isEmpty()) {
+        FutureTask<Void> last = new FutureTask<>(() -> null);
+        waiting.add(last);
+        marker = last;
+      }
     } else if (++checksAwaited == CHECKS_UNTIL_WARNING) {
       warn.accept(
           "callbacks take more time than one thread has, so futures, watches and locks are more than 10 s late; run long tasks on another executor");

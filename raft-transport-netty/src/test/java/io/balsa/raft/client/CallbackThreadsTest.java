@@ -82,6 +82,7 @@ class CallbackThreadsTest {
           begun.acquireUninterruptibly();
           for (int check = 0; check < 100; check++) {
             callbacks.execute(callback);
+            IntStream.range(0, 10).forEach(i -> callbacks.executeFirst(() -> {})); // no progress
             mayEnd.release();
             begun.acquireUninterruptibly();
             callbacks.replaceBlocked();

@@ -23,6 +23,10 @@ import java.util.function.LongSupplier;
 public final class DiskMonitor {
   private static final int MEMORY = 10;
   private static final int SERIES = 10;
+
+  /** Replaces {@link #MEMORY} until a fast sync ends the series, because writes can be rare. */
+  private static final int MEMORY_OF_SERIES = 60;
+
   private static final String HANGING_READ =
       "the disk has not responded to a read for two election timeouts, so this node or its followers"
           + " cannot catch up. Check the disk, or transfer the leadership";
@@ -55,7 +59,8 @@ public final class DiskMonitor {
   /** The number of the read in progress, or 0. */
   private volatile long read;
 
-  private int slowSyncs;
+  /** The number of slow syncs in a row, up to {@link #SERIES}. */
+  private volatile int slowSyncs;
 
   /** Whether the latest sync has continued a series of slow ones, and no tick has seen that. */
   private volatile boolean hasSlowSeries;
@@ -163,9 +168,11 @@ public final class DiskMonitor {
       beginWrite(); // in a host, the log thread may hang in the write of another group
       inspection.run();
     }
-    boolean wasSlow = problem.equals(slow) && Math.abs(now - slowAt) < MEMORY * timeoutNanos;
+    long memory = (slowSyncs == SERIES ? MEMORY_OF_SERIES : MEMORY) * timeoutNanos;
+    boolean wasSlow = problem.startsWith(slow) && Math.abs(now - slowAt) < memory;
     String reading = readProblem(ticks, now);
-    String next = isSlow || wasSlow ? slow : reading.isEmpty() ? warning : reading;
+    String next =
+        HealthMonitor.both(isSlow || wasSlow ? slow : "", HealthMonitor.both(reading, warning));
     if (next.equals(problem)) {
       return;
     }

@@ -225,7 +225,7 @@ public final class HealthMonitor {
     return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
   }
 
-  private static String both(String first, String second) {
+  static String both(String first, String second) {
     return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
   }
 }

@@ -79,12 +79,21 @@ final class Acquisition {
             result.complete(null);
           }
         });
-    guard.whenComplete(result, (grant, failure) -> answer.cancel(false)); // the caller has given up
+    cancelAtEnd(answer);
+  }
+
+  /** Cancels a request when the caller gives up. */
+  private void cancelAtEnd(CompletableFuture<?> request) {
+    if (!request.isDone()) {
+      guard.whenComplete(result, (grant, failure) -> request.cancel(false));
+    }
   }
 
   private void openSession() {
     if (!result.isDone()) {
-      guard.then(result.dependOn(sender.session()), this::claim);
+      CompletableFuture<GrantSession> opened = result.dependOn(sender.session());
+      guard.then(opened, this::claim);
+      cancelAtEnd(opened);
     }
   }
 
@@ -110,7 +119,7 @@ final class Acquisition {
             case FULL -> result.completeExceptionally(response.limitException());
           }
         });
-    session.execute(command, executed);
+    session.execute(command, executed, result);
   }
 
   /** After the end of a session, all its claims end. */
@@ -133,6 +142,9 @@ final class Acquisition {
             session.release(command.lock(), claim, Duration.ZERO);
           }
         });
+    if (result.isDone()) {
+      return;
+    }
     CompletableFuture<Long> turn =
         sender.await(LockTable.topic(claim), new AwaitToken(command.lock(), claim));
     session

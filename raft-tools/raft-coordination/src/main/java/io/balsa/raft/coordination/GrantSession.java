@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
@@ -125,15 +126,18 @@ final class GrantSession {
   /** Executes a command exactly once. The future fails only if the session has ended. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
     DependentFuture<CoordinationResult> result = new DependentFuture<>();
-    execute(command, result);
+    execute(command, result, result);
     return result;
   }
 
   /**
    * Completes a future that has its callbacks already. So they never run on the thread of the
    * caller, for which other requests may wait.
+   *
+   * @param wanted if it is complete when the command has its turn, the command is dropped
    */
-  void execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
+  void execute(
+      CoordinationCommand command, DependentFuture<CoordinationResult> result, Future<?> wanted) {
     CallbackGuard guard =
         new CallbackGuard(
             error -> {
@@ -143,7 +147,11 @@ final class GrantSession {
     long queuedAt = access().nanoTime();
     Runnable send =
         () -> {
-          send(command, result, guard);
+          if (wanted.isDone()) {
+            commands.completed();
+          } else {
+            send(command, result, guard);
+          }
           sender.waitedSince(queuedAt);
         };
     Runnable guarded = () -> guard.run(send);

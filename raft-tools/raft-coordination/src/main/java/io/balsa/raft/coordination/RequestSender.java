@@ -32,7 +32,7 @@ final class RequestSender {
 
   private final ClusterAccess access;
   private final Duration sessionTimeout;
-  private @Nullable CompletableFuture<GrantSession> session;
+  private @Nullable SharedResult<GrantSession> session;
 
   private final ProcessEntries processEntries;
   private final FailureReporter failures;
@@ -89,9 +89,10 @@ final class RequestSender {
   }
 
   private synchronized @Nullable GrantSession presentSession() {
-    return session == null || !session.isDone() || session.isCompletedExceptionally()
+    CompletableFuture<GrantSession> opened = session == null ? null : session.request();
+    return opened == null || !opened.isDone() || opened.isCompletedExceptionally()
         ? null
-        : session.join();
+        : opened.join();
   }
 
   /** Ends the session with all its grants and entries. */
@@ -99,24 +100,24 @@ final class RequestSender {
     CompletableFuture<GrantSession> last;
     synchronized (this) {
       isClosed = true;
-      last = session;
+      last = session == null ? null : session.request();
     }
     if (last != null) {
       CallbackGuard.of(last).then(last, GrantSession::close);
     }
   }
 
-  /** Returns the open session of this process, or opens another one. */
+  /** Returns the open session of this process, or opens another one. The caller can cancel it. */
   synchronized CompletableFuture<GrantSession> session() {
     if (isClosed) {
       return CompletableFuture.failedFuture(Coordination.closedException());
     }
-    if (session == null
-        || session.isCompletedExceptionally()
-        || session.isDone() && !session.join().isOpen()) {
-      session = openSession();
+    CompletableFuture<GrantSession> opened = session == null ? null : session.request();
+    if (opened == null
+        || opened.isDone() && (opened.isCompletedExceptionally() || !opened.join().isOpen())) {
+      session = new SharedResult<>(openSession());
     }
-    return session;
+    return session.share();
   }
 
   private CompletableFuture<GrantSession> openSession() {
@@ -190,7 +191,7 @@ final class RequestSender {
 
   /** Like {@link #session}, but fails after the session timeout. */
   private CompletableFuture<GrantSession> sessionInTime() {
-    CompletableFuture<GrantSession> opened = map(session(), open -> open);
+    CompletableFuture<GrantSession> opened = session();
     if (!opened.isDone()) {
       String reason = "the cluster has opened no session for this process in time: try again";
       Future<?> timer =
@@ -225,7 +226,7 @@ final class RequestSender {
           }
         });
     processEntries.writing(open, written);
-    open.execute(write, executed);
+    open.execute(write, executed, executed);
   }
 
   private CoordinationResult record(Write write, CoordinationResult result) {
@@ -262,7 +263,7 @@ final class RequestSender {
   void attemptTimedOut() {
     failures.report(
         "an attempt to get a lock had no result within 10 s, so a job may not have run",
-        "check the latency of commands",
+        "check the latency of commands, and whether callbacks are slow",
         null);
   }
 

@@ -77,6 +77,17 @@ class GrantSessionTest {
     assertThat(sent).hasSize(CommandQueue.LIMIT + 3);
   }
 
+  @Test
+  void dropsAWaitingCommandWhoseCallerHasGivenUp() {
+    GrantSession grants = withWaitingWrites();
+    CompletableFuture<Void> caller = new CompletableFuture<>();
+    grants.execute(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), caller);
+    caller.cancel(false);
+    IntStream.range(0, CommandQueue.LIMIT + 2).forEach(this::complete);
+    assertThat(sent).hasSize(CommandQueue.LIMIT + 2);
+    assertThat(grants.isIdle()).isTrue();
+  }
+
   /** The queue has no timeout, and the node does not see its commands. */
   @Test
   void reportsACommandThatHasWaitedLong() {

@@ -136,7 +136,8 @@ public final class Reactor extends TransportThread {
   }
 
   private static long newProcess() {
-    return System.currentTimeMillis() << RANDOM_BITS | new SecureRandom().nextInt(1 << RANDOM_BITS);
+    long millis = Math.max(1, Math.min(System.currentTimeMillis(), Long.MAX_VALUE >> RANDOM_BITS));
+    return millis << RANDOM_BITS | new SecureRandom().nextInt(1 << RANDOM_BITS);
   }
 
   /**

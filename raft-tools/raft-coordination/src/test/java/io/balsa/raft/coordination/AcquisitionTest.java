@@ -1,0 +1,41 @@
+package io.balsa.raft.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class AcquisitionTest {
+  private final FaultyAccess access =
+      new FaultyAccess(new LocalCoordination().connect().sender().access());
+  private final ClusterLock lock = new Coordination(access, Duration.ofSeconds(10)).lock("a");
+
+  /** A service can try its locks for as long as an outage lasts. */
+  @Test
+  void attemptsThatAreAbandonedDuringAnOutageLeaveNothingBehind() {
+    access.majority = new CompletableFuture<>();
+    WeakReference<?> abandoned = abandon();
+    CompletableFuture<Grant> first = lock.acquireAsync();
+    CompletableFuture<Grant> second = lock.acquireAsync();
+    for (int i = 0; i < 10 && abandoned.get() != null; i++) {
+      System.gc();
+    }
+    assertThat(abandoned.get()).isNull();
+
+    AtomicInteger commands = new AtomicInteger();
+    access.duringCommand = commands::incrementAndGet;
+    access.majority.complete(null);
+    assertThat(commands).hasValue(2);
+    assertThat(first.join().isValid()).isTrue();
+    assertThat(second).isNotDone();
+  }
+
+  private WeakReference<?> abandon() {
+    CompletableFuture<Grant> request = lock.acquireAsync();
+    request.cancel(false);
+    return new WeakReference<>(request);
+  }
+}
