@@ -17,9 +17,11 @@ class DiskMonitorTest {
           () -> nanos,
           this::inspect);
   private boolean isLogThreadFree = true;
+  private int requests;
   private int inspections;
 
   private void inspect() {
+    requests++;
     if (isLogThreadFree) {
       inspections++;
       disk.endWrite();
@@ -36,6 +38,7 @@ class DiskMonitorTest {
 
   @Test
   void slowWriteIsAProblemForTenElectionTimeouts() {
+    pass(40); // the first inspection
     disk.beginWrite();
     pass(480);
     assertThat(disk.problem()).isEmpty();
@@ -64,6 +67,7 @@ class DiskMonitorTest {
 
   @Test
   void pauseOfProcessDoesNotLookLikeSlowDisk() {
+    pass(40);
     disk.beginWrite();
     pass(100);
     nanos += 5_000_000_000L;
@@ -83,6 +87,19 @@ class DiskMonitorTest {
     assertThat(disk.problem()).isEmpty();
   }
 
+  /** The log thread of a busy node is always in a write. */
+  @Test
+  void inspectsTheStorageBetweenWritesButNotDuringOneThatHangs() {
+    isLogThreadFree = false;
+    for (int i = 0; i < 60; i++) {
+      disk.beginWrite();
+      pass(200);
+    }
+    assertThat(requests).isEqualTo(3);
+    pass(60_000);
+    assertThat(requests).isEqualTo(3);
+  }
+
   /** The groups of a host share the log thread. */
   @Test
   void writeOfAnotherGroupThatHangsIsAProblem() {
@@ -94,12 +111,13 @@ class DiskMonitorTest {
 
   @Test
   void continuesAfterTheClockHasGoneBack() {
+    pass(40);
     disk.beginWrite();
     pass(1_000);
     disk.endWrite();
     nanos -= 3_600_000_000_000L;
     pass(11_000);
     assertThat(disk.problem()).isEmpty();
-    assertThat(inspections).isEqualTo(3);
+    assertThat(inspections).isEqualTo(4);
   }
 }

@@ -163,9 +163,13 @@ public final class DiskMonitor {
       hasSlowSeries = false;
       slowAt = now;
     }
-    if (!isWriting && (hasFailed || Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos)) {
+    boolean isIdle = !isWriting;
+    boolean isDue = Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos;
+    if (isIdle ? isDue || hasFailed : isDue && !hangs()) {
       inspectedAt = now;
-      beginWrite(); // in a host, the log thread may hang in the write of another group
+      if (isIdle) {
+        beginWrite(); // in a host, the log thread may hang in the write of another group
+      }
       inspection.run();
     }
     long memory = (slowSyncs == SERIES ? MEMORY_OF_SERIES : MEMORY) * timeoutNanos;
