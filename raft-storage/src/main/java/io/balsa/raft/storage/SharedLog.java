@@ -57,6 +57,8 @@ final class SharedLog implements Closeable {
   /** The duration of a step of {@link #idle} that is a problem. */
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+  private static final long SPACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final DataDirectory directory;
   private final Environment environment;
   private final Owner owner;
@@ -94,6 +96,11 @@ final class SharedLog implements Closeable {
 
   /** The warning of the latest look at the free space, or an empty string. */
   private volatile String spaceWarning = "";
+
+  /** The free space that the groups learn, and the time of that look, or null. */
+  private volatile long freeBytes;
+
+  private volatile Long spaceCheckedAt;
 
   private volatile Throwable failure;
   private volatile boolean closed;
@@ -547,8 +554,7 @@ final class SharedLog implements Closeable {
    */
   StorageUsage usage(GroupLog group, long snapshot) throws IOException {
     exclusively("find the log", appender::checkExists);
-    checkSpace();
-    long free = disk.free();
+    long free = recentFreeSpace();
     return locked(
         () -> {
           int share = Math.max(MIN_RUNS, MAX_RUNS / Math.max(1, groups.all().size()));
@@ -556,6 +562,17 @@ final class SharedLog implements Closeable {
           return new StorageUsage(
               free, index.bytes(), appender.segments(), index.countAfter(snapshot) > share);
         });
+  }
+
+  /** All groups share one look a second, because a network file system responds slowly. */
+  private long recentFreeSpace() {
+    Long before = spaceCheckedAt;
+    if (before == null || Math.abs(environment.nanoTime() - before) >= SPACE_NANOS) {
+      checkSpace();
+      freeBytes = disk.free();
+      spaceCheckedAt = environment.nanoTime();
+    }
+    return freeBytes;
   }
 
   /** Closes the log. The stores of the groups are closed before, unless the log has failed. */

@@ -135,6 +135,10 @@ final class Acquisition {
   }
 
   private void awaitTurn(GrantSession session, long claim) {
+    if (result.isDone()) {
+      session.release(command.lock(), claim, Duration.ZERO);
+      return;
+    }
     guard.whenComplete(
         result,
         (grant, failure) -> {
@@ -142,9 +146,6 @@ final class Acquisition {
             session.release(command.lock(), claim, Duration.ZERO);
           }
         });
-    if (result.isDone()) {
-      return;
-    }
     CompletableFuture<Long> turn =
         sender.await(LockTable.topic(claim), new AwaitToken(command.lock(), claim));
     session

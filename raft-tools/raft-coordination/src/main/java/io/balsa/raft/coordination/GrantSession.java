@@ -134,7 +134,7 @@ final class GrantSession {
    * Completes a future that has its callbacks already. So they never run on the thread of the
    * caller, for which other requests may wait.
    *
-   * @param wanted if it is complete when the command has its turn, the command is dropped
+   * @param wanted if it is complete when a claim has its turn, the claim is dropped
    */
   void execute(
       CoordinationCommand command, DependentFuture<CoordinationResult> result, Future<?> wanted) {
@@ -149,6 +149,7 @@ final class GrantSession {
         () -> {
           if (wanted.isDone()) {
             commands.completed();
+            sender.claimWasAbandoned(queuedAt);
           } else {
             send(command, result, guard);
           }

@@ -25,9 +25,7 @@ final class RequestSender {
   /** The time in which the loss of another session is a repetition, in session timeouts. */
   private static final int LOSS_MEMORY = 6;
 
-  private static final long LATE_CLAIM_NANOS = Duration.ofMillis(500).toNanos();
-
-  /** The duration of a series of abandoned claims that is a problem, and the pause that ends it. */
+  /** The duration of a series of abandoned claims that is a problem, and its longest pause. */
   private static final long SERIES_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ClusterAccess access;
@@ -41,10 +39,10 @@ final class RequestSender {
   private volatile boolean isClosed;
   private volatile @Nullable Long lostAt;
 
-  /** The latest abandoned claim, and the start of its series. */
-  private volatile @Nullable Long abandonedAt;
+  /** The end of the series of abandoned claims unless another one follows, and its start. */
+  private @Nullable Long seriesEnd;
 
-  private volatile long abandonedSince;
+  private long seriesStart;
 
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
@@ -269,20 +267,22 @@ final class RequestSender {
 
   /** Such a claim keeps the lock from other processes until its response arrives. */
   void claimWasAbandoned(long claimedAt) {
-    long now = access.nanoTime();
-    if (now - claimedAt < LATE_CLAIM_NANOS) {
-      return;
-    }
-    Long before = abandonedAt;
-    abandonedAt = now;
-    if (before == null || now - before > SERIES_NANOS) {
-      abandonedSince = now;
-    } else if (now - abandonedSince > SERIES_NANOS) {
+    if (continuesSeries(claimedAt, access.nanoTime())) {
       failures.report(
-          "requests for locks get their results after their callers have given up, and keep the locks from other processes meanwhile",
-          "check the latency of commands",
+          "requests for locks get their results after their callers have given up, so they fail, and can keep the locks from other processes",
+          "raise their time limit. Check the latency of commands, the number of writes, and whether callbacks are slow",
           null);
     }
+  }
+
+  /** A series lasts while abandoned claims wait for a twentieth of the time or more. */
+  private synchronized boolean continuesSeries(long claimedAt, long now) {
+    long credit = seriesEnd == null ? -1 : seriesEnd - now;
+    if (credit < 0) {
+      seriesStart = now;
+    }
+    seriesEnd = now + Math.min(Math.max(credit, 0) + 20 * (now - claimedAt), SERIES_NANOS);
+    return now - seriesStart > SERIES_NANOS;
   }
 
   void sessionEnded() {

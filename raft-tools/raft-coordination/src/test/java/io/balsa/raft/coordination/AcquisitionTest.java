@@ -33,6 +33,19 @@ class AcquisitionTest {
     assertThat(second).isNotDone();
   }
 
+  /** For example, the caller needs one of two locks. */
+  @Test
+  void callerLeavesTheQueueWithTheGrantOfAnotherLock() {
+    Grant holder = lock.acquireAsync().join();
+    Grant other = new LocalCoordination().connect().lock("b").acquireAsync().join();
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    lock.acquireAsync().complete(other);
+    response.complete(null);
+    holder.close();
+    assertThat(lock.tryAcquireAsync().join()).isNotNull();
+  }
+
   private WeakReference<?> abandon() {
     CompletableFuture<Grant> request = lock.acquireAsync();
     request.cancel(false);

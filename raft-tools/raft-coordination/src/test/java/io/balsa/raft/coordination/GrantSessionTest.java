@@ -88,6 +88,22 @@ class GrantSessionTest {
     assertThat(grants.isIdle()).isTrue();
   }
 
+  /** The callers never get the lock, although it is free. */
+  @Test
+  void reportsCommandsThatAreDroppedAgainAndAgain() {
+    GrantSession grants = withWaitingWrites();
+    IntStream.range(0, 2).forEach(this::complete);
+    Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
+    for (int i = 2; i < 8; i++) {
+      CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+      grants.execute(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), left);
+      grants.execute(new Write("map", List.of(change)));
+      now += Duration.ofSeconds(3).toNanos();
+      complete(i);
+    }
+    assertThat(reports).last().asString().contains("have given up");
+  }
+
   /** The queue has no timeout, and the node does not see its commands. */
   @Test
   void reportsACommandThatHasWaitedLong() {

@@ -69,16 +69,18 @@ class GrantTest {
 
   /** Each such claim keeps the lock from other processes until its response arrives. */
   @ParameterizedTest
-  @CsvSource({"2, false", "5, true"})
-  void responsesThatKeepArrivingAfterTheirCallersHaveLeftAreAProblem(int count, boolean isProblem) {
+  @CsvSource({"2, 3000, 0, false", "5, 3000, 0, true", "60, 130, 70, true", "60, 5, 1000, false"})
+  void responsesThatKeepArrivingAfterTheirCallersHaveLeftAreAProblem(
+      int count, long latencyMillis, long pauseMillis, boolean isProblem) {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
     ClusterLock lock = new Coordination(access, MINUTE).lock("a");
     for (int i = 0; i < count; i++) {
       CompletableFuture<Void> response = new CompletableFuture<>();
       access.response = response;
       lock.acquireAsync().cancel(false);
-      access.now += TimeUnit.SECONDS.toNanos(3);
+      access.now += TimeUnit.MILLISECONDS.toNanos(latencyMillis);
       response.complete(null);
+      access.now += TimeUnit.MILLISECONDS.toNanos(pauseMillis);
     }
     assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
   }
