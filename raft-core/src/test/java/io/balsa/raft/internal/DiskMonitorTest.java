@@ -53,8 +53,12 @@ class DiskMonitorTest {
 
   @Test
   void seriesOfSlowSyncsLastsUntilAFastOneAndHidesNoOtherProblem() {
+    pass(40);
     for (int i = 0; i < 10; i++) {
-      disk.synced(300_000_000);
+      disk.beginWrite();
+      pass(320);
+      disk.synced(320_000_000);
+      disk.endWrite();
     }
     pass(20_000);
     disk.setReadFailure("a read has failed");
@@ -73,6 +77,19 @@ class DiskMonitorTest {
     nanos += 5_000_000_000L;
     disk.tick(1, false);
     disk.endWrite();
+    pass(100);
+    assertThat(disk.problem()).isEmpty();
+  }
+
+  @Test
+  void seriesOfPausesDoesNotLookLikeSlowDisk() {
+    for (int i = 0; i < 20; i++) {
+      disk.beginWrite();
+      nanos += 300_000_000;
+      disk.tick(7, false);
+      disk.synced(300_000_000);
+      disk.endWrite();
+    }
     pass(100);
     assertThat(disk.problem()).isEmpty();
   }

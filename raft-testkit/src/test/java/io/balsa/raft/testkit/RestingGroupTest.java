@@ -226,7 +226,11 @@ class RestingGroupTest {
   /** No single sync is slow enough to be a problem. */
   @Test
   void namesADiskWhoseSyncsStaySlow() {
-    disk.beforeForce(() -> turns.pause(Duration.ofMillis(300)));
+    disk.beforeForce(
+        () -> {
+          long end = turns.nanoTime() + Duration.ofMillis(300).toNanos();
+          turns.runUntil(() -> turns.nanoTime() >= end);
+        });
     Runnable write = () -> turns.runUntil(node.propose(new byte[0])::isDone);
     Collections.nCopies(5, write).forEach(Runnable::run);
     assertThat(node.status().health().problem()).isEmpty();

@@ -109,7 +109,8 @@ public final class DiskMonitor {
 
   /** Records the duration of a write with its sync. */
   public void synced(long nanos) {
-    slowSyncs = nanos > slowNanos / 2 ? Math.min(slowSyncs + 1, SERIES) : 0;
+    boolean isPause = observedNanos < slowNanos / 4; // the event loop had few ticks meanwhile
+    slowSyncs = nanos > slowNanos / 2 && !isPause ? Math.min(slowSyncs + 1, SERIES) : 0;
     if (slowSyncs == SERIES) {
       hasSlowSeries = true;
     }
