@@ -93,9 +93,11 @@ class CoordinationTest {
 
   /** Reads the state until a lock has the expected number of claims. */
   void awaitClaims(String lock, int count) throws Exception {
-    while (nodes.get(0).read(state -> countClaims(state, lock)).get() != count) {
-      Thread.onSpinWait();
-    }
+    CompletableFuture<Integer> claims;
+    do {
+      claims = nodes.get(0).read(state -> countClaims(state, lock));
+      DependentFuture.prioritize(claims); // a test may discard all callbacks
+    } while (claims.get() != count);
   }
 
   private static int countClaims(CoordinationState state, String lock) {
