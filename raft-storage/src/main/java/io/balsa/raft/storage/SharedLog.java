@@ -553,26 +553,26 @@ final class SharedLog implements Closeable {
    * @param snapshot the index of the latest snapshot of the group
    */
   StorageUsage usage(GroupLog group, long snapshot) throws IOException {
-    exclusively("find the log", appender::checkExists);
-    long free = recentFreeSpace();
+    checkUsable();
+    inspectDiskIfDue();
     return locked(
         () -> {
           int share = Math.max(MIN_RUNS, MAX_RUNS / Math.max(1, groups.all().size()));
           GroupIndex index = group.index();
           return new StorageUsage(
-              free, index.bytes(), appender.segments(), index.countAfter(snapshot) > share);
+              freeBytes, index.bytes(), appender.segments(), index.countAfter(snapshot) > share);
         });
   }
 
   /** All groups share one look a second, because a network file system responds slowly. */
-  private long recentFreeSpace() {
+  private void inspectDiskIfDue() throws IOException {
     Long before = spaceCheckedAt;
     if (before == null || Math.abs(environment.nanoTime() - before) >= SPACE_NANOS) {
+      exclusively("find the log", appender::checkExists);
       checkSpace();
       freeBytes = disk.free();
       spaceCheckedAt = environment.nanoTime();
     }
-    return freeBytes;
   }
 
   /** Closes the log. The stores of the groups are closed before, unless the log has failed. */

@@ -12,10 +12,14 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.testkit.ForwardingEnvironment;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -243,6 +247,33 @@ class SharedLogTest {
       disk.failForce(1);
       assertThatThrownBy(failing::sync).isInstanceOf(StorageException.class);
       assertThatThrownBy(idle::usage).isInstanceOf(StorageException.class);
+    }
+  }
+
+  /** On a network file system, a look of each group would leave no time for writes. */
+  @Test
+  void groupsShareOneLookAtTheDisk() throws IOException {
+    long[] now = {0};
+    Environment environment =
+        new ForwardingEnvironment(TestStorage.quiet(Environment.system(), 2000, background)) {
+          @Override
+          public long nanoTime() {
+            return now[0];
+          }
+        };
+    Path directory = disk.root().resolve("h1");
+    try (HostStorage host = FileHostStorage.open(directory, environment)) {
+      LogStore first = open(host, "first");
+      LogStore second = open(host, "second");
+      long free = first.usage().freeBytes();
+      for (String file : disk.files()) {
+        if (file.endsWith(WalFormat.fileName(1))) {
+          Files.delete(disk.root().resolve(file));
+        }
+      }
+      assertThat(second.usage().freeBytes()).isEqualTo(free);
+      now[0] += Duration.ofSeconds(1).toNanos();
+      assertThatThrownBy(second::usage).hasMessageContaining("find the log");
     }
   }
 
