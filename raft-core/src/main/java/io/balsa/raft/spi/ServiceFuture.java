@@ -74,6 +74,11 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   /** The task that completes this future, once it may wait behind other callbacks. */
   private volatile Runnable queued;
 
+  /** Whether the outcome is a result. Written before {@link #queued}. */
+  private boolean hasResult;
+
+  private volatile Runnable onWaitingResult;
+
   /**
    * Creates a future.
    *
@@ -115,8 +120,32 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     }
   }
 
+  /**
+   * Runs a short task of the library if a result begins to wait behind other callbacks, or waits
+   * already. The task precedes these callbacks, and can run more than once. Thread-safe, and does
+   * not block.
+   *
+   * @param task the task, which replaces an earlier one
+   */
+  public final void onWaitingResult(Runnable task) {
+    onWaitingResult = task;
+    announceResult();
+  }
+
+  private void announceResult() {
+    Runnable task = onWaitingResult;
+    if (task != null
+        && queued != null
+        && hasResult
+        && !isUrgent
+        && callbacks instanceof Callbacks urgent) {
+      urgent.executeFirst(task);
+    }
+  }
+
   private void enqueue(Runnable completion) {
-    queued = completion; // first, so that either this thread or prioritize() sees both fields
+    queued = completion; // first, so that either this thread or another one sees both fields
+    announceResult();
     if (isUrgent && callbacks instanceof Callbacks urgent) {
       urgent.executeFirst(completion);
     } else {
@@ -134,6 +163,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
 
   /** Waits while memory is exhausted, because nothing else would complete the future. */
   private void finish(T value, Throwable failure) {
+    hasResult = failure == null;
     onOutcome(failure == null);
     while (true) {
       try {

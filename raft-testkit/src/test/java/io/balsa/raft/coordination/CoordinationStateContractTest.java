@@ -25,7 +25,10 @@ class CoordinationStateContractTest extends StateMachineContract<CoordinationSta
     return switch (random.nextInt(8)) {
       case 0, 1, 2 ->
           new CoordinationCommand.Acquire(name, random.nextInt(1, 4), random.nextBoolean());
-      case 3 -> new CoordinationCommand.Release(name, number, random.nextInt(3));
+      case 3 ->
+          random.nextBoolean()
+              ? new CoordinationCommand.Release(name, number, random.nextInt(3))
+              : new CoordinationCommand.Withdraw(name, number);
       case 4, 5 -> write(name, new Change(key, "v" + number, -1, lifetime(random)));
       case 6 -> write(name, new Change(key, null, number, Lifetime.UNLIMITED));
       default ->

@@ -35,6 +35,7 @@ public final class LockWorkload
 
   enum Action {
     ACQUIRE,
+    ACQUIRE_IN_TIME,
     TRY,
     CANCEL,
     RELEASE,
@@ -54,6 +55,7 @@ public final class LockWorkload
     private final Coordination coordination;
     private final Map<Integer, CompletableFuture<Grant>> requests = new HashMap<>();
     private final Map<Integer, Grant> grants = new HashMap<>();
+    private final List<CompletableFuture<Grant>> limited = new ArrayList<>();
     private boolean hasEnded;
 
     Process(RaftNode<CoordinationState> node) {
@@ -72,6 +74,10 @@ public final class LockWorkload
     void execute(Request request) {
       switch (request.action) {
         case ACQUIRE -> request(request.lock, lock(request.lock).acquireAsync());
+        case ACQUIRE_IN_TIME -> {
+          limited.add(lock(request.lock).request(Duration.ofMinutes(1)));
+          request(request.lock, limited.get(limited.size() - 1));
+        }
         case TRY -> request(request.lock, lock(request.lock).tryAcquireAsync());
         case CANCEL -> {
           CompletableFuture<Grant> waiting = requests.remove(request.lock);
@@ -134,6 +140,7 @@ public final class LockWorkload
     /** Waits for the pending requests, and releases their grants, too. */
     void end() {
       hasEnded = true;
+      limited.forEach(request -> request.cancel(false));
       grants.values().forEach(Grant::close);
     }
   }

@@ -18,6 +18,7 @@ final class SimulatedAccess implements ClusterAccess {
   private final RaftNode<?> node;
   private final NodeAccess access;
   private final Queue<Runnable> delayed = new ArrayDeque<>();
+  private long nanos;
 
   SimulatedAccess(RaftNode<CoordinationState> node) {
     this.node = node;
@@ -54,6 +55,12 @@ final class SimulatedAccess implements ClusterAccess {
   @Override
   public boolean isUpToDate() {
     return access.isUpToDate();
+  }
+
+  /** Advances with each call, so that no result depends on the real clock. */
+  @Override
+  public long nanoTime() {
+    return nanos++;
   }
 
   @Override

@@ -4,10 +4,14 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
+import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitToken;
 import io.balsa.raft.coordination.CoordinationQuery.HasFreePermit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +22,14 @@ final class Acquisition {
   /** Stands for the token of a claim that has left the queue until this process is up to date. */
   private static final long WITHDRAWN = -1;
 
+  private static final long LONGEST_MARGIN = Duration.ofSeconds(1).toNanos();
+
   private final RequestSender sender;
   private final Acquire command;
+  private final long startedAt;
+
+  /** The nanoseconds after which the caller gives up, or {@link Long#MAX_VALUE}. */
+  private final long limit;
 
   /** The result, which the caller can cancel. */
   private final DependentFuture<Grant> result = new DependentFuture<>();
@@ -29,14 +39,23 @@ final class Acquisition {
   /** The session of the latest claim. */
   private volatile @Nullable GrantSession claimedIn;
 
-  private Acquisition(RequestSender sender, Acquire command) {
+  /** Whether the time limit is so near that no further claim follows. */
+  private volatile boolean isLeaving;
+
+  private Acquisition(RequestSender sender, Acquire command, Duration limit) {
     this.sender = sender;
     this.command = command;
+    this.limit = TimeUnit.NANOSECONDS.convert(limit);
+    startedAt = sender.access().nanoTime();
   }
 
-  /** Returns the grant, or null if the lock is taken and the command does not wait. */
-  static CompletableFuture<Grant> start(RequestSender sender, Acquire command) {
-    Acquisition acquisition = new Acquisition(sender, command);
+  /**
+   * Returns the grant, or null if the lock is taken and the command does not wait.
+   *
+   * @param limit the time after which the caller will cancel the future
+   */
+  static CompletableFuture<Grant> start(RequestSender sender, Acquire command, Duration limit) {
+    Acquisition acquisition = new Acquisition(sender, command, limit);
     acquisition.guard.run(acquisition::start);
     return acquisition.result;
   }
@@ -90,7 +109,7 @@ final class Acquisition {
   }
 
   private void openSession() {
-    if (!result.isDone()) {
+    if (!result.isDone() && !isLeaving) {
       CompletableFuture<GrantSession> opened = result.dependOn(sender.session());
       guard.then(opened, this::claim);
       cancelAtEnd(opened);
@@ -114,12 +133,12 @@ final class Acquisition {
           long claim = response.value();
           switch (response.status()) {
             case DONE -> grant(session, claim, claim);
-            case WAITING -> awaitTurn(session, claim);
+            case WAITING -> awaitTurn(session, claim, sender.access().nanoTime() - claimedAt);
             case CONFLICT -> result.complete(null);
             case FULL -> result.completeExceptionally(response.limitException());
           }
         });
-    session.execute(command, executed, result);
+    session.claim(command, executed, result);
   }
 
   /** After the end of a session, all its claims end. */
@@ -134,15 +153,17 @@ final class Acquisition {
     }
   }
 
-  private void awaitTurn(GrantSession session, long claim) {
+  /** Waits for the lock. The latency is that of the claim, in nanoseconds. */
+  private void awaitTurn(GrantSession session, long claim, long latency) {
     if (result.isDone()) {
       session.release(command.lock(), claim, Duration.ZERO);
       return;
     }
+    AtomicBoolean hasEnded = new AtomicBoolean();
     guard.whenComplete(
         result,
         (grant, failure) -> {
-          if (grant == null) { // the caller has given up
+          if (grant == null && !hasEnded.get()) { // the caller has given up
             session.release(command.lock(), claim, Duration.ZERO);
           }
         });
@@ -166,11 +187,37 @@ final class Acquisition {
           } else if (token == WITHDRAWN) {
             awaitNode();
           } else if (token == LockTable.ENDED) {
+            hasEnded.set(true);
             openSession();
           } else {
+            if (result.isDone()) { // the claim keeps the lock until its release
+              sender.claimWasAbandoned(sender.access().nanoTime() - latency);
+            }
             grant(session, claim, token);
           }
         });
+    leaveBeforeLimit(session, claim, latency, turn);
+  }
+
+  /**
+   * Withdraws the claim while its caller can still take the lock. Otherwise, in a long queue, each
+   * claim would get the lock between its time limit and its release, and no caller would get it.
+   */
+  private void leaveBeforeLimit(
+      GrantSession session, long claim, long latency, CompletableFuture<?> turn) {
+    long margin = Math.min(4 * latency, Math.min(limit / 4, LONGEST_MARGIN));
+    if (limit == Long.MAX_VALUE || margin <= 0) {
+      return;
+    }
+    Runnable withdraw =
+        () -> {
+          isLeaving = true;
+          DependentFuture.prioritize(session.execute(new Withdraw(command.lock(), claim)));
+        };
+    long left = limit - (sender.access().nanoTime() - startedAt);
+    Future<?> timer =
+        sender.access().schedule(Duration.ofNanos(left - margin), () -> guard.run(withdraw));
+    guard.whenComplete(turn, (token, failure) -> timer.cancel(false));
   }
 
   private void awaitNode() {

@@ -51,6 +51,10 @@ public final class ClusterLock {
    * Waits up to a time limit for the lock. To get the lock only if it is free, use {@link
    * #tryAcquire()}.
    *
+   * <p>The caller leaves the queue shortly before the limit, so that the lock does not pass to a
+   * caller that has given up. This takes four times the latency of a command from the limit, but at
+   * most a quarter of it, and at most a second.
+   *
    * @param limit the time limit
    * @return the grant; or null if another caller had the lock, or if the cluster did not respond
    *     within the limit
@@ -58,7 +62,12 @@ public final class ClusterLock {
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire(Duration limit) throws InterruptedException {
-    return await(acquireAsync(), limit);
+    return await(request(limit), limit);
+  }
+
+  /** Requests the lock for a caller that cancels the future after a time limit. */
+  CompletableFuture<Grant> request(Duration limit) {
+    return Acquisition.start(sender, command, limit);
   }
 
   /**
@@ -143,7 +152,7 @@ public final class ClusterLock {
    *     closed
    */
   public CompletableFuture<Grant> acquireAsync() {
-    return Acquisition.start(sender, command);
+    return request(UNLIMITED);
   }
 
   /**
@@ -152,7 +161,8 @@ public final class ClusterLock {
    * @return the grant, or null if another caller has the lock; see {@link #acquireAsync}
    */
   public CompletableFuture<@Nullable Grant> tryAcquireAsync() {
-    return Acquisition.start(sender, new Acquire(command.lock(), command.permits(), false));
+    return Acquisition.start(
+        sender, new Acquire(command.lock(), command.permits(), false), UNLIMITED);
   }
 
   /**

@@ -1,8 +1,5 @@
 package io.balsa.raft.coordination;
 
-import java.util.ArrayDeque;
-import java.util.LinkedList;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,18 +13,45 @@ final class CommandQueue {
    */
   static final int LIMIT = 128;
 
-  /** An {@link ArrayDeque} loses its content if it has no memory to grow. */
-  private final Queue<Runnable> waiting = new LinkedList<>();
+  /**
+   * A task that sends a command, and its place in a ring. The collections of the JDK either remove
+   * elements slowly, or break if the stack overflows in them.
+   */
+  static final class Place {
+    private final Runnable command;
+    private Place previous = this;
+    private Place next = this;
+
+    Place(Runnable command) {
+      this.command = command;
+    }
+  }
+
+  /** Precedes the first waiting task, and follows the last one. */
+  private final Place ring = new Place(() -> {});
 
   private int inFlight;
   private @Nullable Thread sending;
 
   /** Runs a task that sends a command, now or later. Call {@link #completed} after its result. */
-  void add(Runnable command) {
+  void add(Place place) {
     synchronized (this) {
-      waiting.add(command);
+      place.previous = ring.previous;
+      place.next = ring;
+      ring.previous.next = place;
+      ring.previous = place;
     }
     send();
+  }
+
+  /** Removes a task, and returns false if it has begun. */
+  synchronized boolean remove(Place place) {
+    boolean waits = place.next != place;
+    place.previous.next = place.next;
+    place.next.previous = place.previous;
+    place.previous = place;
+    place.next = place;
+    return waits;
   }
 
   void completed() {
@@ -39,7 +63,7 @@ final class CommandQueue {
 
   /** Returns whether all commands have a result. */
   synchronized boolean isIdle() {
-    return inFlight == 0 && waiting.isEmpty();
+    return inFlight == 0 && ring.next == ring;
   }
 
   /** Returns whether all further commands wait for the current thread. */
@@ -63,12 +87,14 @@ final class CommandQueue {
   }
 
   private synchronized @Nullable Runnable next() {
-    if (sending != null || inFlight >= LIMIT || waiting.isEmpty()) {
+    if (sending != null || inFlight >= LIMIT || ring.next == ring) {
       return null;
     }
-    Runnable next = waiting.remove(); // first, because the call can overflow the stack
-    sending = Thread.currentThread();
+    Place first = ring.next;
+    Thread self = Thread.currentThread();
+    remove(first); // the last call, because each call can overflow the stack
+    sending = self;
     inFlight++;
-    return next;
+    return first.command;
   }
 }

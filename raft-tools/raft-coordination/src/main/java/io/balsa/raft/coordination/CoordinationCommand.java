@@ -72,6 +72,13 @@ sealed interface CoordinationCommand {
     }
   }
 
+  /** Ends a claim if it still waits. A claim that has got the lock keeps it. */
+  record Withdraw(String lock, long claim) implements CoordinationCommand {
+    public Withdraw {
+      checkLock(lock);
+    }
+  }
+
   /**
    * Changes an entry of a map.
    *
@@ -177,6 +184,10 @@ sealed interface CoordinationCommand {
       out.writeByte(4);
       out.writeUTF(add.counter);
       out.writeLong(add.delta);
+    } else if (command instanceof Withdraw withdraw) {
+      out.writeByte(6);
+      out.writeUTF(withdraw.lock);
+      out.writeLong(withdraw.claim);
     } else {
       out.writeByte(5);
     }
@@ -196,6 +207,7 @@ sealed interface CoordinationCommand {
           case 3 -> new Write(in.readUTF(), readChanges(in));
           case 4 -> new Add(in.readUTF(), in.readLong());
           case 5 -> new Expire();
+          case 6 -> new Withdraw(in.readUTF(), in.readLong());
           default -> throw new UnknownCommandException("type " + type);
         };
     if (in.available() > 0) {

@@ -6,6 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Add;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import java.io.BufferedInputStream;
@@ -172,6 +173,8 @@ public final class CoordinationState implements StateMachine {
       return locks.acquire(context, acquire);
     } else if (command instanceof Release release) {
       locks.release(context, release);
+    } else if (command instanceof Withdraw withdraw) {
+      locks.withdraw(context, withdraw);
     } else if (command instanceof Write write) {
       return maps.write(context, write);
     } else if (command instanceof Add add) {

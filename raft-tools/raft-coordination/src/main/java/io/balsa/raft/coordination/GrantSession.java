@@ -2,13 +2,15 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
+import io.balsa.raft.coordination.CommandQueue.Place;
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +38,9 @@ final class GrantSession {
   private final CallbackGuard closing = new CallbackGuard(error -> close());
 
   private boolean hasEnded;
+
+  /** The nanoseconds for which the latest command has waited in the queue. */
+  private volatile long latestWait;
 
   GrantSession(RequestSender sender, Session session, Duration timeout) {
     this.sender = sender;
@@ -109,7 +114,7 @@ final class GrantSession {
   void release(String lock, long claim, Duration delay) {
     try {
       CoordinationCommand release = new CoordinationCommand.Release(lock, claim, delay.toMillis());
-      DependentFuture.prioritize(execute(release)); // frees its place in the queue
+      DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
     } catch (Error e) {
       closing.fail(e);
     }
@@ -126,18 +131,33 @@ final class GrantSession {
   /** Executes a command exactly once. The future fails only if the session has ended. */
   CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
     DependentFuture<CoordinationResult> result = new DependentFuture<>();
-    execute(command, result, result);
+    execute(command, result);
     return result;
+  }
+
+  /** Executes a claim, unless the future of its caller completes before the claim has its turn. */
+  void claim(
+      CoordinationCommand claim,
+      DependentFuture<CoordinationResult> result,
+      CompletableFuture<?> caller) {
+    long queuedAt = access().nanoTime();
+    Place place = execute(claim, result);
+    closing.whenComplete(
+        caller,
+        (grant, failure) -> {
+          if (commands.remove(place)) {
+            sender.claimWasAbandoned(queuedAt - latestWait); // it would have waited for that long
+          }
+        });
   }
 
   /**
    * Completes a future that has its callbacks already. So they never run on the thread of the
    * caller, for which other requests may wait.
    *
-   * @param wanted if it is complete when a claim has its turn, the claim is dropped
+   * @return the place of the command in the queue
    */
-  void execute(
-      CoordinationCommand command, DependentFuture<CoordinationResult> result, Future<?> wanted) {
+  Place execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
     CallbackGuard guard =
         new CallbackGuard(
             error -> {
@@ -147,32 +167,35 @@ final class GrantSession {
     long queuedAt = access().nanoTime();
     Runnable send =
         () -> {
-          if (wanted.isDone()) {
-            commands.completed();
-            sender.claimWasAbandoned(queuedAt);
-          } else {
-            send(command, result, guard);
-          }
+          latestWait = access().nanoTime() - queuedAt;
+          send(command, result, guard);
           sender.waitedSince(queuedAt);
         };
-    Runnable guarded = () -> guard.run(send);
-    guard.run(() -> commands.add(guarded)); // an error can lose the command of any caller
+    Place place = new Place(() -> guard.run(send));
+    guard.run(() -> commands.add(place)); // an error can lose the command of any caller
+    return place;
   }
 
   private void send(
       CoordinationCommand command,
       DependentFuture<CoordinationResult> result,
       CallbackGuard guard) {
+    AtomicBoolean hasPlace = new AtomicBoolean(true);
+    Runnable freePlace =
+        () -> {
+          if (hasPlace.getAndSet(false)) {
+            commands.completed();
+          }
+        };
     guard.whenComplete(
         result.dependOn(
             sender.retry(
-                () -> command.send(bytes -> session.propose(bytes, timeout)),
-                RequestSender::isRefused)),
+                () -> command.send(bytes -> propose(bytes, freePlace)), RequestSender::isRefused)),
         (response, failure) -> {
           if (failure instanceof RaftException || failure instanceof Error) {
             close();
           }
-          commands.completed();
+          freePlace.run();
           Runnable finish =
               failure == null
                   ? () -> result.complete(response)
@@ -183,5 +206,14 @@ final class GrantSession {
             finish.run();
           }
         });
+  }
+
+  /** A result that waits behind slow callbacks must not delay the next command. */
+  private CompletableFuture<byte[]> propose(byte[] command, Runnable freePlace) {
+    CompletableFuture<byte[]> response = session.propose(command, timeout);
+    if (response instanceof ServiceFuture<?> future) {
+      future.onWaitingResult(() -> closing.run(freePlace));
+    }
+    return response;
   }
 }

@@ -4,6 +4,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.coordination.ClaimQueue.Holder;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.io.DataInputStream;
@@ -79,6 +80,13 @@ final class LockTable {
       queue = queue.withHolder(claim, new Holder(0, holder.token(), expiry));
     }
     update(context, lock, queue);
+  }
+
+  /** Ends a claim if it still waits. */
+  void withdraw(CommandContext context, Withdraw command) {
+    if (find(command.lock()).waiting().get(command.claim()) != null) {
+      release(context, new Release(command.lock(), command.claim(), 0));
+    }
   }
 
   /** Ends all claims of the sessions before it grants locks, so that none of them gets a lock. */

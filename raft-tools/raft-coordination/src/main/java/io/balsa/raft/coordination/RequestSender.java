@@ -224,7 +224,7 @@ final class RequestSender {
           }
         });
     processEntries.writing(open, written);
-    open.execute(write, executed, executed);
+    open.execute(write, executed);
   }
 
   private CoordinationResult record(Write write, CoordinationResult result) {
@@ -270,7 +270,7 @@ final class RequestSender {
     if (continuesSeries(claimedAt, access.nanoTime())) {
       failures.report(
           "requests for locks get their results after their callers have given up, so they fail, and can keep the locks from other processes",
-          "raise their time limit. Check the latency of commands, the number of writes, and whether callbacks are slow",
+          "raise their time limit, or let fewer of them compete. Check the latency of commands, the number of writes, and whether callbacks are slow",
           null);
     }
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AcquisitionTest {
-  private final FaultyAccess access =
-      new FaultyAccess(new LocalCoordination().connect().sender().access());
+  private final LocalCoordination cluster = new LocalCoordination();
+  private final FaultyAccess access = new FaultyAccess(cluster.connect().sender().access());
   private final ClusterLock lock = new Coordination(access, Duration.ofSeconds(10)).lock("a");
 
   /** A service can try its locks for as long as an outage lasts. */
@@ -44,6 +44,50 @@ class AcquisitionTest {
     response.complete(null);
     holder.close();
     assertThat(lock.tryAcquireAsync().join()).isNotNull();
+  }
+
+  /** Otherwise, in a long queue, the lock would pass only to callers that have given up. */
+  @Test
+  void callerLeavesTheQueueBeforeItsLimit() {
+    Grant holder = lock.acquireAsync().join();
+    access.duringCommand = () -> access.now++;
+    CompletableFuture<Grant> late = lock.request(Duration.ofSeconds(1));
+    CompletableFuture<Grant> next = lock.acquireAsync();
+    access.passTime();
+    holder.close();
+    assertThat(next).isCompleted();
+    next.join().close();
+    assertThat(late).isNotDone();
+
+    long commands = access.now;
+    late.cancel(false);
+    assertThat(access.now).as("a second command for the same claim").isEqualTo(commands);
+  }
+
+  @Test
+  void callerThatGetsTheLockWhileItLeavesKeepsIt() {
+    ClusterLock other = cluster.connect().lock("a");
+    Grant holder = other.acquireAsync().join();
+    access.duringCommand = () -> access.now++;
+    CompletableFuture<Grant> late = lock.request(Duration.ofSeconds(1));
+    access.duringCommand = holder::close;
+    access.passTime();
+    assertThat(late).isCompleted();
+    assertThat(other.tryAcquireAsync().join()).isNull();
+  }
+
+  /** The library does not know the limit of a future, so it can only report this. */
+  @Test
+  void reportsALockThatPassesToCallersThatHaveGivenUp() {
+    ClusterLock other = cluster.connect().lock("a");
+    for (int i = 0; i < 15; i++) {
+      Grant holder = other.acquireAsync().join();
+      access.duringCommand = () -> access.now += Duration.ofSeconds(1).toNanos();
+      CompletableFuture<Grant> late = lock.acquireAsync();
+      access.duringCommand = holder::close;
+      late.cancel(false);
+    }
+    assertThat(access.reports).last().asString().contains("have given up");
   }
 
   private WeakReference<?> abandon() {

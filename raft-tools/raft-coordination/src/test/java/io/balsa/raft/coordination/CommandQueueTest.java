@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.coordination.CommandQueue.Place;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,7 +19,7 @@ class CommandQueueTest {
   void sendsFurtherCommandsInTheirOrderAfterResults() {
     for (int i = 0; i < 2 * CommandQueue.LIMIT; i++) {
       int number = i;
-      queue.add(() -> sent.add(number));
+      add(() -> sent.add(number));
     }
     assertThat(sent).hasSize(CommandQueue.LIMIT);
     queue.completed();
@@ -26,16 +27,34 @@ class CommandQueueTest {
     assertThat(sent).isEqualTo(IntStream.range(0, CommandQueue.LIMIT + 2).boxed().toList());
   }
 
+  private Place add(Runnable command) {
+    Place place = new Place(command);
+    queue.add(place);
+    return place;
+  }
+
+  @Test
+  void removesOnlyCommandsThatWait() {
+    List<Place> places =
+        IntStream.range(-CommandQueue.LIMIT, 3).mapToObj(i -> add(() -> sent.add(i))).toList();
+    sent.clear();
+    assertThat(queue.remove(places.get(0))).isFalse();
+    assertThat(queue.remove(places.get(CommandQueue.LIMIT + 1))).isTrue();
+    assertThat(queue.remove(places.get(CommandQueue.LIMIT + 1))).isFalse();
+    places.forEach(place -> queue.completed());
+    assertThat(sent).containsExactly(0, 2);
+  }
+
   @Test
   void sendsFurtherCommandsAfterAnError() {
     assertThatThrownBy(
             () ->
-                queue.add(
+                add(
                     () -> {
                       throw new OutOfMemoryError("on purpose");
                     }))
         .hasMessage("on purpose");
-    queue.add(() -> sent.add(1));
+    add(() -> sent.add(1));
     assertThat(sent).containsExactly(1);
   }
 
@@ -47,7 +66,7 @@ class CommandQueueTest {
       addAtEndOfStack(nothing);
     }
     IntStream.range(0, MANY).forEach(i -> queue.completed());
-    queue.add(() -> sent.add(1));
+    add(() -> sent.add(1));
     assertThat(sent).containsExactly(1);
   }
 
@@ -55,16 +74,16 @@ class CommandQueueTest {
     try {
       addAtEndOfStack(command);
     } catch (StackOverflowError e) {
-      queue.add(command);
+      add(command);
     }
   }
 
   /** After the end of a session, all commands fail at once. */
   @Test
   void commandsThatCompleteAtOnceNeedNoStack() {
-    IntStream.range(0, CommandQueue.LIMIT).forEach(i -> queue.add(() -> {}));
+    IntStream.range(0, CommandQueue.LIMIT).forEach(i -> add(() -> {}));
     for (int i = 0; i < MANY; i++) {
-      queue.add(
+      add(
           () -> {
             sent.add(0);
             queue.completed();

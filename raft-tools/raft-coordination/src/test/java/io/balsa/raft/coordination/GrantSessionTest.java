@@ -2,9 +2,11 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
+import io.balsa.raft.spi.ServiceFuture;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -20,7 +22,20 @@ import org.junit.jupiter.api.Test;
 class GrantSessionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final List<CompletableFuture<byte[]>> sent = new ArrayList<>();
+  private final List<ServiceFuture<byte[]>> sent = new ArrayList<>();
+
+  /** Never runs a callback that waits. */
+  private final ServiceFuture.Callbacks slowCallbacks =
+      new ServiceFuture.Callbacks() {
+        @Override
+        public void execute(Runnable task) {}
+
+        @Override
+        public void executeFirst(Runnable task) {
+          task.run();
+        }
+      };
+
   private final List<String> reports = new ArrayList<>();
   private long now;
 
@@ -52,7 +67,7 @@ class GrantSessionTest {
     Session session =
         sessionOf(
             (proxy, method, arguments) -> {
-              CompletableFuture<byte[]> result = new CompletableFuture<>();
+              ServiceFuture<byte[]> result = new ServiceFuture<>(slowCallbacks);
               return method.getName().equals("propose") && sent.add(result) ? result : null;
             });
     GrantSession grants = new GrantSession(new RequestSender(cluster, TIMEOUT), session, TIMEOUT);
@@ -78,10 +93,21 @@ class GrantSessionTest {
   }
 
   @Test
+  void resultThatWaitsBehindCallbacksFreesItsPlaceOnce() {
+    withWaitingWrites();
+    sent.get(0).fail(new NotExecutedException("the command is sent again"));
+    assertThat(sent).hasSize(CommandQueue.LIMIT);
+    sent.get(1).succeed(CoordinationResult.done(1).encode());
+    assertThat(sent).hasSize(CommandQueue.LIMIT + 1);
+    complete(1);
+    assertThat(sent).hasSize(CommandQueue.LIMIT + 1);
+  }
+
+  @Test
   void dropsAWaitingCommandWhoseCallerHasGivenUp() {
     GrantSession grants = withWaitingWrites();
     CompletableFuture<Void> caller = new CompletableFuture<>();
-    grants.execute(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), caller);
+    grants.claim(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), caller);
     caller.cancel(false);
     IntStream.range(0, CommandQueue.LIMIT + 2).forEach(this::complete);
     assertThat(sent).hasSize(CommandQueue.LIMIT + 2);
@@ -96,7 +122,7 @@ class GrantSessionTest {
     Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
     for (int i = 2; i < 8; i++) {
       CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
-      grants.execute(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), left);
+      grants.claim(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), left);
       grants.execute(new Write("map", List.of(change)));
       now += Duration.ofSeconds(3).toNanos();
       complete(i);
