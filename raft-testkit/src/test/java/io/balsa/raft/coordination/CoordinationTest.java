@@ -107,7 +107,7 @@ class CoordinationTest {
 
   @Test
   void lockPassesToTheNextCaller() throws Exception {
-    Grant first = ann.lock("a").acquire();
+    Grant first = ann.lock("a").tryAcquire(Duration.ZERO);
     assertThat(first.isValid()).isTrue();
     assertThat(bob.lock("a").tryAcquire()).isNull();
     assertThat(bob.lock("a").tryAcquire(Duration.ofMillis(1))).isNull();

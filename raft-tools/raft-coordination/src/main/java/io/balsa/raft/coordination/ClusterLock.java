@@ -48,21 +48,20 @@ public final class ClusterLock {
   }
 
   /**
-   * Waits up to a time limit for the lock. To get the lock only if it is free, use {@link
-   * #tryAcquire()}.
+   * Waits up to a time limit for the lock.
    *
    * <p>The caller leaves the queue shortly before the limit, so that the lock does not pass to a
    * caller that has given up. This takes four times the latency of a command from the limit, but at
    * most a quarter of it, and at most a second.
    *
-   * @param limit the time limit
+   * @param limit the time limit. With zero or less, the call works like {@link #tryAcquire()}.
    * @return the grant; or null if another caller had the lock, or if the cluster did not respond
    *     within the limit
    * @throws InterruptedException see {@link #acquire}
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire(Duration limit) throws InterruptedException {
-    return await(request(limit), limit);
+    return limit.isNegative() || limit.isZero() ? tryAcquire() : await(request(limit), limit);
   }
 
   /** Requests the lock for a caller that cancels the future after a time limit. */

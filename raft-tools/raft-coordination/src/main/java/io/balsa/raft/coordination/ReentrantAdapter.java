@@ -91,8 +91,7 @@ final class ReentrantAdapter implements Lock {
     if (hasOwnership()) {
       return reenterOrEnd();
     }
-    return own(
-        time <= 0 ? lock.tryAcquire() : lock.tryAcquire(Duration.of(time, unit.toChronoUnit())));
+    return own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
   }
 
   private static void checkInterrupt() throws InterruptedException {
