@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
 /**
@@ -83,8 +84,11 @@ final class ProcessSession implements Session {
   /** The commands that are sent again at the next tick. */
   private final Queue<Command> retries = new ArrayDeque<>();
 
-  /** Completes when the cluster may have ended the session. */
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  /** Whether the cluster may have ended the session. */
+  private volatile boolean mayHaveEnded;
+
+  /** The futures that run the actions for the end, until they are on their way to a thread. */
+  private final Queue<ServiceFuture<Void>> notices = new ConcurrentLinkedQueue<>();
 
   private volatile SessionKey key;
 
@@ -109,6 +113,9 @@ final class ProcessSession implements Session {
 
   /** The reason why the session accepts no commands, or null. */
   private RaftException closedBy;
+
+  /** Whether the session is closed, and a caller has found that all commands have a result. */
+  private boolean isFinished;
 
   ProcessSession(Duration timeout, long secret, ProcessSessions process) {
     this.timeout = timeout;
@@ -213,10 +220,10 @@ final class ProcessSession implements Session {
 
   @Override
   public boolean isOpen() {
-    if (!keepAlives.isConfirmed(process.clock.now())) {
-      ended.complete(null);
+    if (mayHaveEnded || !keepAlives.isConfirmed(process.clock.now())) {
+      announceEnd();
     }
-    return !ended.isDone();
+    return !mayHaveEnded;
   }
 
   /** Returns whether the cluster has the session, or will have it. */
@@ -236,7 +243,20 @@ final class ProcessSession implements Session {
         new ServiceFuture<>(process.callbacks); // outlasts a lack of memory
     notice.prioritize();
     notice.thenRun(() -> run(action));
-    ended.thenRun(() -> notice.succeed(null));
+    notices.add(notice);
+    if (mayHaveEnded) {
+      announceEnd();
+    }
+  }
+
+  /** A thread of the service can overflow its stack here. Then the next tick continues. */
+  private void announceEnd() {
+    mayHaveEnded = true;
+    ServiceFuture<Void> notice;
+    while ((notice = notices.peek()) != null) {
+      notice.succeed(null);
+      notices.remove(notice);
+    }
   }
 
   private void run(Runnable action) {
@@ -305,13 +325,19 @@ final class ProcessSession implements Session {
     if (promised != null && !promised.isDone()) {
       promised.completeExceptionally(why); // first, because no tick reaches a removed session
     }
-    boolean isOver;
+    boolean isIdle;
+    boolean isFirst;
     synchronized (monitor) {
       closedBy = closedBy == null ? why : closedBy;
-      isOver = removeIfIdle();
+      isIdle = unsent.isEmpty() && completedBelow > lastSequence;
+      isFirst = isIdle && !isFinished;
+      isFinished = isIdle;
     }
-    ended.complete(null);
-    if (isOver) {
+    announceEnd(); // while ticks still come, and before the cluster frees the locks of the session
+    if (isIdle) {
+      process.remove(this);
+    }
+    if (isFirst && !hasEnded) {
       closeInCluster();
     }
   }
@@ -573,17 +599,12 @@ final class ProcessSession implements Session {
   }
 
   private void closeIfIdle() {
-    if (removeIfIdle()) {
-      ended.complete(null); // before the cluster frees the locks of the session
-      closeInCluster();
-    }
-  }
-
-  /** Returns whether the caller must end the session in the cluster. */
-  private boolean removeIfIdle() {
+    RaftException why;
     synchronized (monitor) {
-      boolean isIdle = closedBy != null && unsent.isEmpty() && completedBelow > lastSequence;
-      return isIdle && process.remove(this) && !hasEnded;
+      why = closedBy;
+    }
+    if (why != null) {
+      close(why);
     }
   }
 

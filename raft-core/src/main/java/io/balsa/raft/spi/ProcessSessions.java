@@ -163,9 +163,9 @@ public final class ProcessSessions {
     shared = null;
   }
 
-  /** Returns whether the session was in use, and needs no more ticks. */
-  boolean remove(ProcessSession session) {
-    return sessions.remove(session);
+  /** Ends the ticks for a session. */
+  void remove(ProcessSession session) {
+    sessions.remove(session);
   }
 
   /**

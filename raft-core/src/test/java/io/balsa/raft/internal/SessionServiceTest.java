@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
@@ -97,6 +98,23 @@ class SessionServiceTest {
     last().failed(new OutcomeUnknownException("the leader was lost"));
     proposals.clear();
     return future;
+  }
+
+  /** Otherwise, a task would continue after the loss of its lock. */
+  @Test
+  void tickRunsTheActionsIfTheStackHasOverflowedAtTheEnd() {
+    AtomicInteger runs = new AtomicInteger();
+    session.onEnd(runs::incrementAndGet);
+    callbacks =
+        task -> {
+          throw new StackOverflowError("test");
+        };
+    catchThrowable(session::close);
+    assertThat(runs).hasValue(0);
+    callbacks = Runnable::run;
+    service.tick();
+    assertThat(runs).hasValue(1);
+    assertThat(service.isEmpty()).isTrue();
   }
 
   @Test
