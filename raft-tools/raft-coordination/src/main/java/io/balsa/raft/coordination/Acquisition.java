@@ -191,7 +191,7 @@ final class Acquisition {
             openSession();
           } else {
             if (result.isDone()) { // the claim keeps the lock until its release
-              sender.claimWasAbandoned(sender.access().nanoTime() - latency);
+              sender.claimWasAbandoned(startedAt);
             }
             grant(session, claim, token);
           }

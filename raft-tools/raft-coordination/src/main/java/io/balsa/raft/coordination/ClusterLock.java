@@ -54,14 +54,15 @@ public final class ClusterLock {
    * caller that has given up. This takes four times the latency of a command from the limit, but at
    * most a quarter of it, and at most a second.
    *
-   * @param limit the time limit. With zero or less, the call works like {@link #tryAcquire()}.
+   * @param limit the time limit. With zero, the call works like {@link #tryAcquire()}, which waits
+   *     up to 10 seconds for the cluster. With a negative limit, the call does not wait.
    * @return the grant; or null if another caller had the lock, or if the cluster did not respond
    *     within the limit
    * @throws InterruptedException see {@link #acquire}
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire(Duration limit) throws InterruptedException {
-    return limit.isNegative() || limit.isZero() ? tryAcquire() : await(request(limit), limit);
+    return limit.isZero() ? tryAcquire() : await(request(limit), limit);
   }
 
   /** Requests the lock for a caller that cancels the future after a time limit. */

@@ -91,7 +91,7 @@ final class ReentrantAdapter implements Lock {
     if (hasOwnership()) {
       return reenterOrEnd();
     }
-    return own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(time))));
+    return own(lock.tryAcquire(Duration.ofNanos(unit.toNanos(Math.max(time, 0)))));
   }
 
   private static void checkInterrupt() throws InterruptedException {

@@ -25,7 +25,7 @@ final class RequestSender {
   /** The time in which the loss of another session is a repetition, in session timeouts. */
   private static final int LOSS_MEMORY = 6;
 
-  /** The duration of a series of abandoned claims that is a problem, and its longest pause. */
+  /** The duration of a series of abandoned claims that is a problem. */
   private static final long SERIES_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ClusterAccess access;
@@ -281,7 +281,9 @@ final class RequestSender {
     if (credit < 0) {
       seriesStart = now;
     }
-    seriesEnd = now + Math.min(Math.max(credit, 0) + 20 * (now - claimedAt), SERIES_NANOS);
+    long own = 20 * (now - claimedAt);
+    long saved = Math.min(Math.max(credit, 0) + own, SERIES_NANOS); // a burst is soon forgotten
+    seriesEnd = now + Math.max(own, saved);
     return now - seriesStart > SERIES_NANOS;
   }
 

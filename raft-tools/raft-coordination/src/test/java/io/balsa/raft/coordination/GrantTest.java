@@ -85,6 +85,25 @@ class GrantTest {
     assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
   }
 
+  /** Many processes can keep a lock from each other, although each of them tries rarely. */
+  @ParameterizedTest
+  @CsvSource({"11, true", "30, true", "60, false"})
+  void rareAttemptsThatFailAfterALongWaitAreAProblem(long pauseSeconds, boolean isProblem)
+      throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
+    for (int i = 0; i < 2; i++) {
+      Grant holder = acquire(bob);
+      access.duringCommand = () -> {};
+      CompletableFuture<Grant> late = lock.acquireAsync();
+      access.now += TimeUnit.SECONDS.toNanos(2);
+      access.duringCommand = holder::close;
+      late.cancel(false);
+      access.now += TimeUnit.SECONDS.toNanos(pauseSeconds);
+    }
+    assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
+  }
+
   /** The clocks of two processors can differ by milliseconds. */
   @Test
   void limitEndsTheGrantAlthoughItsTimerIsEarly() throws Exception {
