@@ -67,6 +67,8 @@ final class RestingState {
           "FileSnapshots.kept",
           // the terms in the log
           "RaftLog.termStarts",
+          // the actions for the end of open sessions
+          "ProcessSession.notices",
           // the history of the node
           "EventRecorder.events",
           "ProblemReminder.logged",
