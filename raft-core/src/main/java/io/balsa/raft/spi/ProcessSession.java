@@ -115,7 +115,7 @@ final class ProcessSession implements Session {
   private RaftException closedBy;
 
   /** Whether the session is closed, and a caller has found that all commands have a result. */
-  private boolean isFinished;
+  private volatile boolean isFinished;
 
   ProcessSession(Duration timeout, long secret, ProcessSessions process) {
     this.timeout = timeout;
@@ -333,12 +333,17 @@ final class ProcessSession implements Session {
       isFirst = isIdle && !isFinished;
       isFinished = isIdle;
     }
-    announceEnd(); // while ticks still come, and before the cluster frees the locks of the session
-    if (isIdle) {
-      process.remove(this);
+    try {
+      announceEnd(); // before the cluster frees the locks of the session
+      if (isFirst && !hasEnded) {
+        closeInCluster();
+      }
+    } catch (Error e) {
+      isFinished = false;
+      throw e;
     }
-    if (isFirst && !hasEnded) {
-      closeInCluster();
+    if (isIdle) {
+      process.remove(this); // last, so that a tick continues after an error
     }
   }
 

@@ -115,6 +115,7 @@ class SessionServiceTest {
     service.tick();
     assertThat(runs).hasValue(1);
     assertThat(service.isEmpty()).isTrue();
+    assertThat(proposals).as("the request that ends the session").hasSize(1);
   }
 
   @Test
