@@ -43,8 +43,6 @@ public final class Coordination implements AutoCloseable {
   /** The threads of elections. */
   private final List<Thread> candidates = new ArrayList<>();
 
-  private volatile boolean isClosed;
-
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
   }
@@ -183,7 +181,7 @@ public final class Coordination implements AutoCloseable {
   @Override
   public void close() {
     synchronized (candidates) {
-      isClosed = true;
+      sender.beginClosing();
     }
     candidates.forEach(Thread::interrupt);
     awaitCandidates();
@@ -210,12 +208,12 @@ public final class Coordination implements AutoCloseable {
   }
 
   boolean isClosed() {
-    return isClosed;
+    return sender.isClosing();
   }
 
   void start(Thread candidate) {
     synchronized (candidates) {
-      if (isClosed) {
+      if (isClosed()) {
         throw closedException();
       }
       candidates.add(candidate);

@@ -62,8 +62,14 @@ sealed interface CoordinationCommand {
    *
    * @param keepMillis the time in milliseconds for which a holder keeps the lock, even if its
    *     session ends
+   * @param processEnds whether the process releases the lock because it ends
    */
-  record Release(String lock, long claim, long keepMillis) implements CoordinationCommand {
+  record Release(String lock, long claim, long keepMillis, boolean processEnds)
+      implements CoordinationCommand {
+    Release(String lock, long claim, long keepMillis) {
+      this(lock, claim, keepMillis, false);
+    }
+
     public Release {
       checkLock(lock);
       if (keepMillis != 0) {
@@ -169,6 +175,7 @@ sealed interface CoordinationCommand {
       out.writeUTF(release.lock);
       out.writeLong(release.claim);
       out.writeLong(release.keepMillis);
+      out.writeBoolean(release.processEnds);
     } else if (command instanceof Write write) {
       out.writeByte(3);
       out.writeUTF(write.map);
@@ -203,7 +210,7 @@ sealed interface CoordinationCommand {
     CoordinationCommand command =
         switch (type) {
           case 1 -> new Acquire(in.readUTF(), in.readInt(), in.readBoolean());
-          case 2 -> new Release(in.readUTF(), in.readLong(), in.readLong());
+          case 2 -> new Release(in.readUTF(), in.readLong(), in.readLong(), in.readBoolean());
           case 3 -> new Write(in.readUTF(), readChanges(in));
           case 4 -> new Add(in.readUTF(), in.readLong());
           case 5 -> new Expire();

@@ -113,7 +113,8 @@ final class GrantSession {
   /** Ends a claim now, or after some time if it has the lock. */
   void release(String lock, long claim, Duration delay) {
     try {
-      CoordinationCommand release = new CoordinationCommand.Release(lock, claim, delay.toMillis());
+      CoordinationCommand release =
+          new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
       DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
     } catch (Error e) {
       closing.fail(e);

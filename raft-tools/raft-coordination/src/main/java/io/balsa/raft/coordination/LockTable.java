@@ -60,7 +60,7 @@ final class LockTable {
     long claim = context.index();
     bySession.add(new Ending<>(context.session(), lock, claim));
     queue = queue.withPermits(command.permits()).withWaiting(claim, context.session());
-    boolean waits = update(context, lock, queue).holders().get(claim) == null;
+    boolean waits = update(context, lock, queue, false).holders().get(claim) == null;
     return new CoordinationResult(waits ? Status.WAITING : Status.DONE, claim);
   }
 
@@ -79,7 +79,7 @@ final class LockTable {
       countElection(lock, 0, 1);
       queue = queue.withHolder(claim, new Holder(0, holder.token(), expiry));
     }
-    update(context, lock, queue);
+    update(context, lock, queue, command.processEnds());
   }
 
   /** Ends a claim if it still waits. */
@@ -98,14 +98,14 @@ final class LockTable {
         free.add(ending.container());
       }
     }
-    free.forEach(lock -> update(context, lock, find(lock)));
+    free.forEach(lock -> update(context, lock, find(lock), true));
   }
 
   /** Ends the claims whose time is over. */
   void expire(CommandContext context) {
     while (nextExpiry() <= context.time().toEpochMilli()) {
       Ending<Long> ending = byExpiry.pollFirst();
-      update(context, ending.container(), end(context, ending.container(), ending.key()));
+      update(context, ending.container(), end(context, ending.container(), ending.key()), false);
     }
   }
 
@@ -144,11 +144,20 @@ final class LockTable {
     return queue.without(claim);
   }
 
-  /** Gives the free permits to waiting claims, and stores the claims. */
-  private ClaimQueue update(CommandContext context, String lock, ClaimQueue changed) {
+  /**
+   * Gives the free permits to waiting claims, and stores the claims.
+   *
+   * @param processEnds whether elections spread over the remaining processes. Otherwise, the oldest
+   *     claim wins, because a process whose task fails always has few elections.
+   */
+  private ClaimQueue update(
+      CommandContext context, String lock, ClaimQueue changed, boolean processEnds) {
     ClaimQueue queue = changed;
     while (queue.hasFreePermit()) {
-      long claim = next(lock, queue.waiting());
+      long claim =
+          processEnds && lock.startsWith(ELECTION)
+              ? leastElected(queue.waiting())
+              : queue.waiting().at(0).getKey();
       countElection(lock, queue.waiting().get(claim), 1);
       queue = queue.granted(claim, context.index());
       context.changed(topic(claim));
@@ -157,12 +166,9 @@ final class LockTable {
     return queue;
   }
 
-  /** Chooses the oldest claim, or the candidate that has won the fewest elections. */
-  private long next(String lock, ImmutableTree<Long, Long> waiting) {
-    long first = waiting.at(0).getKey();
-    if (!lock.startsWith(ELECTION)) {
-      return first;
-    }
+  /** Chooses the oldest of the candidates that have won the fewest elections. */
+  private long leastElected(ImmutableTree<Long, Long> waiting) {
+    long first = 0;
     int fewest = Integer.MAX_VALUE;
     for (Map.Entry<Long, Long> candidate : waiting) {
       int count = electionCounts.getOrDefault(candidate.getValue(), 0);

@@ -36,6 +36,7 @@ final class RequestSender {
   private final FailureReporter failures;
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicLong lostLocks = new AtomicLong();
+  private volatile boolean isClosing;
   private volatile boolean isClosed;
   private volatile @Nullable Long lostAt;
 
@@ -57,6 +58,15 @@ final class RequestSender {
 
   boolean isClosed() {
     return isClosed;
+  }
+
+  /** Called before the tasks of the process release their locks, and before {@link #close}. */
+  void beginClosing() {
+    isClosing = true;
+  }
+
+  boolean isClosing() {
+    return isClosing;
   }
 
   void requestStarted() {

@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for grants, without a cluster. */
 class GrantTest {
@@ -292,14 +294,40 @@ class GrantTest {
     assertThat(early.join().isValid()).isTrue();
   }
 
+  /** Otherwise, two processes whose tasks fail would pass the election to each other for ever. */
   @Test
-  void freeElectionGoesToTheCandidateWithTheFewestElections() {
+  void electionGoesToTheOldestCandidateAfterItsTask() {
     Grant first = join(cluster.connect(), "e1");
     join(ann, "e2");
     CompletableFuture<Grant> oldest = ann.election("e1").lock().acquireAsync();
-    CompletableFuture<Grant> next = bob.election("e1").lock().acquireAsync();
+    bob.election("e1").lock().acquireAsync();
     first.close();
-    assertThat(next.join().isValid()).isTrue();
+    assertThat(oldest).isCompleted();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void electionOfAnEndingProcessGoesToTheCandidateWithTheFewestElections(boolean crashes)
+      throws Exception {
+    Coordination ending = cluster.connect();
+    CountDownLatch isElected = new CountDownLatch(1);
+    ending
+        .election("e1")
+        .whenElected(
+            grant -> {
+              isElected.countDown();
+              new CountDownLatch(1).await();
+            });
+    isElected.await();
+    join(ann, "e2");
+    CompletableFuture<Grant> oldest = ann.election("e1").lock().acquireAsync();
+    CompletableFuture<Grant> next = bob.election("e1").lock().acquireAsync();
+    if (crashes) {
+      cluster.loseSession(ending);
+    }
+    ending.close();
+    CompletableFuture.anyOf(oldest, next).join();
+    assertThat(next).isCompleted();
     assertThat(oldest).isNotDone();
   }
 
