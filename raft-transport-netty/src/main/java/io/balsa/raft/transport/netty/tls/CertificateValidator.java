@@ -55,7 +55,7 @@ final class CertificateValidator implements X509TrustManager {
     if (isSignedByAuthority(chain)) {
       Instant latest = begin.plus(NOTICE);
       Instant until = isEarly && start.isBefore(latest) ? start : latest;
-      warnsUntil = until.isAfter(warnsUntil) ? until : warnsUntil;
+      warnsUntil = until.isAfter(warnsUntil) || !refusesForDates(begin) ? until : warnsUntil;
     }
     String reason = isEarly ? " is not valid before " + start : " expired at " + end + ". Renew it";
     throw refusal(chain[0], reason, cause);
@@ -96,7 +96,9 @@ final class CertificateValidator implements X509TrustManager {
 
   /** Returns whether a certificate of a trusted authority was recently refused for its dates. */
   boolean refusesForDates(Instant now) {
-    return now.isBefore(warnsUntil);
+    Instant until = warnsUntil;
+    boolean wasClockAhead = until.isAfter(now.plus(NOTICE.multipliedBy(2)));
+    return now.isBefore(until) && !wasClockAhead;
   }
 
   private static String nameOf(X509Certificate certificate) {

@@ -47,7 +47,8 @@ final class ReloadingCredentials {
   private void warnBeforeExpiry() {
     Instant now = Instant.now();
     String warning = validityWarning(now);
-    if (!warning.isEmpty() && now.isAfter(nextNotice)) {
+    boolean wasClockAhead = nextNotice.isAfter(now.plus(Duration.ofDays(2)));
+    if (!warning.isEmpty() && (now.isAfter(nextNotice) || wasClockAhead)) {
       nextNotice = now.plus(Duration.ofDays(1));
       log.warn("{}: {}", current.self(), warning);
     }

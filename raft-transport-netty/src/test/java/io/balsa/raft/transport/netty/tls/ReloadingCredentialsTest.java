@@ -87,6 +87,7 @@ class ReloadingCredentialsTest {
 
     present(authority.issue(end.minusSeconds(60), end, name).certificate(), "expired");
     assertThat(credentials.warning(now)).contains("has expired", "time of day");
+    assertThat(credentials.current().refusesForDates(end)).as("a corrected clock").isFalse();
     assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
   }
 
