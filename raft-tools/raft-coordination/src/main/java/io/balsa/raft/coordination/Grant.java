@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * token} with each request to the resource, and let the resource refuse lower tokens than the
  * highest one that it has received.
  *
- * <p>Thread-safe. Any thread can close the grant. No method blocks.
+ * <p>Thread-safe. Any thread can close the grant. No method waits for the cluster. While the heap
+ * is full, a release waits for memory, so free large objects first.
  */
 public final class Grant implements AutoCloseable {
 

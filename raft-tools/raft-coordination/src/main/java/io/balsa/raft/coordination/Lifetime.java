@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /** How long an entry of a {@link ClusterMap} exists, unless it is removed or replaced before. */
 public final class Lifetime {
-  private static final long MAX_MILLIS = Duration.ofDays(365).toMillis();
+  // Constants, so that the release of a lock does not fail in its check for a lack of memory.
+  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration LONGEST = Duration.ofDays(365);
 
   static final Lifetime UNLIMITED = new Lifetime(0);
   private static final Lifetime OF_PROCESS = new Lifetime(-1);
@@ -12,7 +14,7 @@ public final class Lifetime {
   private final long millis;
 
   Lifetime(long millis) {
-    if (millis < -1 || millis > MAX_MILLIS) {
+    if (millis < -1 || millis > LONGEST.toMillis()) {
       throw new IllegalArgumentException("invalid lifetime: " + millis);
     }
     this.millis = millis;
@@ -31,8 +33,7 @@ public final class Lifetime {
   }
 
   static Duration check(String name, Duration time) {
-    if (time.compareTo(Duration.ofMillis(1)) < 0
-        || time.compareTo(Duration.ofMillis(MAX_MILLIS)) > 0) {
+    if (time.compareTo(SHORTEST) < 0 || time.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(
           "the %s must be 1 ms to 365 days: %s".formatted(name, time));
     }

@@ -29,14 +29,17 @@ final class TaskLock extends AbstractSimpleLock {
 
   @Override
   protected void doUnlock() {
-    interrupter.end();
-    Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
-    if (rest.toMillis() > 0) {
-      grant.closeAfter(rest);
-    } else {
+    try {
+      interrupter.end();
+      Duration rest =
+          lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
+      if (rest.toMillis() > 0) {
+        grant.closeAfter(rest);
+      }
+    } finally { // after a lack of memory, all replicas would otherwise skip the task
       grant.close();
+      onEnd.run();
     }
-    onEnd.run();
   }
 
   @Override
