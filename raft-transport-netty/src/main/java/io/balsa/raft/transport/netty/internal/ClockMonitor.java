@@ -19,6 +19,9 @@ final class ClockMonitor {
   /** A coarse clock is tested after this time of day, because each test waits for its step. */
   private static final long COARSE_MILLIS = 1000;
 
+  /** It is also tested after so many equal readings, because the time of day can stop with it. */
+  private static final int COARSE_READINGS = 64;
+
   /** The number of wrong periods in a row for a warning. A suspended machine has only one. */
   private static final int WRONG_PERIODS = 3;
 
@@ -43,6 +46,8 @@ final class ClockMonitor {
 
   /** Whether the working clock has returned the same value twice. */
   private boolean isCoarse;
+
+  private int equalReadings;
 
   /** The time of day of the latest test. */
   private long testedAt;
@@ -71,6 +76,7 @@ final class ClockMonitor {
     long before = last;
     last = nanoTime.getAsLong();
     compareSpeeds();
+    equalReadings = last == before ? equalReadings + 1 : 0;
     if (last == before && isTestDue() && !advances()) {
       return "the monotonic clock of this machine stands still";
     }
@@ -108,7 +114,9 @@ final class ClockMonitor {
   }
 
   private boolean isTestDue() {
-    return !isCoarse || Math.abs(millisOfDay.getAsLong() - testedAt) >= COARSE_MILLIS;
+    return !isCoarse
+        || equalReadings >= COARSE_READINGS
+        || Math.abs(millisOfDay.getAsLong() - testedAt) >= COARSE_MILLIS;
   }
 
   private boolean advances() {

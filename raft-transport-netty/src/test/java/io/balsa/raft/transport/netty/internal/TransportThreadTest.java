@@ -100,6 +100,18 @@ class TransportThreadTest {
     assertThat(monitor.check()).endsWith("stands still");
   }
 
+  /** One source drives both clocks. */
+  @Test
+  void coarseClockCanStandStillTogetherWithTheTimeOfDay() {
+    ClockMonitor monitor =
+        new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), () -> 0);
+    String fault = "";
+    for (int i = 0; i < 100 && fault.isEmpty(); i++) {
+      fault = monitor.check();
+    }
+    assertThat(fault).endsWith("stands still");
+  }
+
   @Test
   void wrongSpeedIsAWarningButAStepOfTheTimeOfDayIsNot() {
     AtomicLong millis = new AtomicLong();
