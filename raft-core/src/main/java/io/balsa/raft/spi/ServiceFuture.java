@@ -86,6 +86,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
    */
   public ServiceFuture(Executor callbacks) {
     this.callbacks = callbacks;
+    CarrierMonitor.onCall();
   }
 
   /**

@@ -66,6 +66,11 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   }
 
   @Override
+  public void whileBlocked(Runnable task) {
+    ClientWatchdog.start(reactor, task);
+  }
+
+  @Override
   public void warn(String problem) {
     log.warn("{}", problem);
   }

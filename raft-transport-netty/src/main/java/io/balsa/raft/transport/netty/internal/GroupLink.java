@@ -196,6 +196,7 @@ public final class GroupLink implements Transport.Link {
   @Override
   public String warning() {
     String warning = both(groups.acceptFailure, reactor.warning());
+    warning = both(warning, reactor.carriers().warning());
     warning = both(warning, reactor.authorizations().warning());
     warning = both(warning, groups.warnings.text());
     Peer fastPeer = groups.fastPeer;

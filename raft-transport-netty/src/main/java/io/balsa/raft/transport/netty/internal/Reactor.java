@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.CarrierMonitor;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
@@ -57,6 +58,7 @@ public final class Reactor extends TransportThread {
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Authorizations authorizations;
   private final long process = newProcess();
+  private final CarrierMonitor carriers = new CarrierMonitor();
 
   public Reactor(
       String name,
@@ -72,6 +74,8 @@ public final class Reactor extends TransportThread {
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
     try {
+      carriers.check(); // loads its classes while there is memory for them
+      repeat(carriers::check, Duration.ofSeconds(1));
       security.start(this::execute, check -> repeat(check, limits.keyCheck()));
     } catch (Throwable e) { // for example, the machine has no thread left
       close(limits.connectTimeout());
@@ -121,6 +125,10 @@ public final class Reactor extends TransportThread {
   /** Returns the size of all send queues together, beyond their reserved parts, in bytes. */
   AtomicLong queuedBytes() {
     return queuedBytes;
+  }
+
+  CarrierMonitor carriers() {
+    return carriers;
   }
 
   Authorizations authorizations() {
