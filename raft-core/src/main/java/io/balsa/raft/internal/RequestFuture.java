@@ -133,6 +133,11 @@ class RequestFuture<T> extends ServiceFuture<T> {
       return new OutcomeUnknownException(
           "the request had no result within its timeout, but may still be executed");
     }
+    if (hasSucceeded) {
+      return new NotExecutedException(
+          "the result of the query had no thread for callbacks within its timeout: check the"
+              + " callbackExecutor, and whether callbacks block");
+    }
     return new NotExecutedException(
         waitsForState
             ? "the query had no result within its timeout"

@@ -272,7 +272,8 @@ final class SnapshotDownload {
   private String describeStall() {
     return ("the download of a snapshot has not grown for " + STALL + " election timeouts: ")
         + (isDiskBusy()
-            ? "this node still writes or verifies the file. Check its disk"
+            ? "this node still writes or verifies the file, or takes a snapshot of its own."
+                + " Check its disk, and whether its SnapshotWriter blocks"
             : isUnsent
                 ? "other groups of this host download first, or the leader is not reached"
                 : "node " + sender + " sends no piece. See its status, and check the network");

@@ -1,7 +1,10 @@
 package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,16 @@ class OpenRequestsTest {
   @Test
   void overloadDelaysNoTimeoutForLong() {
     assertThat(checksIn100Ticks(100_000)).isEqualTo(10);
+  }
+
+  @Test
+  void timeoutOfAReadNamesTheExecutorInWhichItsResultWaits() {
+    Deque<Runnable> stalled = new ArrayDeque<>();
+    RequestFuture<Void> read = new RequestFuture<>(stalled::add, 10, false);
+    read.succeed(null);
+    read.timeOut();
+    stalled.getLast().run();
+    assertThatThrownBy(read::join).hasMessageContaining("callbackExecutor");
   }
 
   @Test

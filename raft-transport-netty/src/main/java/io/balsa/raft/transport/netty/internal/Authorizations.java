@@ -31,6 +31,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Authorizations {
   static final Duration VALIDITY = Duration.ofSeconds(1);
 
+  /** The reason that a client gets. An exception or a timeout is a refusal, too. */
+  static final String REFUSAL = "the Authorizer of the node refuses it or has failed; see its log";
+
   /** The duration of the warning after a late call. Clients pause between their attempts. */
   private static final Duration MEMORY = Duration.ofSeconds(15);
 

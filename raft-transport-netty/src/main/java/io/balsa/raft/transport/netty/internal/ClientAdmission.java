@@ -54,7 +54,9 @@ final class ClientAdmission {
   private Decision deny(Principal principal, String group) {
     warnings.onDenied();
     return Decision.refuse(
-        Refusal.NOT_PERMITTED, principal + " may neither read nor write in group " + group);
+        Refusal.NOT_PERMITTED,
+        "%s may neither read nor write in group %s: %s"
+            .formatted(principal, group, Authorizations.REFUSAL));
   }
 
   private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {

@@ -136,8 +136,8 @@ final class ClientConnection extends AcceptedConnection {
 
   private String deny(Authorizer.Action action) {
     link.groups.warnings.onDenied();
-    return "%s has no permission for %s in group %s: the Authorizer of the node refuses it"
-        .formatted(principal, action, link.group());
+    return "%s has no permission for %s in group %s: %s"
+        .formatted(principal, action, link.group(), Authorizations.REFUSAL);
   }
 
   private static Authorizer.Action action(ClientRequest request) {
