@@ -65,8 +65,9 @@ public final class NodeLoop {
   private static final NodeStatus.Health SILENT =
       new NodeStatus.Health(
           NodeStatus.State.BLOCKED,
-          "the event loop of the node does not run: its thread is blocked, or the process has"
-              + " no memory or processor time left. Restart the process if this continues");
+          "the event loop of the node does not run: its thread is blocked, or the process has no"
+              + " memory, processor time or free carrier of virtual threads left. Restart the"
+              + " process if this continues");
 
   private static final NodeStatus.Health UNKNOWN_ROLES =
       new NodeStatus.Health(

@@ -86,7 +86,6 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
    */
   public ServiceFuture(Executor callbacks) {
     this.callbacks = callbacks;
-    CarrierMonitor.onCall();
   }
 
   /**

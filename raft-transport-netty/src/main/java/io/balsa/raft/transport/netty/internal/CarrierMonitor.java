@@ -1,0 +1,125 @@
+package io.balsa.raft.transport.netty.internal;
+
+import io.balsa.raft.spi.BackgroundLogger;
+import java.lang.reflect.InvocationTargetException;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out that virtual threads get no carrier thread. Since Java 24, such a thread can be the
+ * next in line for a monitor of the library, and then all other threads wait for this monitor.
+ *
+ * <p>The monitor starts virtual threads of its own, but only if the process already uses some. Not
+ * thread-safe, except for {@link #warning}.
+ */
+final class CarrierMonitor {
+  static final int CHECKS_UNTIL_WARNING = 5;
+
+  private static final BackgroundLogger LOG = new BackgroundLogger(CarrierMonitor.class);
+
+  private static final String NO_CARRIER =
+      "some virtual threads have had no carrier thread for 5 s, so requests and locks of this"
+          + " process can hang, also on other threads. Run long or endless work on platform"
+          + " threads, and check the limit of threads";
+
+  /**
+   * Waits for a monitor once. Java schedules such a thread in a separate queue, which can starve
+   * while new virtual threads still run.
+   */
+  private static final class Probe implements Runnable {
+    /** Ends the thread after the last check. */
+    private static final long MAX_WAIT_MILLIS = 60_000;
+
+    private volatile boolean waits;
+    private volatile boolean hasEnded;
+
+    @Override
+    public synchronized void run() {
+      try {
+        waits = true;
+        wait(MAX_WAIT_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } finally {
+        hasEnded = true;
+      }
+    }
+
+    /** Takes the monitor only once, because the woken thread may block it. */
+    void wake() {
+      if (waits) {
+        waits = false;
+        synchronized (this) {
+          notifyAll();
+        }
+      }
+    }
+  }
+
+  private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
+  private final Executor virtualThreads;
+
+  /** Initially a probe that has ended, so that its class is loaded before memory can run out. */
+  private Probe probe = new Probe();
+
+  private volatile long failedChecks;
+
+  CarrierMonitor(Executor virtualThreads) {
+    this.virtualThreads = virtualThreads;
+    probe.hasEnded = true;
+  }
+
+  /** Returns whether this process has started a virtual thread, and can have the problem. */
+  static boolean isNeeded() {
+    if (Runtime.version().feature() < 24) {
+      return false;
+    }
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    @Nullable ThreadGroup[] groups = new ThreadGroup[root.activeGroupCount()];
+    root.enumerate(groups, false);
+    return Arrays.stream(groups).anyMatch(g -> g != null && "CarrierThreads".equals(g.getName()));
+  }
+
+  static void startVirtualThread(Runnable task) {
+    try {
+      Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+    } catch (ReflectiveOperationException e) {
+      throw new RejectedExecutionException(
+          e instanceof InvocationTargetException ? e.getCause() : e);
+    }
+  }
+
+  /** Called once a second. Does not block. */
+  void check() {
+    if (probe.hasEnded) {
+      startProbe();
+    } else {
+      probe.wake();
+      failedChecks = failedChecks + 1;
+    }
+    if (failedChecks >= CHECKS_UNTIL_WARNING) {
+      log.warn(NO_CARRIER);
+    }
+  }
+
+  private void startProbe() {
+    failedChecks = 0;
+    Probe next = new Probe();
+    try {
+      virtualThreads.execute(next);
+      probe = next;
+    } catch (RejectedExecutionException e) {
+      log.warn("could not start a virtual thread: {}", e.getMessage());
+    }
+  }
+
+  /** Returns that virtual threads do not run, or an empty string. */
+  String warning() {
+    return failedChecks >= CHECKS_UNTIL_WARNING ? NO_CARRIER : "";
+  }
+}

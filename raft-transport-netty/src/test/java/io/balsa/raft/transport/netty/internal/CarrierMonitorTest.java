@@ -1,0 +1,78 @@
+package io.balsa.raft.transport.netty.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.transport.netty.TestNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+class CarrierMonitorTest {
+  private final List<Runnable> probes = new ArrayList<>();
+
+  @Test
+  void warnsUntilItsThreadHasBeenWoken() throws InterruptedException {
+    CarrierMonitor monitor = new CarrierMonitor(probes::add);
+    for (int i = 0; i <= CarrierMonitor.CHECKS_UNTIL_WARNING; i++) {
+      assertThat(monitor.warning()).isEmpty();
+      monitor.check();
+    }
+    assertThat(monitor.warning()).contains("no carrier thread");
+    assertThat(probes).hasSize(1);
+
+    Thread probe = new Thread(probes.get(0));
+    probe.start();
+    TestNode.until(() -> probe.getState() == Thread.State.TIMED_WAITING);
+    monitor.check();
+    assertThat(probe.getState()).as("the check wakes it").isNotEqualTo(Thread.State.TIMED_WAITING);
+    assertThat(monitor.warning()).as("a start alone proves nothing").isNotEmpty();
+    probe.join();
+    monitor.check();
+    assertThat(monitor.warning()).isEmpty();
+  }
+
+  @Test
+  void startsAnotherThreadAfterAFailedStart() {
+    CarrierMonitor monitor =
+        new CarrierMonitor(
+            task -> {
+              probes.add(task);
+              throw new RejectedExecutionException("no thread");
+            });
+    monitor.check();
+    monitor.check();
+    assertThat(probes).hasSize(2);
+  }
+
+  static boolean isJava24() {
+    return Runtime.version().feature() >= 24;
+  }
+
+  @Test
+  @EnabledIf("isJava24")
+  void reactorNoticesBusyCarriers() throws IOException {
+    Reactor reactor = Reactor.ofClient(null);
+    AtomicBoolean computes = new AtomicBoolean(true);
+    try {
+      for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+        CarrierMonitor.startVirtualThread(
+            () -> {
+              while (computes.get()) {
+                Thread.onSpinWait();
+              }
+            });
+      }
+      TestNode.until(() -> reactor.carriers().warning().contains("no carrier thread"));
+      computes.set(false);
+      TestNode.until(() -> reactor.carriers().warning().isEmpty());
+    } finally {
+      computes.set(false);
+      reactor.close(Duration.ofMinutes(1));
+    }
+  }
+}
