@@ -30,6 +30,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   private static final Duration PERIOD = Duration.ofMillis(250);
   private static final int MAX_THREADS = 4096;
   private static final int CHECKS_UNTIL_WARNING = 40;
+  private static final int CHECKS_UNTIL_OVERDUE = 4;
 
   /** After the end of the pool, the calling thread completes the futures. */
   private final ThreadPoolExecutor threads;
@@ -39,6 +40,13 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   private final Runnable runUrgent = this::runUrgent;
 
   private final Consumer<String> warn;
+
+  // The following fields are confined to the watchdog.
+
+  /** The first urgent task at the last check, and the number of checks for which it has waited. */
+  private Runnable firstUrgent;
+
+  private int urgentChecks;
 
   // The following fields are confined to the reactor.
 
@@ -145,6 +153,19 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
     Runnable task;
     while ((task = urgent.poll()) != null) {
       task.run();
+    }
+  }
+
+  /**
+   * Runs the urgent tasks if they have waited for a second, because no thread can be added. Called
+   * by the watchdog four times a second.
+   */
+  void runOverdueUrgent() {
+    Runnable first = urgent.peek();
+    urgentChecks = first != null && first == firstUrgent ? urgentChecks + 1 : 0;
+    firstUrgent = first;
+    if (urgentChecks >= CHECKS_UNTIL_OVERDUE) {
+      runUrgent();
     }
   }
 

@@ -9,7 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Watches the thread of a client from another thread, because a blocked thread can neither report
- * itself nor end the sessions.
+ * itself nor end the sessions. The watchdog also runs the actions for the end of a session if no
+ * other thread can.
  */
 final class ClientWatchdog {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
@@ -19,6 +20,7 @@ final class ClientWatchdog {
   /** A constant, because even a literal can need memory when it is first used. */
   private final String problem = "client: the watchdog continues after an error";
 
+  private final CallbackThreads callbacks;
   private final Runnable whileBlocked;
   private final Thread thread = DaemonThreads.named("balsa-client-watchdog").newThread(this::run);
 
@@ -27,13 +29,14 @@ final class ClientWatchdog {
 
   private volatile boolean hasEnded;
 
-  private ClientWatchdog(Runnable whileBlocked) {
+  private ClientWatchdog(CallbackThreads callbacks, Runnable whileBlocked) {
+    this.callbacks = callbacks;
     this.whileBlocked = whileBlocked;
   }
 
   /** Runs a task periodically while the reactor is blocked. The watchdog ends with the reactor. */
-  static void start(Reactor reactor, Runnable whileBlocked) {
-    ClientWatchdog watchdog = new ClientWatchdog(whileBlocked);
+  static void start(Reactor reactor, CallbackThreads callbacks, Runnable whileBlocked) {
+    ClientWatchdog watchdog = new ClientWatchdog(callbacks, whileBlocked);
     reactor.execute(watchdog::onAlive);
     reactor.repeat(watchdog::onAlive, PERIOD);
     reactor.whenEnded(watchdog::end);
@@ -75,5 +78,6 @@ final class ClientWatchdog {
     if (periods > 1) {
       whileBlocked.run();
     }
+    callbacks.runOverdueUrgent();
   }
 }

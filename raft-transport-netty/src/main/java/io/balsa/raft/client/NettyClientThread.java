@@ -67,7 +67,7 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
 
   @Override
   public void whileBlocked(Runnable task) {
-    ClientWatchdog.start(reactor, task);
+    ClientWatchdog.start(reactor, callbacks, task);
   }
 
   @Override

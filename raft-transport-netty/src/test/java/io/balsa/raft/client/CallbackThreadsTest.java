@@ -65,6 +65,25 @@ class CallbackThreadsTest {
     reactor.close(LONG);
   }
 
+  /** Otherwise, the task of a lost lock would continue beside the next holder. */
+  @Test
+  void watchdogRunsTheEndOfASessionIfNoOtherThreadCan() {
+    ClientWatchdog.start(reactor, callbacks, () -> {});
+    reactor.call(() -> hasThreads.set(false), LONG); // after the start of the first thread
+    CompletableFuture<Void> blocks = new CompletableFuture<>();
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    callbacks.execute(
+        () -> {
+          blocks.complete(null);
+          ended.join();
+        });
+    blocks.join();
+    callbacks.executeFirst(() -> ended.complete(null));
+    assertThat(ended).succeedsWithin(LONG);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   /** No callback blocks: some end between any two checks. */
   @ParameterizedTest
   @CsvSource({"2, 0", "200, 1"})
