@@ -30,7 +30,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   private static final Duration PERIOD = Duration.ofMillis(250);
   private static final int MAX_THREADS = 4096;
   private static final int CHECKS_UNTIL_WARNING = 40;
-  private static final int CHECKS_UNTIL_OVERDUE = 4;
 
   /** After the end of the pool, the calling thread completes the futures. */
   private final ThreadPoolExecutor threads;
@@ -41,14 +40,9 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
 
   private final Consumer<String> warn;
 
-  // The following fields are confined to the watchdog.
+  private volatile boolean lacksThreads;
 
-  /** The first urgent task at the last check, and the number of checks for which it has waited. */
-  private Runnable firstUrgent;
-
-  private int urgentChecks;
-
-  // The following fields are confined to the reactor.
+  // The following fields are guarded by this object.
 
   /** The number of completed futures at the last check. */
   private long completedBefore;
@@ -82,7 +76,8 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
     reactor.repeat(this::replaceBlocked, PERIOD);
   }
 
-  void replaceBlocked() {
+  /** Called periodically by the reactor, or by the watchdog while the reactor is blocked. */
+  synchronized void replaceBlocked() {
     BackgroundLogger.startWriter();
     long completed = threads.getCompletedTaskCount();
     boolean isBlocked =
@@ -93,6 +88,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
           "callbacks or listeners have blocked a thread balsa-client-callbacks for 10 s; run long tasks on another executor");
     }
     if (threads.getQueue().isEmpty()) {
+      lacksThreads = false;
       threads.setCorePoolSize(1);
       threads.setMaximumPoolSize(threads.getActiveCount() + 1);
     } else if (completed == completedBefore) {
@@ -121,7 +117,9 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
       threads.setMaximumPoolSize(MAX_THREADS);
       threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
       threads.prestartCoreThread(); // if an earlier start has failed
+      lacksThreads = false;
     } catch (OutOfMemoryError e) {
+      lacksThreads = true;
       warn.accept(
           "callbacks block all threads, and no other thread can start, so futures complete late: "
               + e);
@@ -156,15 +154,9 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
     }
   }
 
-  /**
-   * Runs the urgent tasks if they have waited for a second, because no thread can be added. Called
-   * by the watchdog four times a second.
-   */
-  void runOverdueUrgent() {
-    Runnable first = urgent.peek();
-    urgentChecks = first != null && first == firstUrgent ? urgentChecks + 1 : 0;
-    firstUrgent = first;
-    if (urgentChecks >= CHECKS_UNTIL_OVERDUE) {
+  /** Runs the urgent tasks on the calling thread if no other thread can start for them. */
+  void runUrgentIfLackingThreads() {
+    if (lacksThreads) {
       runUrgent();
     }
   }

@@ -77,7 +77,8 @@ final class ClientWatchdog {
     }
     if (periods > 1) {
       whileBlocked.run();
+      callbacks.replaceBlocked();
     }
-    callbacks.runOverdueUrgent();
+    callbacks.runUrgentIfLackingThreads(); // only then, because an action can block the watchdog
   }
 }

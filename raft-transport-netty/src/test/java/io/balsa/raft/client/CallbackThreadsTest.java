@@ -84,6 +84,22 @@ class CallbackThreadsTest {
     reactor.close(LONG);
   }
 
+  @Test
+  void watchdogAddsThreadsWhileTheReactorIsBlocked() {
+    ClientWatchdog.start(reactor, callbacks, () -> {});
+    CompletableFuture<String> lastThread = new CompletableFuture<>();
+    reactor.execute(
+        () -> {
+          callbacks.executeFirst(lastThread::join);
+          callbacks.executeFirst(lastThread::join);
+          callbacks.executeFirst(() -> lastThread.complete(Thread.currentThread().getName()));
+          lastThread.join();
+        });
+    assertThat(lastThread).succeedsWithin(LONG).isEqualTo("test");
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   /** No callback blocks: some end between any two checks. */
   @ParameterizedTest
   @CsvSource({"2, 0", "200, 1"})
