@@ -226,8 +226,12 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     long start = System.nanoTime();
     long left = timeoutNanos;
     while (receiver == self && !isDone() && !self.isInterrupted() && left > 0) {
-      LockSupport.parkNanos(this, left);
-      left = timeoutNanos - (System.nanoTime() - start);
+      if (timeoutNanos == Long.MAX_VALUE) {
+        LockSupport.park(this); // Java loses a virtual thread if its timer thread cannot start
+      } else {
+        LockSupport.parkNanos(this, left);
+        left = timeoutNanos - (System.nanoTime() - start);
+      }
     }
     if (!RECEIVER.compareAndSet(this, self, null)) {
       ((Runnable) receiver).run();

@@ -102,7 +102,9 @@ public final class ClusterLock {
       throws InterruptedException {
     try {
       DependentFuture.prioritize(request);
-      return request.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
+      return limit.equals(UNLIMITED)
+          ? request.get() // Java loses a virtual thread if its timer thread cannot start
+          : request.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       CallbackGuard.untilDone(CANCEL, request);
       return request.isCancelled() ? null : await(request, UNLIMITED);

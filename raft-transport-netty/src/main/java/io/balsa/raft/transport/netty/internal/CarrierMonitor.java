@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class CarrierMonitor {
   static final int CHECKS_UNTIL_WARNING = 5;
 
+  /** A probe is replaced after so many checks, because Java can lose it in a lack of threads. */
+  static final int CHECKS_OF_PROBE = 15;
+
   private static final BackgroundLogger LOG = new BackgroundLogger(CarrierMonitor.class);
 
   private static final String NO_CARRIER =
@@ -97,10 +100,13 @@ final class CarrierMonitor {
   /** Called once a second. Does not block. */
   void check() {
     if (probe.hasEnded) {
-      startProbe();
+      failedChecks = 0;
     } else {
       probe.wake();
       failedChecks = failedChecks + 1;
+    }
+    if (failedChecks % CHECKS_OF_PROBE == 0) {
+      startProbe();
     }
     if (failedChecks >= CHECKS_UNTIL_WARNING) {
       log.warn(NO_CARRIER);
@@ -108,7 +114,6 @@ final class CarrierMonitor {
   }
 
   private void startProbe() {
-    failedChecks = 0;
     Probe next = new Probe();
     try {
       virtualThreads.execute(next);

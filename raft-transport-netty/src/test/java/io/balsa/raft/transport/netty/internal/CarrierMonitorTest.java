@@ -49,6 +49,16 @@ class CarrierMonitorTest {
     assertThat(probes).hasSize(2);
   }
 
+  @Test
+  void replacesALostThreadAndKeepsTheWarningMeanwhile() {
+    CarrierMonitor monitor = new CarrierMonitor(probes::add);
+    for (int i = 0; i <= CarrierMonitor.CHECKS_OF_PROBE; i++) {
+      monitor.check();
+    }
+    assertThat(probes).hasSize(2);
+    assertThat(monitor.warning()).isNotEmpty();
+  }
+
   static boolean isJava24() {
     return Runtime.version().feature() >= 24;
   }
