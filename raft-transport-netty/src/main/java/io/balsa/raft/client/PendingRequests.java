@@ -148,6 +148,22 @@ final class PendingRequests {
     return lost;
   }
 
+  /**
+   * Queues the requests that an error has left outside the queue; nodes may have executed them.
+   * Called for a new connection, on which no request is in flight.
+   */
+  void queueAll() {
+    for (PendingRequest request : all) {
+      if (!queue.contains(request) && !request.response.isDone()) {
+        request.setMaybeExecuted();
+        request.messageId = 0;
+        enqueue(request);
+      }
+    }
+    inFlight.clear();
+    waitingInFlight = 0;
+  }
+
   void remove(PendingRequest request) {
     all.remove(request);
     dequeue(request);

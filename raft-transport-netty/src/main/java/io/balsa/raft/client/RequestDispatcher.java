@@ -55,6 +55,9 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The next warning of {@link #outage}, or null. */
   private String unreported;
 
+  /** Whether an error may have lost a request or its response, so that no response will come. */
+  private boolean needsNewConnection;
+
   private long submittedAt;
   private UUID clusterId;
 
@@ -196,18 +199,28 @@ final class RequestDispatcher implements ResponseReceiver {
   void onTick() {
     long now = nanoTime.getAsLong();
     requests.expired(now).forEach(this::failAtDeadline);
+    if (needsNewConnection && leader.isReady()) {
+      leader.disconnect("an error in the client has interrupted a request; see its log");
+    }
     leader.onTick(now);
     advance();
   }
 
   @Override
   public void onResponse(long messageId, ClientResponse response) {
-    if (!leader.onResponse(messageId, response)) {
-      PendingRequest request = requests.responded(messageId);
+    PendingRequest request = null;
+    try {
+      request = leader.onResponse(messageId, response) ? null : requests.responded(messageId);
       if (request != null) {
         request.lostConnections = 0;
         onResponse(request, response);
       }
+    } catch (Error e) {
+      needsNewConnection = true;
+      if (request != null) {
+        request.setMaybeExecuted(); // its response is lost
+      }
+      throw e;
     }
     advance();
   }
@@ -236,6 +249,8 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.all().stream().filter(PendingRequest::waits).forEach(query -> fail(query, obsolete));
     }
     clusterId = id;
+    requests.queueAll();
+    needsNewConnection = false;
   }
 
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
@@ -340,9 +355,18 @@ final class RequestDispatcher implements ResponseReceiver {
       if (next.request instanceof ClientRequest.Status) {
         leader.probe();
       } else {
-        requests.sent(next, leader.nextMessageId()); // first, because an error may follow
-        leader.send(next.messageId, next.message(now));
+        send(next, now);
       }
+    }
+  }
+
+  private void send(PendingRequest request, long now) {
+    try {
+      requests.sent(request, leader.nextMessageId()); // first, because an error may follow
+      leader.send(request.messageId, request.message(now));
+    } catch (Error e) {
+      needsNewConnection |= request.waits(); // others time out soon, and the log names that
+      throw e;
     }
   }
 

@@ -1194,6 +1194,48 @@ class RequestDispatcherTest {
     assertThat(results).last().isInstanceOf(ClosedException.class);
   }
 
+  private void assertQueryOnNextConnection() {
+    connector.sent.clear();
+    advance(Duration.ofMillis(200));
+    advance(Duration.ofMillis(200));
+    assertThat(errors).isEqualTo(1);
+    assertThat(connector.connects).hasSize(2);
+    connect(connector.last().substring(0, 1));
+    assertThat(connector.sent).anyMatch(sent -> sent.request() instanceof ClientRequest.Read);
+  }
+
+  /** Otherwise, a watch or a waiting lock would get no response for a minute. */
+  @Test
+  void waitingQueryIsSentAgainAfterAnErrorInItsTransmission() {
+    read(TIMEOUT);
+    connect("a");
+    respond(new ClientResponse.Value(new byte[1], 7));
+    connector.hasMemory = false;
+    readWhen();
+    connector.hasMemory = true;
+    assertQueryOnNextConnection();
+  }
+
+  @Test
+  void waitingQueryIsSentAgainAfterAnErrorAtTheEndOfItsConnection() {
+    readWhen();
+    connect("a");
+    hasMemoryInThread = false;
+    thread.execute(() -> connector.client.onDisconnected("no memory"));
+    hasMemoryInThread = true;
+    assertQueryOnNextConnection();
+  }
+
+  @Test
+  void commandWhoseResponseIsLostByAnErrorMayBeExecuted() {
+    openSessionAndPropose();
+    hasMemoryInThread = false;
+    thread.execute(() -> respond(new ClientResponse.NotLeader(status("a", "b"))));
+    hasMemoryInThread = true;
+    client.close();
+    assertThat(results).singleElement().isInstanceOf(OutcomeUnknownException.class);
+  }
+
   /** Otherwise, the session would send no further command. */
   @Test
   void cl05_sessionContinuesAfterErrorBeforeTransmission() {
