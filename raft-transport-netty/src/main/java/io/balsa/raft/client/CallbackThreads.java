@@ -44,6 +44,8 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
 
   // The following fields are guarded by this object.
 
+  private long checkedAt = System.nanoTime();
+
   /** The number of completed futures at the last check. */
   private long completedBefore;
 
@@ -73,10 +75,21 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
             factory,
             (task, ended) -> task.run());
     reactor.execute(threads::prestartCoreThread); // a later start may fail
-    reactor.repeat(this::replaceBlocked, PERIOD);
+    reactor.repeat(this::check, PERIOD);
   }
 
-  /** Called periodically by the reactor, or by the watchdog while the reactor is blocked. */
+  /**
+   * Called periodically by the reactor, and by the watchdog while the reactor is late. Two checks
+   * in quick succession would find no progress.
+   */
+  synchronized void check() {
+    long now = System.nanoTime();
+    if (Math.abs(now - checkedAt) >= PERIOD.toNanos()) {
+      checkedAt = now;
+      replaceBlocked();
+    }
+  }
+
   synchronized void replaceBlocked() {
     BackgroundLogger.startWriter();
     long completed = threads.getCompletedTaskCount();

@@ -77,7 +77,7 @@ final class ClientWatchdog {
     }
     if (periods > 1) {
       whileBlocked.run();
-      callbacks.replaceBlocked();
+      callbacks.check();
     }
     callbacks.runUrgentIfLackingThreads(); // only then, because an action can block the watchdog
   }

@@ -100,6 +100,21 @@ class CallbackThreadsTest {
     reactor.close(LONG);
   }
 
+  @Test
+  void checksInQuickSuccessionAddNoThreads() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    long start = System.nanoTime();
+    reactor.call(() -> {}, LONG); // after the start of the first thread
+    IntStream.range(0, 64).forEach(i -> callbacks.execute(end::join));
+    IntStream.range(0, 5).forEach(i -> callbacks.check());
+    int started = threads.size();
+    long periods = 1 + (System.nanoTime() - start) / Duration.ofMillis(250).toNanos();
+    end.complete(null);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+    assertThat((double) started).isLessThanOrEqualTo(Math.pow(2, periods));
+  }
+
   /** No callback blocks: some end between any two checks. */
   @ParameterizedTest
   @CsvSource({"2, 0", "200, 1"})
