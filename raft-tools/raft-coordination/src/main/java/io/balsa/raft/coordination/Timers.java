@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -30,6 +31,27 @@ final class Timers {
   private static final String LATE =
       "retries and time limits of locks and watches wait for a thread or memory";
 
+  /**
+   * Takes the lock of its queue only in a monitor, because some callers hold one. In Java 21, these
+   * pin their carriers, so they must never wait behind a virtual thread that needs a carrier.
+   */
+  private static final class Clock extends ScheduledThreadPoolExecutor {
+    Clock(ThreadFactory threads) {
+      super(1, threads);
+    }
+
+    @Override
+    public synchronized ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+      return super.schedule(task, delay, unit);
+    }
+
+    /** Called when a task is cancelled. */
+    @Override
+    public synchronized boolean remove(Runnable task) {
+      return super.remove(task);
+    }
+  }
+
   private final ScheduledThreadPoolExecutor clock;
   private final ThreadPoolExecutor workers;
 
@@ -40,7 +62,7 @@ final class Timers {
   private long quietUntil = System.nanoTime();
 
   Timers(ThreadFactory threads) {
-    clock = new ScheduledThreadPoolExecutor(1, task -> threads.newThread(() -> runClock(task)));
+    clock = new Clock(task -> threads.newThread(() -> runClock(task)));
     clock.setRemoveOnCancelPolicy(true);
     clock.setKeepAliveTime(1, TimeUnit.SECONDS);
     workers =

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that virtual threads get no carrier thread. Since Java 24, such a thread can be the
- * next in line for a monitor of the library, and then all other threads wait for this monitor.
+ * Finds out that virtual threads get no carrier thread. Such a thread can be the next in line for a
+ * lock or a monitor of the library, and then all other threads wait behind it.
  *
  * <p>The monitor starts virtual threads of its own, but only if the process already uses some. Not
  * thread-safe, except for {@link #warning}.
@@ -32,6 +32,10 @@ final class CarrierMonitor {
    * while new virtual threads still run.
    */
   private static final class Probe implements Runnable {
+    /** In Java 21 to 23, a wait would keep the carrier, and there is no such queue. */
+    private static final boolean WAIT_PINS =
+        Runtime.version().feature() >= 21 && Runtime.version().feature() < 24;
+
     /** Ends the thread after the last check. */
     private static final long MAX_WAIT_MILLIS = 60_000;
 
@@ -41,8 +45,10 @@ final class CarrierMonitor {
     @Override
     public synchronized void run() {
       try {
-        waits = true;
-        wait(MAX_WAIT_MILLIS);
+        if (!WAIT_PINS) {
+          waits = true;
+          wait(MAX_WAIT_MILLIS);
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } finally {
@@ -76,7 +82,7 @@ final class CarrierMonitor {
 
   /** Returns whether this process has started a virtual thread, and can have the problem. */
   static boolean isNeeded() {
-    if (Runtime.version().feature() < 24) {
+    if (Runtime.version().feature() < 21) {
       return false;
     }
     ThreadGroup root = Thread.currentThread().getThreadGroup();

@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.DisabledForJreRange;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 
 class CarrierMonitorTest {
   private final List<Runnable> probes = new ArrayList<>();
 
   @Test
+  @DisabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
   void warnsUntilItsThreadHasBeenWoken() throws InterruptedException {
     CarrierMonitor monitor = new CarrierMonitor(probes::add);
     for (int i = 0; i <= CarrierMonitor.CHECKS_UNTIL_WARNING; i++) {
@@ -59,12 +62,8 @@ class CarrierMonitorTest {
     assertThat(monitor.warning()).isNotEmpty();
   }
 
-  static boolean isJava24() {
-    return Runtime.version().feature() >= 24;
-  }
-
   @Test
-  @EnabledIf("isJava24")
+  @EnabledForJreRange(min = JRE.JAVA_21)
   void reactorNoticesBusyCarriers() throws IOException {
     Reactor reactor = Reactor.ofClient(null);
     AtomicBoolean computes = new AtomicBoolean(true);
