@@ -1232,7 +1232,7 @@ class RequestDispatcherTest {
     hasMemoryInThread = false;
     thread.execute(() -> respond(new ClientResponse.NotLeader(status("a", "b"))));
     hasMemoryInThread = true;
-    client.close();
+    advance(TIMEOUT);
     assertThat(results).singleElement().isInstanceOf(OutcomeUnknownException.class);
   }
 
