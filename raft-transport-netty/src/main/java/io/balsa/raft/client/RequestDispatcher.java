@@ -365,7 +365,8 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.sent(request, leader.nextMessageId()); // first, because an error may follow
       leader.send(request.messageId, request.message(now));
     } catch (Error e) {
-      needsNewConnection |= request.waits(); // others time out soon, and the log names that
+      // A request that is too large for the heap must not end the connections of all others.
+      needsNewConnection |= request.waits() || request.lostConnections < LOST_CONNECTIONS;
       throw e;
     }
   }

@@ -1205,13 +1205,14 @@ class RequestDispatcherTest {
   }
 
   /** Otherwise, a watch or a waiting lock would get no response for a minute. */
-  @Test
-  void waitingQueryIsSentAgainAfterAnErrorInItsTransmission() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requestIsSentAgainAfterAnErrorInItsTransmission(boolean waits) {
     read(TIMEOUT);
     connect("a");
     respond(new ClientResponse.Value(new byte[1], 7));
     connector.hasMemory = false;
-    readWhen();
+    add(waits ? client.readWhen("topic", new byte[1]) : client.read(new byte[1]));
     connector.hasMemory = true;
     assertQueryOnNextConnection();
   }
