@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * A logger that never blocks its caller and never throws, even if memory is exhausted. The threads
@@ -47,7 +48,9 @@ public class BackgroundLogger {
 
   static {
     WRITER.allowCoreThreadTimeOut(true);
-    // The first calls need memory.
+    // The first calls need memory and readable jars, and may come with the first fault.
+    new BackgroundLogger(NOPLogger.NOP_LOGGER).isEnabled(Level.ERROR);
+    MessageFormatter.arrayFormat("{}", new Object[] {1});
     LockSupport.parkNanos(0);
     new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII)
         .write(NO_MEMORY, 0, 0);

@@ -1,13 +1,17 @@
 package io.balsa.raft.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -233,5 +237,22 @@ class BackgroundLoggerTest {
     } finally {
       System.setErr(original);
     }
+  }
+
+  /** A healthy client logs nothing, so its first line may be about a jar that it cannot read. */
+  @Test
+  void firstLineNeedsNoJar() throws Exception {
+    URL[] jars = {jarOf(BackgroundLogger.class), jarOf(Level.class)};
+    Object logger;
+    try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
+      Class<?> type = loader.loadClass(BackgroundLogger.class.getName());
+      logger = type.getConstructor(Class.class).newInstance(getClass());
+    }
+    Method error = logger.getClass().getMethod("error", String.class, Throwable.class);
+    assertThatCode(() -> error.invoke(logger, "fault", new Error())).doesNotThrowAnyException();
+  }
+
+  private static URL jarOf(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
   }
 }

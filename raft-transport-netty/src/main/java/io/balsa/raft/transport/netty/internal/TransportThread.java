@@ -59,6 +59,9 @@ class TransportThread {
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
 
+  private final String missingClass =
+      "a jar is missing or was replaced, or the process had no file descriptors left (see the log)";
+
   final EventLoopGroup group;
   private final EventLoop loop;
 
@@ -157,6 +160,7 @@ class TransportThread {
       BackgroundLogger.retainThread();
       eventLoop.run();
     } catch (Throwable e) {
+      failure = FATAL.isInstance(e) ? missingClass : failure;
       HeapReserve.releaseAfter(e);
       MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
