@@ -146,14 +146,21 @@ final class NodeProcess implements AutoCloseable {
    */
   void awaitReady() throws IOException, InterruptedException {
     BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
+    // The virtual machine can print its own warnings to the same stream.
+    for (String line = nextLine(out); !NodeOptions.READY.equals(line); line = nextLine(out)) {
+      if (line == null) {
+        throw new NodeFailedException(config.id, process.waitFor(), lastLineOfLog());
+      }
+    }
+  }
+
+  private String nextLine(BufferedReader out) throws IOException, InterruptedException {
     try {
       Await.until("node " + config.id + " to start", () -> hasOutputOrExited(out));
     } catch (Await.TimeoutException e) {
       throw new IOException(e.getMessage() + ", see " + config.logFile(), e);
     }
-    if (!NodeOptions.READY.equals(out.readLine())) {
-      throw new NodeFailedException(config.id, process.waitFor(), lastLineOfLog());
-    }
+    return out.readLine();
   }
 
   private boolean hasOutputOrExited(BufferedReader out) throws IOException {

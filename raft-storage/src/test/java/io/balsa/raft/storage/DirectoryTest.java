@@ -165,7 +165,13 @@ class DirectoryTest {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     return new ProcessBuilder(
-            java, "-cp", classPath, Opener.class.getName(), directory.toString(), mode)
+            java,
+            "-Xlog:disable",
+            "-cp",
+            classPath,
+            Opener.class.getName(),
+            directory.toString(),
+            mode)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

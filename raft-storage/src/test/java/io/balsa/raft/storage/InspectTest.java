@@ -212,7 +212,8 @@ class InspectTest {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     String directoryToOpen = fixture.directory.toString();
-    return new ProcessBuilder(java, "-cp", classPath, Owner.class.getName(), directoryToOpen)
+    return new ProcessBuilder(
+            java, "-Xlog:disable", "-cp", classPath, Owner.class.getName(), directoryToOpen)
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

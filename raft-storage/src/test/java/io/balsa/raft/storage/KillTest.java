@@ -86,6 +86,7 @@ class KillTest {
     return new ProcessBuilder(
             java,
             "-XX:TieredStopAtLevel=1",
+            "-Xlog:disable", // warnings would mix with the output
             "-cp",
             classPath,
             Writer.class.getName(),

@@ -116,7 +116,8 @@ class CounterClusterIT {
   private Process program(String name, String... arguments) throws IOException {
     Matcher found = Pattern.compile("java (@\\S+" + name + ")").matcher(output());
     assertThat(found.find()).isTrue();
-    List<String> command = new ArrayList<>(List.of(NodeProcess.java().get(0), found.group(1)));
+    List<String> command =
+        new ArrayList<>(List.of(NodeProcess.java().get(0), "-Xlog:disable", found.group(1)));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }

@@ -98,6 +98,13 @@ class NodeErrorsIT {
     start(node);
   }
 
+  @Test
+  void startsAlthoughVirtualMachinePrintsFirst() throws Exception {
+    node = new NodeProcess(CounterNode.class, config, NO_ARGUMENTS, List.of("-Xlog:gc"));
+    start(node);
+    assertThat(node.isAlive()).isTrue();
+  }
+
   private static void start(NodeProcess node) throws Exception {
     node.start();
     node.awaitReady();

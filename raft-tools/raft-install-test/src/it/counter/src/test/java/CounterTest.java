@@ -59,7 +59,8 @@ class CounterTest {
   private Process start(int n) throws IOException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
-    return new ProcessBuilder(java, "-cp", classPath, "Counter", Integer.toString(n))
+    return new ProcessBuilder(
+            java, "-Xlog:disable", "-cp", classPath, "Counter", Integer.toString(n))
         .directory(directory.toFile())
         .redirectError(Redirect.INHERIT)
         .start();

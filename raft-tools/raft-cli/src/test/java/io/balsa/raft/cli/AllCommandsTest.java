@@ -52,6 +52,7 @@ class AllCommandsTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Djdk.net.hosts.file=" + hosts,
+                "-Xlog:disable", // warnings would mix with the output
                 "-cp",
                 System.getProperty("java.class.path"),
                 LocalCluster.class.getName(),

@@ -83,7 +83,7 @@ class ConnectionLimiterTest {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String command =
         "ulimit -n 150; exec \"$0\" -XX:-MaxFDLimit -Dorg.slf4j.simpleLogger.defaultLogLevel=warn"
-            + " -cp \"$1\" \"$2\"";
+            + " -Xlog:disable -cp \"$1\" \"$2\"";
     Process process =
         new ProcessBuilder(
                 "sh",
