@@ -200,7 +200,7 @@ final class LeaderConnection {
     }
     probeId = 0;
     if (response instanceof ClientResponse.Status status) {
-      dispatcher.onStatus(status);
+      dispatcher.onStatus(status, probedAt);
       onStatus(status);
     } else {
       disconnect(address + ": unexpected response: " + response);

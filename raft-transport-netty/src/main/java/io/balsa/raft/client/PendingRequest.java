@@ -15,6 +15,14 @@ final class PendingRequest {
   /** With less time, a node may not run a repeated query at all, and would report a timeout. */
   private static final long MIN_WAIT_MILLIS = 1000;
 
+  /**
+   * A node responds to a waiting query after this time, which shows that it still has the query.
+   */
+  private static final long MAX_WAIT_MILLIS = 10_000;
+
+  /** A waiting query without a response after this time is lost. */
+  private static final long LOST_NANOS = (MAX_WAIT_MILLIS + 5_000) * 1_000_000;
+
   final ClientRequest request;
   final long deadline;
   final ServiceFuture<ClientResponse> response = new ServiceFuture<>(ServiceFuture.IN_PLACE);
@@ -23,6 +31,7 @@ final class PendingRequest {
   long number;
 
   long submittedAt;
+  long sentAt;
 
   /** Id of the message that carries the request on the current connection, or 0. */
   long messageId;
@@ -59,18 +68,23 @@ final class PendingRequest {
         && read.consistency() instanceof ClientRequest.Awaited;
   }
 
+  /** Returns whether a node should have responded to this waiting query by the given time. */
+  boolean isLost(long time) {
+    return waits() && time - sentAt > LOST_NANOS;
+  }
+
   /** Returns whether the request precedes all others, because a session depends on it. */
   boolean isUrgent() {
     return request instanceof ClientRequest.KeepAlive
         || request instanceof ClientRequest.CloseSession && !wasRefused;
   }
 
-  /** Returns the message to send now. A waiting query waits for the rest of its time. */
+  /** Returns the message to send now. A waiting query waits for at most the rest of its time. */
   ClientRequest message(long now) {
     if (request instanceof ClientRequest.Read read
         && read.consistency() instanceof ClientRequest.Awaited awaited) {
       long rest = Math.max(0, deadline - now) / 1_000_000 + 1;
-      long wait = hasWaited ? Math.max(rest, MIN_WAIT_MILLIS) : rest;
+      long wait = Math.min(hasWaited ? Math.max(rest, MIN_WAIT_MILLIS) : rest, MAX_WAIT_MILLIS);
       return new ClientRequest.Read(read.query(), new ClientRequest.Awaited(awaited.topic(), wait));
     }
     return request;

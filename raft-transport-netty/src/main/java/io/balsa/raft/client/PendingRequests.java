@@ -132,6 +132,13 @@ final class PendingRequests {
     return request;
   }
 
+  /** Queues the waiting queries again that were lost by the given time. Returns true if any was. */
+  boolean queueLost(long time) {
+    List<PendingRequest> lost = inFlight.values().stream().filter(r -> r.isLost(time)).toList();
+    lost.forEach(request -> enqueue(responded(request.messageId)));
+    return !lost.isEmpty();
+  }
+
   /**
    * Queues the requests in flight again; nodes may have executed them.
    *

@@ -227,9 +227,16 @@ final class RequestDispatcher implements ResponseReceiver {
 
   // ---- events of the leader's connection
 
-  /** A node has reported its view of the cluster. */
-  void onStatus(ClientResponse.Status status) {
+  /**
+   * A node has reported its view of the cluster. All responses that it had sent before the probe
+   * have arrived, however slow the connection is. A lack of memory can lose a response on the node.
+   */
+  void onStatus(ClientResponse.Status status, long probedAt) {
     requests.statusRequests().forEach(request -> complete(request, status));
+    if (requests.queueLost(probedAt)) {
+      unreported = "node " + status.node() + " has lost a waiting query, so the client repeats it";
+      leader.report(unreported);
+    }
   }
 
   /** Requests can be sent to the leader of this cluster, until {@link #onLeaderLost}. */
@@ -362,6 +369,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   private void send(PendingRequest request, long now) {
     try {
+      request.sentAt = now;
       requests.sent(request, leader.nextMessageId()); // first, because an error may follow
       leader.send(request.messageId, request.message(now));
     } catch (Error e) {

@@ -445,7 +445,7 @@ class RequestDispatcherTest {
     }
     connector.sent.clear();
     readWhen();
-    assertThat(millisToWait()).isGreaterThan(59_000);
+    assertThat(millisToWait()).isEqualTo(10_000);
   }
 
   /** Waiting queries have a limit of their own, and their callers may repeat them all the time. */
@@ -686,7 +686,7 @@ class RequestDispatcherTest {
     ClientRequest.Read last = (ClientRequest.Read) connector.sent.peek().request();
     ClientRequest.Awaited awaited = (ClientRequest.Awaited) last.consistency();
     assertThat(awaited.topic()).asString().isEqualTo("topic");
-    assertThat(awaited.waitMillis()).isBetween(59_990L, 60_000L);
+    assertThat(awaited.waitMillis()).isEqualTo(10_000);
     respond(new ClientResponse.Value(new byte[] {3}, 1));
     assertThat(results).containsExactly(new byte[] {3});
   }
@@ -696,7 +696,7 @@ class RequestDispatcherTest {
     readWhen();
     connect("a");
     connector.sent.remove();
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 40; i++) {
       advance(LeaderConnection.PROBE_INTERVAL);
       assertThat(connector.sent.peek().request()).isInstanceOf(ClientRequest.Status.class);
       respond(status("a", "a"));
@@ -705,6 +705,38 @@ class RequestDispatcherTest {
     advance(LeaderConnection.PROBE_INTERVAL);
     advance(LeaderConnection.MAX_SILENCE);
     assertThat(connector.disconnects).isEqualTo(1);
+  }
+
+  /** A lack of memory on the node has lost the response, and the node responds to probes. */
+  @Test
+  void repeatsAndReportsAWaitingQueryThatTheNodeHasLost() {
+    readWhen();
+    connect("a");
+    assertThat(millisToWait()).isEqualTo(10_000);
+    assertThat(idleForSeconds(15)).allMatch(ClientRequest.Status.class::isInstance);
+    advance(Duration.ofSeconds(1));
+    respond(status("a", "a"));
+    assertThat(((ClientRequest.Status) connector.sent.peek().request()).problem()).contains("lost");
+    respond(status("a", "a"));
+    respond(new ClientResponse.Value(new byte[] {3}, 1));
+    assertThat(results).containsExactly(new byte[] {3});
+    advance(Duration.ofMillis(1));
+    assertThat(warnings).singleElement().asString().contains("node a has lost a waiting query");
+  }
+
+  @Test
+  void awaitsTheResponseToAWaitingQueryOnASlowConnection() {
+    readWhen();
+    connect("a");
+    Sent query = connector.sent.remove();
+    for (int i = 0; i < 40; i++) {
+      advance(Duration.ofSeconds(1));
+      connector.client.onData();
+    }
+    respond(status("a", "a")); // to the probe of the first second
+    connector.client.onResponse(query.id(), new ClientResponse.Value(new byte[] {3}, 1));
+    assertThat(results).containsExactly(new byte[] {3});
+    assertThat(warnings).isEmpty();
   }
 
   @Test
