@@ -134,7 +134,7 @@ public final class ClusterLock {
     try {
       DependentFuture.prioritize(request);
       if (!limit.equals(UNLIMITED)) {
-        request.completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS);
+        awaitUntil(request, System.nanoTime() + limit.toNanos());
       }
       return request.join();
     } catch (CompletionException e) {
@@ -142,6 +142,26 @@ public final class ClusterLock {
     } catch (Error e) {
       CallbackGuard.untilDone(GIVE_UP, request);
       throw e;
+    }
+  }
+
+  /** Needs no timer thread of the JDK, which a callback of the service may block. */
+  private static void awaitUntil(CompletableFuture<Grant> request, long deadline) {
+    boolean isInterrupted = false;
+    try {
+      while (!request.isDone()) {
+        try {
+          request.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+          isInterrupted = true;
+        } catch (TimeoutException | ExecutionException e) {
+          request.complete(null); // a failure remains
+        }
+      }
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -112,16 +112,17 @@ class LackOfMemoryTest {
   }
 
   @Test
-  void callerWithoutMemoryForItsTimerLeavesNoGrant() {
+  void callerWithoutMemoryForItsWaitLeavesNoGrant() {
     cluster = new LocalCoordination();
+    Grant grant = cluster.connect().lock("l").acquireAsync().join();
     CompletableFuture<Grant> request =
         new CompletableFuture<>() {
           @Override
-          public CompletableFuture<Grant> completeOnTimeout(Grant none, long time, TimeUnit unit) {
+          public Grant get(long time, TimeUnit unit) {
+            complete(grant);
             throw new OutOfMemoryError("on purpose");
           }
         };
-    request.complete(cluster.connect().lock("l").acquireAsync().join());
     assertThatThrownBy(() -> ClusterLock.awaitUninterruptibly(request, Duration.ofSeconds(1)))
         .isInstanceOf(OutOfMemoryError.class);
     assertThat(cluster.connect().lock("l").tryAcquireAsync().join()).isNotNull();

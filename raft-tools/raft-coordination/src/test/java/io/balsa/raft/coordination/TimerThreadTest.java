@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,23 @@ class TimerThreadTest {
       assertThat(process.exitValue()).as(output).isZero();
     } finally {
       process.destroyForcibly();
+    }
+  }
+
+  @Test
+  void timeLimitHoldsWhileACallbackBlocksTheTimerThreadOfJava() {
+    CompletableFuture<Boolean> timeout = new CompletableFuture<>();
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    timeout.thenRun(end::join);
+    timeout.completeOnTimeout(true, 0, TimeUnit.SECONDS);
+    try {
+      CompletableFuture<Grant> request = new CompletableFuture<>();
+      Thread.currentThread().interrupt();
+      assertThat(ClusterLock.awaitUninterruptibly(request, Duration.ofMillis(1))).isNull();
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(request).isDone();
+    } finally {
+      end.complete(null);
     }
   }
 

@@ -3,9 +3,10 @@ package io.balsa.raft.spring;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -122,20 +123,30 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
   private @Nullable Grant acquire(String name) {
     CompletableFuture<@Nullable Grant> request = coordination.lock(name).tryAcquireAsync();
     try {
-      return request.orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS).join();
-    } catch (Error e) { // a grant without a caller would keep the lock for ever
-      request.complete(null); // needs no memory, unlike a cancellation
-      if (!request.isCompletedExceptionally() && request.join() != null) {
-        request.join().close();
-      }
+      // Not orTimeout, because a callback of the service may block the timer thread of the JDK.
+      return request.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+    } catch (Error e) {
+      giveUp(request);
       throw e;
-    } catch (CompletionException e) {
+    } catch (InterruptedException | TimeoutException | ExecutionException e) {
+      giveUp(request);
       String reason =
-          e.getCause() instanceof TimeoutException
+          e instanceof TimeoutException
               ? "the cluster did not respond within %d s".formatted(LIMIT_SECONDS)
-              : e.getMessage();
+              : Objects.requireNonNullElse(e.getCause(), e).toString();
       LOG.warn("the scheduled task {} does not run now: {}", name, reason);
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
       return null;
+    }
+  }
+
+  /** A grant without a caller would keep the lock for ever. */
+  private static void giveUp(CompletableFuture<@Nullable Grant> request) {
+    request.complete(null); // needs no memory, unlike a cancellation
+    if (!request.isCompletedExceptionally() && request.join() != null) {
+      request.join().close();
     }
   }
 }
