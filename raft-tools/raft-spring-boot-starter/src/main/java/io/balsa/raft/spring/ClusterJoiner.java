@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +32,7 @@ final class ClusterJoiner {
   private final List<Member> others;
   private final @Nullable Tls tls;
 
-  /** The members for which an error of this process is logged already. */
+  /** The members for which a failure is logged already. */
   private final Set<Member> failed = new HashSet<>();
 
   private final Thread thread = new Thread(this::run, "balsa-join");
@@ -70,17 +71,24 @@ final class ClusterJoiner {
   }
 
   private void join(Member other) throws InterruptedException {
+    boolean hasResponded = false;
     try (RaftAdmin admin = connect(other)) {
       Configuration members = admin.status().get().configuration();
+      hasResponded = true;
       if (!members.members().isEmpty() && members.member(self.id()) == null) {
-        LOG.info("{}: joining the cluster {}, as balsa.members says", self.id(), members.members());
+        if (!failed.contains(other)) {
+          LOG.info(
+              "{}: joining the cluster {}, as balsa.members says", self.id(), members.members());
+        }
         admin.changeConfiguration(current -> current.withVoter(self)).get();
       }
     } catch (InterruptedException e) {
       throw e;
     } catch (Throwable e) { // for example, there is no thread for the connection
       String text = "{}: cannot join the cluster through {}; trying again: {}";
-      if (e instanceof Error && failed.add(other)) {
+      boolean isUnreachable =
+          !hasResponded && (e instanceof IOException || e instanceof ExecutionException);
+      if (!isUnreachable && failed.add(other)) {
         LOG.warn(text, self.id(), other, e.toString());
       } else { // the other node may not have started yet
         LOG.debug(text, self.id(), other, e.toString());
