@@ -50,6 +50,7 @@ class RequestDispatcherTest {
     int disconnects;
     boolean hasMemory = true;
     int capacity = Integer.MAX_VALUE;
+    int maxQueryBytes = Integer.MAX_VALUE;
 
     @Override
     public void connect(String address, ResponseReceiver receiver) {
@@ -72,6 +73,9 @@ class RequestDispatcherTest {
     @Override
     public void send(long id, ClientRequest request) {
       checkIsAlive();
+      if (request instanceof ClientRequest.Read read && read.query().length > maxQueryBytes) {
+        throw new OutOfMemoryError("test");
+      }
       sent.add(new Sent(id, request));
       checkMemory();
     }
@@ -1247,6 +1251,25 @@ class RequestDispatcherTest {
     add(waits ? client.readWhen("topic", new byte[1]) : client.read(new byte[1]));
     connector.hasMemory = true;
     assertQueryOnNextConnection();
+  }
+
+  @Test
+  void requestThatIsTooLargeForTheHeapEndsOnlyThreeConnections() {
+    connector.maxQueryBytes = 1;
+    add(client.withTimeout(Duration.ofMinutes(1)).read(new byte[2]));
+    int connected = 0;
+    for (int second = 0; second < 61; second++) {
+      if (connected < connector.connects.size()) {
+        connected++;
+        thread.execute(() -> connect("a"));
+      }
+      while (!connector.sent.isEmpty()) {
+        respond(status("a", "a"));
+      }
+      advance(Duration.ofSeconds(1));
+    }
+    assertThat(connector.disconnects).isEqualTo(3);
+    assertThat(results).singleElement().isInstanceOf(NotExecutedException.class);
   }
 
   @Test
