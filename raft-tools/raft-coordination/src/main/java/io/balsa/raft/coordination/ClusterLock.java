@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -79,19 +78,38 @@ public final class ClusterLock {
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire() throws InterruptedException {
+    return tryAcquireIfFree(Coordination.SHORTEST_SESSION);
+  }
+
+  /**
+   * Works like {@link #tryAcquire()}, with another time limit for the response of the cluster.
+   * Unlike {@link #tryAcquire(Duration)}, the call never waits for another caller.
+   *
+   * @param limit the positive time limit. If the call reaches it, the log and the status of a local
+   *     node report that.
+   * @return the grant; or null if another caller has the lock, or if the cluster does not respond
+   *     within the limit
+   * @throws IllegalArgumentException if the limit is not positive
+   * @throws InterruptedException see {@link #acquire}
+   * @throws ClosedException see {@link #acquire}
+   */
+  public @Nullable Grant tryAcquireIfFree(Duration limit) throws InterruptedException {
+    if (limit.isNegative() || limit.isZero()) {
+      throw new IllegalArgumentException("limit must be positive: " + limit);
+    }
     long start = sender.access().nanoTime();
-    return reportIfLate(start, await(tryAcquireAsync(), Coordination.SHORTEST_SESSION));
+    return reportIfLate(start, limit, await(tryAcquireAsync(), limit));
   }
 
   @Nullable Grant tryAcquireUninterruptibly() {
     long start = sender.access().nanoTime();
-    return reportIfLate(
-        start, awaitUninterruptibly(tryAcquireAsync(), Coordination.SHORTEST_SESSION));
+    Duration limit = Coordination.SHORTEST_SESSION;
+    return reportIfLate(start, limit, awaitUninterruptibly(tryAcquireAsync(), limit));
   }
 
-  private @Nullable Grant reportIfLate(long start, @Nullable Grant grant) {
+  private @Nullable Grant reportIfLate(long start, Duration limit, @Nullable Grant grant) {
     if (grant == null
-        && sender.access().nanoTime() - start >= Coordination.SHORTEST_SESSION.toNanos()) {
+        && sender.access().nanoTime() - start >= TimeUnit.NANOSECONDS.convert(limit)) {
       sender.attemptTimedOut();
     }
     return grant;
@@ -102,12 +120,11 @@ public final class ClusterLock {
       throws InterruptedException {
     try {
       DependentFuture.prioritize(request);
-      return limit.equals(UNLIMITED)
-          ? request.get() // Java loses a virtual thread if its timer thread cannot start
-          : request.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      CallbackGuard.untilDone(CANCEL, request);
-      return request.isCancelled() ? null : await(request, UNLIMITED);
+      if (!limit.equals(UNLIMITED)) {
+        resultOrLimit(request, limit).get();
+        CallbackGuard.untilDone(CANCEL, request);
+      }
+      return request.isCancelled() ? null : request.get();
     } catch (ExecutionException e) {
       throw unchecked(e.getCause());
     } catch (InterruptedException | Error e) {
@@ -134,7 +151,8 @@ public final class ClusterLock {
     try {
       DependentFuture.prioritize(request);
       if (!limit.equals(UNLIMITED)) {
-        awaitUntil(request, System.nanoTime() + limit.toNanos());
+        resultOrLimit(request, limit).join();
+        request.complete(null);
       }
       return request.join();
     } catch (CompletionException e) {
@@ -145,24 +163,26 @@ public final class ClusterLock {
     }
   }
 
-  /** Needs no timer thread of the JDK, which a callback of the service may block. */
-  private static void awaitUntil(CompletableFuture<Grant> request, long deadline) {
-    boolean isInterrupted = false;
-    try {
-      while (!request.isDone()) {
-        try {
-          request.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-          isInterrupted = true;
-        } catch (TimeoutException | ExecutionException e) {
-          request.complete(null); // a failure remains
-        }
-      }
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
+  /**
+   * Returns a future that completes with the request, or after the limit. Uses no timer of the JDK:
+   * a callback of the service can block that of {@code orTimeout}, and Java 25 loses a virtual
+   * thread in a timed wait if its timer thread cannot start.
+   */
+  private static CompletableFuture<Void> resultOrLimit(
+      CompletableFuture<Grant> request, Duration limit) {
+    if (request.isDone() || limit.isNegative()) {
+      return CompletableFuture.completedFuture(null);
     }
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Future<?> timer = Timers.SHARED.complete(limit, end);
+    CallbackGuard.of(end)
+        .whenComplete(
+            request,
+            (grant, failure) -> {
+              end.complete(null);
+              timer.cancel(false);
+            });
+    return end;
   }
 
   /**

@@ -270,7 +270,7 @@ final class RequestSender {
   /** The caller cannot tell this from a lock that another process has. */
   void attemptTimedOut() {
     failures.report(
-        "an attempt to get a lock had no result within 10 s, so a job may not have run",
+        "an attempt to get a lock had no result within its time limit, so a job may not have run",
         "check the latency of commands, and whether callbacks are slow",
         null);
   }

@@ -113,6 +113,12 @@ final class Timers {
         () -> CallbackGuard.untilDone(RUN, start), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /** Completes a future without callbacks after a delay. Needs no other thread, and no memory. */
+  Future<?> complete(Duration delay, CompletableFuture<Void> future) {
+    Runnable complete = () -> future.complete(null);
+    return clock.schedule(complete, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+  }
+
   private void start(Runnable task) {
     try {
       workers.execute(() -> CallbackGuard.untilDone(RUN, task));

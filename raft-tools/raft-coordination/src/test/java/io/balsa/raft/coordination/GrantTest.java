@@ -148,12 +148,12 @@ class GrantTest {
     CompletableFuture<Grant> request =
         new CompletableFuture<>() {
           @Override
-          public Grant get(long timeout, TimeUnit unit) throws InterruptedException {
+          public Grant get() throws InterruptedException {
             complete(grant);
             throw new InterruptedException();
           }
         };
-    assertThatThrownBy(() -> ClusterLock.await(request, MINUTE))
+    assertThatThrownBy(() -> ClusterLock.await(request, ClusterLock.UNLIMITED))
         .isInstanceOf(InterruptedException.class);
     assertThat(acquire(bob)).isNotNull();
   }
@@ -369,13 +369,36 @@ class GrantTest {
     assertThat(wasFree).containsExactly(false, true);
   }
 
+  @Test
+  void attemptWithItsOwnLimitWaitsForNoOtherCaller() throws InterruptedException {
+    Duration limit = Duration.ofDays(1);
+    assertThat(ann.lock("free").tryAcquireIfFree(limit)).isNotNull();
+    assertThat(bob.lock("free").tryAcquireIfFree(limit)).isNull();
+    assertThatThrownBy(() -> bob.lock("free").tryAcquireIfFree(Duration.ZERO))
+        .hasMessage("limit must be positive: PT0S");
+  }
+
+  /** Java 25 can lose a virtual thread in such a wait. */
+  @Test
+  void timeLimitNeedsNoTimedWait() throws InterruptedException {
+    CompletableFuture<Grant> request =
+        new CompletableFuture<>() {
+          @Override
+          public Grant get(long timeout, TimeUnit unit) {
+            throw new AssertionError("a timed wait");
+          }
+        };
+    assertThat(ClusterLock.await(request, Duration.ofMillis(1))).isNull();
+    assertThat(request).isCancelled();
+  }
+
   /** Otherwise, the request would get the lock later, and keep it for ever. */
   @Test
   void callerWithoutMemoryGivesUpItsRequest() {
     CompletableFuture<Grant> request =
         new CompletableFuture<>() {
           @Override
-          public Grant get(long timeout, TimeUnit unit) {
+          public boolean isDone() {
             throw new OutOfMemoryError("on purpose");
           }
         };

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A process has no memory for some steps in a row. The tests try each position of these steps. */
@@ -118,7 +117,7 @@ class LackOfMemoryTest {
     CompletableFuture<Grant> request =
         new CompletableFuture<>() {
           @Override
-          public Grant get(long time, TimeUnit unit) {
+          public boolean isDone() {
             complete(grant);
             throw new OutOfMemoryError("on purpose");
           }

@@ -1,14 +1,11 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -27,7 +24,7 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLockProvider.class);
 
   /** An election of a leader takes less time. */
-  private static final long LIMIT_SECONDS = 5;
+  private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final Coordination coordination;
   private int tasks;
@@ -121,32 +118,21 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
 
   /** Returns null if another process has the lock, or if the cluster does not respond. */
   private @Nullable Grant acquire(String name) {
-    CompletableFuture<@Nullable Grant> request = coordination.lock(name).tryAcquireAsync();
+    long start = System.nanoTime();
+    String reason =
+        "the request for its lock had no result within %d s".formatted(LIMIT.toSeconds());
     try {
-      // Not orTimeout, because a callback of the service may block the timer thread of the JDK.
-      return request.get(LIMIT_SECONDS, TimeUnit.SECONDS);
-    } catch (Error e) {
-      giveUp(request);
-      throw e;
-    } catch (InterruptedException | TimeoutException | ExecutionException e) {
-      giveUp(request);
-      String reason =
-          e instanceof TimeoutException
-              ? "the cluster did not respond within %d s".formatted(LIMIT_SECONDS)
-              : Objects.requireNonNullElse(e.getCause(), e).toString();
-      LOG.warn("the scheduled task {} does not run now: {}", name, reason);
-      if (e instanceof InterruptedException) {
-        Thread.currentThread().interrupt();
+      Grant grant = coordination.lock(name).tryAcquireIfFree(LIMIT);
+      if (grant != null || System.nanoTime() - start < LIMIT.toNanos()) {
+        return grant;
       }
-      return null;
+    } catch (RaftException e) {
+      reason = e.toString();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      reason = "its thread was interrupted";
     }
-  }
-
-  /** A grant without a caller would keep the lock for ever. */
-  private static void giveUp(CompletableFuture<@Nullable Grant> request) {
-    request.complete(null); // needs no memory, unlike a cancellation
-    if (!request.isCompletedExceptionally() && request.join() != null) {
-      request.join().close();
-    }
+    LOG.warn("the scheduled task {} does not run now: {}", name, reason);
+    return null;
   }
 }
