@@ -256,7 +256,11 @@ public class BackgroundLogger {
         default -> target.debug(text, cause);
       }
     } catch (Throwable e) {
-      DROPPED.incrementAndGet();
+      if (cause == null) {
+        DROPPED.incrementAndGet();
+      } else {
+        write(level, text, null); // the message of the cause may be unreadable
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
@@ -170,6 +171,21 @@ class BackgroundLoggerTest {
     log.info("written");
     assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
     assertThat(lines).hasSize(2).first().asString().startsWith("WARN 1 log lines were lost");
+  }
+
+  /** For example, the method {@code getMessage} of an exception of the service throws. */
+  @Test
+  void writesLineWithoutACauseThatTheBackendCannotWrite() {
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    Runnable failOnce =
+        () -> {
+          if (!hasFailed.getAndSet(true)) {
+            throw new IllegalStateException("on purpose");
+          }
+        };
+    new BackgroundLogger(new Target(failOnce)).error("the task has failed", new Error());
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    assertThat(lines).singleElement().asString().startsWith("ERROR the task has failed");
   }
 
   /** The lines name the cause of the lack, for example a service with too many threads. */
