@@ -234,7 +234,9 @@ final class RequestDispatcher implements ResponseReceiver {
   void onStatus(ClientResponse.Status status, long probedAt) {
     requests.statusRequests().forEach(request -> complete(request, status));
     if (requests.queueLost(probedAt)) {
-      unreported = "node " + status.node() + " has lost a waiting query, so the client repeats it";
+      unreported =
+          "a waiting query had no response from node %s for 15 s, so the client repeats it"
+              .formatted(status.node());
       leader.report(unreported);
     }
   }

@@ -720,12 +720,13 @@ class RequestDispatcherTest {
     assertThat(idleForSeconds(15)).allMatch(ClientRequest.Status.class::isInstance);
     advance(Duration.ofSeconds(1));
     respond(status("a", "a"));
-    assertThat(((ClientRequest.Status) connector.sent.peek().request()).problem()).contains("lost");
+    assertThat(((ClientRequest.Status) connector.sent.peek().request()).problem())
+        .contains("for 15 s");
     respond(status("a", "a"));
     respond(new ClientResponse.Value(new byte[] {3}, 1));
     assertThat(results).containsExactly(new byte[] {3});
     advance(Duration.ofMillis(1));
-    assertThat(warnings).singleElement().asString().contains("node a has lost a waiting query");
+    assertThat(warnings).singleElement().asString().contains("no response from node a for 15 s");
   }
 
   @Test
