@@ -7,10 +7,9 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,13 +26,14 @@ final class ClusterJoiner {
   /** A new cluster usually starts within this time, and then needs no request. */
   private static final long PAUSE_SECONDS = 3;
 
+  private static final int FAILURES_UNTIL_WARNING = 5;
+
   private final RaftNode<?> node;
   private final Member self;
   private final List<Member> others;
   private final @Nullable Tls tls;
 
-  /** The members for which a failure is logged already. */
-  private final Set<Member> failed = new HashSet<>();
+  private final Map<Member, Integer> failures = new HashMap<>();
 
   private final Thread thread = new Thread(this::run, "balsa-join");
 
@@ -71,12 +71,10 @@ final class ClusterJoiner {
   }
 
   private void join(Member other) throws InterruptedException {
-    boolean hasResponded = false;
     try (RaftAdmin admin = connect(other)) {
       Configuration members = admin.status().get().configuration();
-      hasResponded = true;
       if (!members.members().isEmpty() && members.member(self.id()) == null) {
-        if (!failed.contains(other)) {
+        if (failures.getOrDefault(other, 0) < FAILURES_UNTIL_WARNING) {
           LOG.info(
               "{}: joining the cluster {}, as balsa.members says", self.id(), members.members());
         }
@@ -86,9 +84,7 @@ final class ClusterJoiner {
       throw e;
     } catch (Throwable e) { // for example, there is no thread for the connection
       String text = "{}: cannot join the cluster through {}; trying again: {}";
-      boolean isUnreachable =
-          !hasResponded && (e instanceof IOException || e instanceof ExecutionException);
-      if (!isUnreachable && failed.add(other)) {
+      if (failures.merge(other, 1, Integer::sum) == FAILURES_UNTIL_WARNING) {
         LOG.warn(text, self.id(), other, e.toString());
       } else { // the other node may not have started yet
         LOG.debug(text, self.id(), other, e.toString());
