@@ -1,14 +1,12 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MetaspaceReserve;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -20,7 +18,7 @@ import java.util.function.Consumer;
  * are not used, because the service can block them.
  *
  * <p>While a {@link Coordination} is open, the timer thread and one thread for tasks stay, because
- * a later start may fail. Other idle threads end after a second.
+ * a later start may fail. Other idle threads for tasks end after a second.
  */
 final class Timers {
   static final Timers SHARED = new Timers(Timers::newThread);
@@ -28,31 +26,11 @@ final class Timers {
   private static final BackgroundLogger LOG = new BackgroundLogger(Timers.class);
   private static final Consumer<Runnable> RUN = Runnable::run;
   private static final long QUIET_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
   private static final String LATE =
       "retries and time limits of locks and watches wait for a thread or memory";
 
-  /**
-   * Takes the lock of its queue only in a monitor, because some callers hold one. In Java 21, these
-   * pin their carriers, so they must never wait behind a virtual thread that needs a carrier.
-   */
-  private static final class Clock extends ScheduledThreadPoolExecutor {
-    Clock(ThreadFactory threads) {
-      super(1, threads);
-    }
-
-    @Override
-    public synchronized ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-      return super.schedule(task, delay, unit);
-    }
-
-    /** Called when a task is cancelled. */
-    @Override
-    public synchronized boolean remove(Runnable task) {
-      return super.remove(task);
-    }
-  }
-
-  private final ScheduledThreadPoolExecutor clock;
+  private final TimerThread clock;
   private final ThreadPoolExecutor workers;
 
   /** Reports a problem for each user, because one waiting task delays those of all users. */
@@ -61,25 +39,15 @@ final class Timers {
   /** The earliest time of the next warning. Confined to the timer thread. */
   private long quietUntil = System.nanoTime();
 
+  /** The end of the pause after a failed start, for all tasks. Confined to the timer thread. */
+  private long pausedUntil = System.nanoTime();
+
   Timers(ThreadFactory threads) {
-    clock = new Clock(task -> threads.newThread(() -> runClock(task)));
-    clock.setRemoveOnCancelPolicy(true);
-    clock.setKeepAliveTime(1, TimeUnit.SECONDS);
+    clock = new TimerThread(threads);
     workers =
         new ThreadPoolExecutor(
             1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     keepThreads();
-  }
-
-  /** A wait needs memory in Java 17, and the pool tries only once to replace its thread. */
-  private void runClock(Runnable worker) {
-    Consumer<ThreadPoolExecutor> replace = ThreadPoolExecutor::prestartCoreThread;
-    CallbackGuard.untilDone(RUN, () -> {}); // loads the class while there is memory for that
-    try {
-      worker.run();
-    } catch (OutOfMemoryError e) {
-      CallbackGuard.untilDone(replace, clock);
-    }
   }
 
   synchronized void addUser(Object user, Consumer<String> report) {
@@ -95,11 +63,10 @@ final class Timers {
   }
 
   private void keepThreads() {
-    for (ThreadPoolExecutor pool : List.of(clock, workers)) {
-      pool.allowCoreThreadTimeOut(users.isEmpty());
-      if (!users.isEmpty()) {
-        pool.prestartCoreThread();
-      }
+    clock.keep(!users.isEmpty());
+    workers.allowCoreThreadTimeOut(users.isEmpty());
+    if (!users.isEmpty()) {
+      workers.prestartCoreThread();
     }
   }
 
@@ -108,27 +75,41 @@ final class Timers {
    * thread.
    */
   Future<?> schedule(Duration delay, Runnable task) {
-    Runnable start = () -> start(task);
-    return clock.schedule(
-        () -> CallbackGuard.untilDone(RUN, start), delay.toNanos(), TimeUnit.NANOSECONDS);
+    Runnable repeated = () -> CallbackGuard.untilDone(RUN, task);
+    return clock.schedule(delay, () -> start(repeated));
   }
 
   /** Completes a future without callbacks after a delay. Needs no other thread, and no memory. */
   Future<?> complete(Duration delay, CompletableFuture<Void> future) {
-    Runnable complete = () -> future.complete(null);
-    return clock.schedule(complete, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+    return clock.schedule(delay, () -> future.complete(null) || future.isDone());
   }
 
-  private void start(Runnable task) {
+  /** Returns false if there is no thread or no memory for the task. */
+  private boolean start(Runnable task) {
+    if (System.nanoTime() - pausedUntil < 0) {
+      return false;
+    }
     try {
-      workers.execute(() -> CallbackGuard.untilDone(RUN, task));
+      workers.execute(task);
+      return true;
     } catch (OutOfMemoryError e) {
+      reportLate(e);
+      pausedUntil = System.nanoTime() + PAUSE_NANOS;
+      return false;
+    }
+  }
+
+  private void reportLate(OutOfMemoryError cause) {
+    try {
       if (System.nanoTime() - quietUntil >= 0) {
-        LOG.warn("{}: {}", LATE, e.toString());
+        LOG.warn("{}: {}", LATE, cause.toString());
         quietUntil = System.nanoTime() + QUIET_NANOS;
       }
-      users.values().forEach(report -> report.accept(LATE));
-      throw e;
+      for (Consumer<String> report : users.values()) {
+        report.accept(LATE);
+      }
+    } catch (Throwable e) { // must not end the timer thread
+      MetaspaceReserve.releaseAfter(e); // the next attempt reports the wait
     }
   }
 

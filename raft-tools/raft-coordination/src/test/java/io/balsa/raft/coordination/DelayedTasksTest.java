@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,51 @@ class DelayedTasksTest {
       thread.join(Duration.ofMinutes(2).toMillis());
     }
     assertThat(threads).noneMatch(Thread::isAlive);
+  }
+
+  @Test
+  void taskWithoutAThreadDelaysNoTimeLimit() {
+    AtomicBoolean hasThreads = new AtomicBoolean(true);
+    Timers timers =
+        new Timers(
+            task -> {
+              if (!hasThreads.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              return new Thread(task);
+            });
+    timers.addUser(this, problem -> {});
+    hasThreads.set(false);
+    CompletableFuture<Void> limit = new CompletableFuture<>();
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    timers.schedule(SHORT, limit::join); // blocks the only thread
+    timers.schedule(SHORT, limit::join);
+    timers.complete(Duration.ofSeconds(Long.MAX_VALUE), cancelled).cancel(false);
+    timers.complete(SHORT, limit);
+    assertThat(limit).succeedsWithin(Duration.ofMinutes(2));
+    assertThat(cancelled).isNotDone();
+    hasThreads.set(true);
+    timers.removeUser(this);
+  }
+
+  @Test
+  void timersRunInTheOrderOfTheirTimesAndTheThreadEndsWithTheLastOne() throws InterruptedException {
+    List<Thread> threads = new ArrayList<>();
+    TimerThread clock =
+        new TimerThread(
+            task -> {
+              threads.add(new Thread(task));
+              return threads.get(0);
+            });
+    List<String> actions = new CopyOnWriteArrayList<>();
+    Future<?> never =
+        clock.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> actions.add("never"));
+    clock.schedule(Duration.ofSeconds(-1), () -> actions.add("first"));
+    assertThat(clock.schedule(SHORT, () -> actions.add("second")))
+        .succeedsWithin(Duration.ofMinutes(2));
+    never.cancel(false);
+    threads.get(0).join();
+    assertThat(actions).containsExactly("first", "second");
   }
 
   /** Otherwise, another process would never get a lock that was granted to this one. */

@@ -17,7 +17,7 @@ class TimerThreadTest {
   private static Object[] ballast;
 
   @Test
-  void timerThreadIsReplacedWhenMemoryIsFreeAgain() throws Exception {
+  void timerThreadSurvivesAFullHeap() throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -75,12 +75,11 @@ class TimerThreadTest {
     fillHeap();
     timer.interrupt(); // the next wait needs memory
     awaitWake(timer);
-    boolean hasFailed = LockSupport.getBlocker(timer) == null; // not in later versions of Java
     ballast = null;
-    if (hasFailed) {
-      timer.join();
-    }
-    System.exit(threads.stream().filter(Thread::isAlive).count() == 2 ? 0 : 1);
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    timers.complete(Duration.ofMillis(1), due);
+    due.join();
+    System.exit(timer.isAlive() && threads.size() == 2 ? 0 : 1); // no thread was replaced
   }
 
   private static boolean isWaiting(Thread thread) {
