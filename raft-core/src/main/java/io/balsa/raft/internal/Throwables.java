@@ -24,11 +24,19 @@ final class Throwables {
           new RuntimeException(
               (text.startsWith(type) ? text : type + ": " + text)
                   + " (its message or that of a cause is unreadable or too long)");
-      substitute.setStackTrace(thrown.getStackTrace());
-      return substitute;
+      return withStackOf(thrown, substitute);
     } catch (OutOfMemoryError e) {
       return thrown;
     }
+  }
+
+  private static Throwable withStackOf(Throwable thrown, Throwable substitute) {
+    try {
+      substitute.setStackTrace(thrown.getStackTrace());
+    } catch (Throwable e) {
+      // the stack is unreadable, too, so the substitute keeps its own
+    }
+    return substitute;
   }
 
   private static boolean isReadable(Throwable thrown) {

@@ -42,4 +42,17 @@ class ThrowablesTest {
     assertThat(Throwables.readable(thrown).getMessage().length()).isLessThan(400);
     assertThat(Throwables.brief(thrown)).endsWith("x...");
   }
+
+  @Test
+  void replacesAnExceptionWhoseStackIsUnreadable() {
+    @SuppressWarnings("serial")
+    Throwable thrown =
+        new IllegalStateException("x".repeat(1 << 20)) {
+          @Override
+          public StackTraceElement[] getStackTrace() {
+            throw this;
+          }
+        };
+    assertThat(Throwables.readable(thrown).getStackTrace()).isNotEmpty();
+  }
 }
