@@ -28,6 +28,9 @@ final class ClusterJoiner {
 
   private static final int FAILURES_UNTIL_WARNING = 5;
 
+  /** The warning is repeated about once a minute, because the cause can change. */
+  private static final int FAILURES_PER_WARNING = 20;
+
   private final RaftNode<?> node;
   private final Member self;
   private final List<Member> others;
@@ -84,7 +87,7 @@ final class ClusterJoiner {
       throw e;
     } catch (Throwable e) { // for example, there is no thread for the connection
       String text = "{}: cannot join the cluster through {}; trying again: {}";
-      if (failures.merge(other, 1, Integer::sum) == FAILURES_UNTIL_WARNING) {
+      if (failures.merge(other, 1, Integer::sum) % FAILURES_PER_WARNING == FAILURES_UNTIL_WARNING) {
         LOG.warn(text, self.id(), other, e.toString());
       } else { // the other node may not have started yet
         LOG.debug(text, self.id(), other, e.toString());
