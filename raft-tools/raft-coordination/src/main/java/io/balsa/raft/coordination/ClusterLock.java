@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
@@ -120,8 +121,8 @@ public final class ClusterLock {
       throws InterruptedException {
     try {
       DependentFuture.prioritize(request);
-      if (!limit.equals(UNLIMITED)) {
-        resultOrLimit(request, limit).get();
+      if (!request.isDone()) {
+        resultOrLimit(request, limit).acquire();
         CallbackGuard.untilDone(CANCEL, request);
       }
       return request.isCancelled() ? null : request.get();
@@ -150,8 +151,8 @@ public final class ClusterLock {
   static @Nullable Grant awaitUninterruptibly(CompletableFuture<Grant> request, Duration limit) {
     try {
       DependentFuture.prioritize(request);
-      if (!limit.equals(UNLIMITED)) {
-        resultOrLimit(request, limit).join();
+      if (!request.isDone()) {
+        resultOrLimit(request, limit).acquireUninterruptibly();
         request.complete(null);
       }
       return request.join();
@@ -164,23 +165,29 @@ public final class ClusterLock {
   }
 
   /**
-   * Returns a future that completes with the request, or after the limit. Uses no timer of the JDK:
-   * a callback of the service can block that of {@code orTimeout}, and Java 25 loses a virtual
-   * thread in a timed wait if its timer thread cannot start.
+   * Returns a semaphore that gets a permit at the end of the request, or after the limit.
+   *
+   * <ul>
+   *   <li>In a fork-join pool, a wait for a future runs other tasks. One of them could wait for the
+   *       same lock, so the caller below it would get the lock and never continue.
+   *   <li>The timers of the JDK are unreliable: a callback of the service can block that of {@code
+   *       orTimeout}, and Java 25 loses a virtual thread if its timer thread cannot start.
+   * </ul>
    */
-  private static CompletableFuture<Void> resultOrLimit(
-      CompletableFuture<Grant> request, Duration limit) {
-    if (request.isDone() || limit.isNegative()) {
-      return CompletableFuture.completedFuture(null);
+  private static Semaphore resultOrLimit(CompletableFuture<Grant> request, Duration limit) {
+    if (limit.isNegative()) {
+      return new Semaphore(1);
     }
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    Future<?> timer = Timers.SHARED.complete(limit, end);
-    CallbackGuard.of(end)
+    Semaphore end = new Semaphore(0);
+    Future<?> timer = limit.equals(UNLIMITED) ? null : Timers.SHARED.release(limit, end);
+    new CallbackGuard(failure -> end.release())
         .whenComplete(
             request,
             (grant, failure) -> {
-              end.complete(null);
-              timer.cancel(false);
+              end.release();
+              if (timer != null) {
+                timer.cancel(false);
+              }
             });
     return end;
   }

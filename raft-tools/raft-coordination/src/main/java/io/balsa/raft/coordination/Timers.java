@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -79,9 +80,14 @@ final class Timers {
     return clock.schedule(delay, () -> start(repeated));
   }
 
-  /** Completes a future without callbacks after a delay. Needs no other thread, and no memory. */
-  Future<?> complete(Duration delay, CompletableFuture<Void> future) {
-    return clock.schedule(delay, () -> future.complete(null) || future.isDone());
+  /** Releases a permit after a delay. Needs no other thread. */
+  Future<?> release(Duration delay, Semaphore semaphore) {
+    return clock.schedule(
+        delay,
+        () -> {
+          semaphore.release();
+          return true;
+        });
   }
 
   /** Returns false if there is no thread or no memory for the task. */

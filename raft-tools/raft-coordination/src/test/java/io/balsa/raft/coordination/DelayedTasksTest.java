@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -124,7 +125,7 @@ class DelayedTasksTest {
   }
 
   @Test
-  void taskWithoutAThreadDelaysNoTimeLimit() {
+  void taskWithoutAThreadDelaysNoTimeLimit() throws InterruptedException {
     AtomicBoolean hasThreads = new AtomicBoolean(true);
     Timers timers =
         new Timers(
@@ -136,14 +137,13 @@ class DelayedTasksTest {
             });
     timers.addUser(this, problem -> {});
     hasThreads.set(false);
-    CompletableFuture<Void> limit = new CompletableFuture<>();
-    CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    timers.schedule(SHORT, limit::join); // blocks the only thread
-    timers.schedule(SHORT, limit::join);
-    timers.complete(Duration.ofSeconds(Long.MAX_VALUE), cancelled).cancel(false);
-    timers.complete(SHORT, limit);
-    assertThat(limit).succeedsWithin(Duration.ofMinutes(2));
-    assertThat(cancelled).isNotDone();
+    CountDownLatch released = new CountDownLatch(1);
+    timers.schedule(SHORT, () -> await(released)); // blocks the only thread
+    timers.schedule(SHORT, () -> await(released));
+    Semaphore limit = new Semaphore(0);
+    timers.release(SHORT, limit);
+    assertThat(limit.tryAcquire(2, TimeUnit.MINUTES)).isTrue();
+    released.countDown();
     hasThreads.set(true);
     timers.removeUser(this);
   }

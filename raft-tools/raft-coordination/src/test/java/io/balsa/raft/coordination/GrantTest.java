@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -148,9 +151,10 @@ class GrantTest {
     CompletableFuture<Grant> request =
         new CompletableFuture<>() {
           @Override
-          public Grant get() throws InterruptedException {
+          public boolean isDone() {
             complete(grant);
-            throw new InterruptedException();
+            Thread.currentThread().interrupt();
+            return false;
           }
         };
     assertThatThrownBy(() -> ClusterLock.await(request, ClusterLock.UNLIMITED))
@@ -376,6 +380,50 @@ class GrantTest {
     assertThat(bob.lock("free").tryAcquireIfFree(limit)).isNull();
     assertThatThrownBy(() -> bob.lock("free").tryAcquireIfFree(Duration.ZERO))
         .hasMessage("limit must be positive: PT0S");
+  }
+
+  /** That task could wait for the same lock, which the caller below it would never release. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void callerInAForkJoinPoolRunsNoOtherTaskWhileItWaits(boolean isInterruptible) throws Exception {
+    ForkJoinPool pool =
+        new ForkJoinPool(
+            1,
+            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+            null,
+            false,
+            1,
+            1,
+            1,
+            full -> true,
+            1,
+            TimeUnit.MINUTES);
+    CompletableFuture<Grant> request =
+        new CompletableFuture<>() {
+          @Override
+          public Executor defaultExecutor() {
+            return pool; // takes the place of the common pool
+          }
+        };
+    CompletableFuture<Thread> caller = new CompletableFuture<>();
+    Future<Boolean> hasRunOther =
+        pool.submit(
+            () -> {
+              CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {}, pool);
+              caller.complete(Thread.currentThread());
+              if (isInterruptible) {
+                ClusterLock.await(request, ClusterLock.UNLIMITED);
+              } else {
+                ClusterLock.awaitUninterruptibly(request, ClusterLock.UNLIMITED);
+              }
+              return other.isDone();
+            });
+    while (caller.join().getState() != Thread.State.WAITING) {
+      Thread.yield();
+    }
+    request.complete(null);
+    assertThat(hasRunOther.get()).isFalse();
+    pool.shutdown();
   }
 
   /** Java 25 can lose a virtual thread in such a wait. */

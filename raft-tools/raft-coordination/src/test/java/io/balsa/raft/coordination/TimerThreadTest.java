@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -76,9 +77,9 @@ class TimerThreadTest {
     timer.interrupt(); // the next wait needs memory
     awaitWake(timer);
     ballast = null;
-    CompletableFuture<Void> due = new CompletableFuture<>();
-    timers.complete(Duration.ofMillis(1), due);
-    due.join();
+    Semaphore due = new Semaphore(0);
+    timers.release(Duration.ofMillis(1), due);
+    due.acquire();
     System.exit(timer.isAlive() && threads.size() == 2 ? 0 : 1); // no thread was replaced
   }
 
