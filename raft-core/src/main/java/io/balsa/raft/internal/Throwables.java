@@ -33,6 +33,8 @@ final class Throwables {
   private static Throwable withStackOf(Throwable thrown, Throwable substitute) {
     try {
       substitute.setStackTrace(thrown.getStackTrace());
+    } catch (OutOfMemoryError e) {
+      throw e;
     } catch (Throwable e) {
       // the stack is unreadable, too, so the substitute keeps its own
     }
