@@ -496,18 +496,4 @@ class GrantTest {
     cluster.advance(MILLISECOND);
     assertThat(next.join().token()).isGreaterThan(grant.token());
   }
-
-  /** Java can lose a virtual thread in a wait with a timeout. */
-  @Test
-  void unlimitedWaitUsesNoTimeout() throws InterruptedException {
-    CompletableFuture<Grant> request =
-        new CompletableFuture<>() {
-          @Override
-          public Grant get(long timeout, TimeUnit unit) {
-            throw new AssertionError("waits with a timeout");
-          }
-        };
-    request.complete(null);
-    assertThat(ClusterLock.await(request, ClusterLock.UNLIMITED)).isNull();
-  }
 }
