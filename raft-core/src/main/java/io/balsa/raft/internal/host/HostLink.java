@@ -342,9 +342,12 @@ public final class HostLink implements Transport.Receiver {
     if (!remote.refusal.isEmpty()) {
       return remote.refusal;
     }
-    return remote.outbound == 0
-        ? "host " + remote.id + " does not run group " + group
-        : "node " + remote.id + " does not accept this node yet";
+    if (remote.outbound != 0) {
+      return "node " + remote.id + " does not accept this node yet";
+    }
+    return remote.isLost
+        ? "host " + remote.id + " has not announced group " + group + " since it reconnected"
+        : "host " + remote.id + " does not run group " + group;
   }
 
   /** Returns the nodes that do not take part in a group although their hosts run. */

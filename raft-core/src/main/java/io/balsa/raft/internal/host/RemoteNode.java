@@ -23,7 +23,7 @@ final class RemoteNode {
    * Whether the connection was lost since the other node presented itself. The other node may not
    * have noticed the loss, and then sends to a closed channel.
    */
-  boolean isLost;
+  volatile boolean isLost;
 
   /** The channel for the packets of the other node, or 0 if they are refused. */
   long inbound;

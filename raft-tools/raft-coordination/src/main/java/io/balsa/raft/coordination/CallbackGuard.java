@@ -1,6 +1,6 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.spi.MetaspaceReserve;
+import io.balsa.raft.spi.MemoryErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -27,7 +27,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
 
   static {
     LockSupport.parkNanos(0); // loads the class while there is memory for that
-    MetaspaceReserve.take();
+    MemoryErrors.prepare();
   }
 
   /** Runs a callback now. */
@@ -69,6 +69,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
 
   /** Calls the handler. */
   void fail(Throwable failure) {
+    MemoryErrors.record(failure);
     untilDone(handler, failure);
   }
 
@@ -104,7 +105,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
         if (!NO_MEMORY.isInstance(e) && !NO_MEMORY.isInstance(e.getCause())) {
           throw e;
         }
-        MetaspaceReserve.releaseAfter(e);
+        MemoryErrors.record(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -252,7 +252,7 @@ final class RequestSender {
     if (!isClosed && before != null && now - before < LOSS_MEMORY * sessionTimeout.toNanos()) {
       failures.report(
           "this process loses its session again and again, so its locks and elections do not last",
-          "check the latency of commands, and pauses of the process",
+          "check the latency of commands, and the pauses, memory and clock of the process",
           null);
     }
   }

@@ -1,15 +1,17 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MemoryErrors;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that virtual threads get no carrier thread. Such a thread can be the next in line for a
- * lock or a monitor of the library, and then all other threads wait behind it.
+ * Finds out that virtual threads get no carrier thread, or may be lost. Such a thread can be the
+ * next in line for a lock or a monitor of the library, and then all other threads wait behind it.
  *
  * <p>The monitor starts virtual threads of its own, but only if the process already uses some. Not
  * thread-safe, except for {@link #warning}.
@@ -20,6 +22,10 @@ final class CarrierMonitor {
   /** A probe is replaced after so many checks, because Java can lose it in a lack of threads. */
   static final int CHECKS_OF_PROBE = 15;
 
+  /** Whether the JVM has the first implementation of virtual threads. */
+  private static final boolean IS_BEFORE_24 =
+      Runtime.version().feature() >= 21 && Runtime.version().feature() < 24;
+
   private static final BackgroundLogger LOG = new BackgroundLogger(CarrierMonitor.class);
 
   private static final String NO_CARRIER =
@@ -27,15 +33,15 @@ final class CarrierMonitor {
           + " process can hang, also on other threads. Run long or endless work on platform"
           + " threads, and check the limit of threads";
 
+  private static final String MAY_BE_LOST =
+      "the heap has been full, and Java 21 to 23 lose a virtual thread that is woken at such a"
+          + " time. Its call never returns, and it keeps its locks. Restart the process";
+
   /**
    * Waits for a monitor once. Java schedules such a thread in a separate queue, which can starve
    * while new virtual threads still run.
    */
   private static final class Probe implements Runnable {
-    /** In Java 21 to 23, a wait would keep the carrier, and there is no such queue. */
-    private static final boolean WAIT_PINS =
-        Runtime.version().feature() >= 21 && Runtime.version().feature() < 24;
-
     /** Ends the thread after the last check. */
     private static final long MAX_WAIT_MILLIS = 60_000;
 
@@ -45,7 +51,7 @@ final class CarrierMonitor {
     @Override
     public synchronized void run() {
       try {
-        if (!WAIT_PINS) {
+        if (!IS_BEFORE_24) { // otherwise, a wait keeps the carrier, and there is no such queue
           waits = true;
           wait(MAX_WAIT_MILLIS);
         }
@@ -69,14 +75,21 @@ final class CarrierMonitor {
 
   private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final Executor virtualThreads;
+  private final BooleanSupplier mayHaveLostThreads;
 
   /** Initially a probe that has ended, so that its class is loaded before memory can run out. */
   private Probe probe = new Probe();
 
-  private volatile long failedChecks;
+  private long failedChecks;
+  private volatile String warning = "";
 
-  CarrierMonitor(Executor virtualThreads) {
+  CarrierMonitor() {
+    this(CarrierMonitor::startVirtualThread, () -> IS_BEFORE_24 && MemoryErrors.wasHeapFull());
+  }
+
+  CarrierMonitor(Executor virtualThreads, BooleanSupplier mayHaveLostThreads) {
     this.virtualThreads = virtualThreads;
+    this.mayHaveLostThreads = mayHaveLostThreads;
     probe.hasEnded = true;
   }
 
@@ -109,13 +122,18 @@ final class CarrierMonitor {
       failedChecks = 0;
     } else {
       probe.wake();
-      failedChecks = failedChecks + 1;
+      failedChecks++;
+    }
+    if (failedChecks >= CHECKS_UNTIL_WARNING) {
+      warning = NO_CARRIER;
+    } else {
+      warning = mayHaveLostThreads.getAsBoolean() ? MAY_BE_LOST : "";
+    }
+    if (!warning.isEmpty()) {
+      log.warn(warning);
     }
     if (failedChecks % CHECKS_OF_PROBE == 0) {
       startProbe();
-    }
-    if (failedChecks >= CHECKS_UNTIL_WARNING) {
-      log.warn(NO_CARRIER);
     }
   }
 
@@ -129,8 +147,8 @@ final class CarrierMonitor {
     }
   }
 
-  /** Returns that virtual threads do not run, or an empty string. */
+  /** Returns why virtual threads may not run, or an empty string. */
   String warning() {
-    return failedChecks >= CHECKS_UNTIL_WARNING ? NO_CARRIER : "";
+    return warning;
   }
 }

@@ -57,7 +57,7 @@ public final class Reactor extends TransportThread {
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Authorizations authorizations;
   private final long process = newProcess();
-  private final CarrierMonitor carriers = new CarrierMonitor(CarrierMonitor::startVirtualThread);
+  private final CarrierMonitor carriers = new CarrierMonitor();
 
   public Reactor(
       String name,

@@ -20,7 +20,7 @@ class CarrierMonitorTest {
   @Test
   @DisabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
   void warnsUntilItsThreadHasBeenWoken() throws InterruptedException {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> false);
     for (int i = 0; i <= CarrierMonitor.CHECKS_UNTIL_WARNING; i++) {
       assertThat(monitor.warning()).isEmpty();
       monitor.check();
@@ -46,7 +46,8 @@ class CarrierMonitorTest {
             task -> {
               probes.add(task);
               throw new RejectedExecutionException("no thread");
-            });
+            },
+            () -> false);
     monitor.check();
     monitor.check();
     assertThat(probes).hasSize(2);
@@ -54,12 +55,19 @@ class CarrierMonitorTest {
 
   @Test
   void replacesALostThreadAndKeepsTheWarningMeanwhile() {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> false);
     for (int i = 0; i <= CarrierMonitor.CHECKS_OF_PROBE; i++) {
       monitor.check();
     }
     assertThat(probes).hasSize(2);
     assertThat(monitor.warning()).isNotEmpty();
+  }
+
+  @Test
+  void warnsOfLostThreadsAfterAFullHeap() {
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
+    monitor.check();
+    assertThat(monitor.warning()).contains("the heap has been full", "Restart the process");
   }
 
   @Test
