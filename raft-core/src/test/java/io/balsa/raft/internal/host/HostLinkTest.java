@@ -123,6 +123,15 @@ class HostLinkTest {
         .containsOnlyOnce(new Packet.HostedGroup("first", null, null, false, null));
   }
 
+  @Test
+  void doesNotCallAGroupMissingBecauseItsConnectionWasLost() throws Exception {
+    HostLink host = new HostLink(SELF, new BusyTransport(), Environment.system(), List::of);
+    Transport.Link group = joinBesideOtherHost(host, "first");
+    host.disconnected(new NodeId("h2"));
+
+    assertThat(group.unreachablePeers().get(0).reason()).contains("has not announced group first");
+  }
+
   private static void passTime(HostLink host) {
     for (int i = 0; i < HostLink.ADDRESS_TICKS; i++) {
       host.tick(0);
