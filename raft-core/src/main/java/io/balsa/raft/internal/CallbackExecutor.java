@@ -4,7 +4,6 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.ThreadState;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
-import io.balsa.raft.spi.MemoryErrors;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.ServiceFuture;
 import java.util.ArrayList;
@@ -335,9 +334,6 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
     try {
       asOwn.accept(completion);
     } catch (Throwable e) {
-      if (e instanceof OutOfMemoryError) { // other errors can come from the service
-        MemoryErrors.record(e);
-      }
       events.error(Kind.NODE, "an error has ended a callback of a future or listener", e);
     }
   }

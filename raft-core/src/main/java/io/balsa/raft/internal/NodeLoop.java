@@ -30,7 +30,7 @@ import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.MemoryErrors;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
@@ -197,7 +197,7 @@ public final class NodeLoop {
       health.onSuspended(diverged);
     }
     publish();
-    MemoryErrors.prepare();
+    MetaspaceReserve.take();
     HeapReserve.take();
     withoutMemory = failedStatus(new OutOfMemoryError()); // also loads the classes for later calls
   }
@@ -757,7 +757,7 @@ public final class NodeLoop {
     Throwable first = error;
     error = first == null ? thrown : first;
     HeapReserve.releaseAfter(thrown);
-    MemoryErrors.record(thrown);
+    MetaspaceReserve.releaseAfter(thrown);
     if (first != null) {
       events.errorWithoutMemory(first); // the event loop may never get to its own line
     }

@@ -23,7 +23,7 @@ import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.MemoryErrors;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
@@ -282,7 +282,7 @@ public final class NodeRuntime {
    * further requests would fail, too. Counts a lack of memory. Returns the error.
    */
   public Error onErrorOfCaller(Error error) {
-    boolean isFatal = MemoryErrors.record(error) || FATAL.isInstance(error);
+    boolean isFatal = MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error);
     if (isFatal && loop.status().role() != Role.STOPPED) { // otherwise, each request would log it
       loop.failWith(error);
     } else if (error instanceof OutOfMemoryError) {

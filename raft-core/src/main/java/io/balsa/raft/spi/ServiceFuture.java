@@ -170,7 +170,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
         finish(() -> finishNow(value, failure)); // one lambda, whose class exists before a failure
         return;
       } catch (OutOfMemoryError e) {
-        MemoryErrors.record(e);
+        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
@@ -185,7 +185,6 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
       try {
         completeExceptionally(failure);
       } catch (OutOfMemoryError e) {
-        MemoryErrors.record(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -1,7 +1,6 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MemoryErrors;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
@@ -180,7 +179,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
       try {
         completion.run();
       } catch (Throwable e) {
-        MemoryErrors.record(e);
         LOG.error("client: could not complete a future", e);
       }
     };

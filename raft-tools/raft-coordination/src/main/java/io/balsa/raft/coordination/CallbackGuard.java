@@ -1,6 +1,6 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.spi.MemoryErrors;
+import io.balsa.raft.spi.MetaspaceReserve;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -27,7 +27,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
 
   static {
     LockSupport.parkNanos(0); // loads the class while there is memory for that
-    MemoryErrors.prepare();
+    MetaspaceReserve.take();
   }
 
   /** Runs a callback now. */
@@ -69,7 +69,6 @@ record CallbackGuard(Consumer<Throwable> handler) {
 
   /** Calls the handler. */
   void fail(Throwable failure) {
-    MemoryErrors.record(failure);
     untilDone(handler, failure);
   }
 
@@ -105,7 +104,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
         if (!NO_MEMORY.isInstance(e) && !NO_MEMORY.isInstance(e.getCause())) {
           throw e;
         }
-        MemoryErrors.record(e);
+        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

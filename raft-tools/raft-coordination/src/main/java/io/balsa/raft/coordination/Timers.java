@@ -1,7 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MemoryErrors;
+import io.balsa.raft.spi.MetaspaceReserve;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +115,7 @@ final class Timers {
         report.accept(LATE);
       }
     } catch (Throwable e) { // must not end the timer thread
-      MemoryErrors.record(e); // the next attempt reports the wait
+      MetaspaceReserve.releaseAfter(e); // the next attempt reports the wait
     }
   }
 

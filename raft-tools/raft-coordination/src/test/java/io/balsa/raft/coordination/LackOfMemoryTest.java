@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Session;
-import io.balsa.raft.spi.MemoryErrors;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
@@ -85,7 +84,7 @@ class LackOfMemoryTest {
   }
 
   private void passTime() {
-    cluster.advance(Duration.ofSeconds(1));
+    cluster.advance(Duration.ofSeconds(10));
   }
 
   private String position() {
@@ -109,19 +108,6 @@ class LackOfMemoryTest {
           assertThat(other.tryAcquireAsync().join()).as(position()).isNotNull();
           assertThat(process.lockStatistics().waiting()).as(position()).isZero();
         });
-  }
-
-  /** Java 21 has then lost the waiting virtual thread, and the status must warn of that. */
-  @Test
-  void recordsAFullHeapWhileACallerIsWoken() {
-    CallbackGuard guard = new CallbackGuard(failure -> {});
-    guard.fail(new OutOfMemoryError("unable to create native thread"));
-    assertThat(MemoryErrors.wasHeapFull()).isFalse();
-    guard.run(
-        () -> {
-          throw new OutOfMemoryError("Java heap space");
-        });
-    assertThat(MemoryErrors.wasHeapFull()).isTrue();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MemoryErrors;
+import java.lang.ref.SoftReference;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
@@ -22,10 +22,6 @@ final class CarrierMonitor {
   /** A probe is replaced after so many checks, because Java can lose it in a lack of threads. */
   static final int CHECKS_OF_PROBE = 15;
 
-  /** Whether the JVM has the first implementation of virtual threads. */
-  private static final boolean IS_BEFORE_24 =
-      Runtime.version().feature() >= 21 && Runtime.version().feature() < 24;
-
   private static final BackgroundLogger LOG = new BackgroundLogger(CarrierMonitor.class);
 
   private static final String NO_CARRIER =
@@ -34,14 +30,18 @@ final class CarrierMonitor {
           + " threads, and check the limit of threads";
 
   private static final String MAY_BE_LOST =
-      "the heap has been full, and Java 21 to 23 lose a virtual thread that is woken at such a"
-          + " time. Its call never returns, and it keeps its locks. Restart the process";
+      "the heap has probably been full, and Java can lose virtual threads at such a time. A lost"
+          + " thread never continues, and keeps its locks. Restart the process if work hangs";
 
   /**
    * Waits for a monitor once. Java schedules such a thread in a separate queue, which can starve
    * while new virtual threads still run.
    */
   private static final class Probe implements Runnable {
+    /** In Java 21 to 23, a wait would keep the carrier, and there is no such queue. */
+    private static final boolean WAIT_PINS =
+        Runtime.version().feature() >= 21 && Runtime.version().feature() < 24;
+
     /** Ends the thread after the last check. */
     private static final long MAX_WAIT_MILLIS = 60_000;
 
@@ -51,7 +51,7 @@ final class CarrierMonitor {
     @Override
     public synchronized void run() {
       try {
-        if (!IS_BEFORE_24) { // otherwise, a wait keeps the carrier, and there is no such queue
+        if (!WAIT_PINS) {
           waits = true;
           wait(MAX_WAIT_MILLIS);
         }
@@ -75,7 +75,13 @@ final class CarrierMonitor {
 
   private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final Executor virtualThreads;
-  private final BooleanSupplier mayHaveLostThreads;
+  private final BooleanSupplier hasVirtualThreads;
+
+  /**
+   * Java clears it before it throws an OutOfMemoryError in any thread, but hardly otherwise,
+   * because each check uses it.
+   */
+  SoftReference<Object> memory = new SoftReference<>(new Object());
 
   /** Initially a probe that has ended, so that its class is loaded before memory can run out. */
   private Probe probe = new Probe();
@@ -84,17 +90,17 @@ final class CarrierMonitor {
   private volatile String warning = "";
 
   CarrierMonitor() {
-    this(CarrierMonitor::startVirtualThread, () -> IS_BEFORE_24 && MemoryErrors.wasHeapFull());
+    this(CarrierMonitor::startVirtualThread, CarrierMonitor::hasVirtualThreads);
   }
 
-  CarrierMonitor(Executor virtualThreads, BooleanSupplier mayHaveLostThreads) {
+  CarrierMonitor(Executor virtualThreads, BooleanSupplier hasVirtualThreads) {
     this.virtualThreads = virtualThreads;
-    this.mayHaveLostThreads = mayHaveLostThreads;
+    this.hasVirtualThreads = hasVirtualThreads;
     probe.hasEnded = true;
   }
 
   /** Returns whether this process has started a virtual thread, and can have the problem. */
-  static boolean isNeeded() {
+  private static boolean hasVirtualThreads() {
     if (Runtime.version().feature() < 21) {
       return false;
     }
@@ -118,6 +124,11 @@ final class CarrierMonitor {
 
   /** Called once a second. Does not block. */
   void check() {
+    boolean wasFull = memory.get() == null;
+    if (!hasVirtualThreads.getAsBoolean()) {
+      memory = wasFull ? new SoftReference<>(new Object()) : memory;
+      return;
+    }
     if (probe.hasEnded) {
       failedChecks = 0;
     } else {
@@ -127,7 +138,7 @@ final class CarrierMonitor {
     if (failedChecks >= CHECKS_UNTIL_WARNING) {
       warning = NO_CARRIER;
     } else {
-      warning = mayHaveLostThreads.getAsBoolean() ? MAY_BE_LOST : "";
+      warning = wasFull ? MAY_BE_LOST : "";
     }
     if (!warning.isEmpty()) {
       log.warn(warning);

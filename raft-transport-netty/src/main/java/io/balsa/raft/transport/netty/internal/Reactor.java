@@ -73,8 +73,8 @@ public final class Reactor extends TransportThread {
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
     try {
-      checkCarriers(); // loads its classes while there is memory for them
-      repeat(this::checkCarriers, Duration.ofSeconds(1));
+      carriers.check(); // loads its classes while there is memory for them
+      repeat(carriers::check, Duration.ofSeconds(1));
       security.start(this::execute, check -> repeat(check, limits.keyCheck()));
     } catch (Throwable e) { // for example, the machine has no thread left
       close(limits.connectTimeout());
@@ -124,12 +124,6 @@ public final class Reactor extends TransportThread {
   /** Returns the size of all send queues together, beyond their reserved parts, in bytes. */
   AtomicLong queuedBytes() {
     return queuedBytes;
-  }
-
-  private void checkCarriers() {
-    if (CarrierMonitor.isNeeded()) {
-      carriers.check();
-    }
   }
 
   CarrierMonitor carriers() {

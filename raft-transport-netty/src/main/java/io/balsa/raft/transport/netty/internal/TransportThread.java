@@ -2,7 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.HeapReserve;
-import io.balsa.raft.spi.MemoryErrors;
+import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -99,7 +99,7 @@ class TransportThread {
   private final Map<Class<?>, Long> loggedAt = new ConcurrentHashMap<>();
 
   TransportThread(String name, LongSupplier nanoTime) {
-    MemoryErrors.prepare();
+    MetaspaceReserve.take();
     HeapReserve.take();
     this.nanoTime = nanoTime;
     this.clock = new ClockMonitor(nanoTime, System::currentTimeMillis);
@@ -162,7 +162,7 @@ class TransportThread {
     } catch (Throwable e) {
       failure = FATAL.isInstance(e) ? missingClass : failure;
       HeapReserve.releaseAfter(e);
-      MemoryErrors.record(e);
+      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
     isRunning = false;
@@ -184,7 +184,7 @@ class TransportThread {
       run(lateTasks.size(), nextLate);
     } catch (Throwable e) {
       HeapReserve.releaseAfter(e);
-      MemoryErrors.record(e);
+      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
   }
@@ -237,7 +237,7 @@ class TransportThread {
     } else {
       isRepeated = !FATAL.isInstance(error) && isRepeated(error, now);
     }
-    boolean isMetaspaceFull = MemoryErrors.record(error);
+    boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
     if (isMetaspaceFull || !isRepeated) {
       logError(error);
     }

@@ -20,7 +20,7 @@ class CarrierMonitorTest {
   @Test
   @DisabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
   void warnsUntilItsThreadHasBeenWoken() throws InterruptedException {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> false);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
     for (int i = 0; i <= CarrierMonitor.CHECKS_UNTIL_WARNING; i++) {
       assertThat(monitor.warning()).isEmpty();
       monitor.check();
@@ -47,7 +47,7 @@ class CarrierMonitorTest {
               probes.add(task);
               throw new RejectedExecutionException("no thread");
             },
-            () -> false);
+            () -> true);
     monitor.check();
     monitor.check();
     assertThat(probes).hasSize(2);
@@ -55,7 +55,7 @@ class CarrierMonitorTest {
 
   @Test
   void replacesALostThreadAndKeepsTheWarningMeanwhile() {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> false);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
     for (int i = 0; i <= CarrierMonitor.CHECKS_OF_PROBE; i++) {
       monitor.check();
     }
@@ -65,9 +65,18 @@ class CarrierMonitorTest {
 
   @Test
   void warnsOfLostThreadsAfterAFullHeap() {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
+    AtomicBoolean hasVirtualThreads = new AtomicBoolean();
+    CarrierMonitor monitor = new CarrierMonitor(probes::add, hasVirtualThreads::get);
+    monitor.memory.clear();
     monitor.check();
-    assertThat(monitor.warning()).contains("the heap has been full", "Restart the process");
+    hasVirtualThreads.set(true);
+    monitor.check();
+    assertThat(monitor.warning()).as("there was no thread to lose").isEmpty();
+
+    monitor.memory.clear();
+    monitor.check();
+    monitor.check();
+    assertThat(monitor.warning()).contains("the heap has probably been full");
   }
 
   @Test

@@ -6,68 +6,55 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the errors that the library catches when the process lacks memory. Thread-safe.
+ * Half a megabyte of metaspace, which the library releases when the JVM can load no more classes.
  *
- * <p>A full metaspace releases a reserve of half a megabyte. The code that ends a node, a client or
- * a lock runs for the first time after a failure, so it needs new classes and lambdas. Without the
- * reserve, requests and elected tasks would never end.
+ * <p>The code that ends a node, a client or a lock runs for the first time after a failure, so it
+ * needs new classes and lambdas. Without the reserve, requests and elected tasks would never end.
+ * Thread-safe.
  */
-public final class MemoryErrors {
+public final class MetaspaceReserve {
   /** The JVM keeps 8 bytes for each constant of a class. */
   private static final int CONSTANTS = 65_000;
 
   // The messages of the errors. A literal would need memory at its first use.
   private static final String METASPACE = String.valueOf("Metaspace");
   private static final String CLASS_SPACE = String.valueOf("Compressed class space");
-  private static final String HEAP = String.valueOf("Java heap space");
-  private static final String OVERHEAD = String.valueOf("GC overhead limit exceeded");
 
   /** A class with its own loader, so that the JVM can unload it. */
   private static volatile @Nullable Class<?> reserve;
 
-  private static volatile boolean wasHeapFull;
-
-  private MemoryErrors() {}
+  private MetaspaceReserve() {}
 
   /** Takes the reserve, unless the process has it. */
-  public static void prepare() {
+  public static void take() {
     if (reserve == null) {
       byte[] file = largeClassFile();
       reserve =
           new ClassLoader(null) {
             final Class<?> defined = defineClass(null, file, 0, file.length);
           }.defined;
-      record(new OutOfMemoryError("")); // the first call needs memory
+      releaseAfter(new OutOfMemoryError()); // the first call needs memory
     }
   }
 
   /**
-   * Records an error, and releases the reserve if the metaspace is full. Needs no memory.
+   * Releases the reserve if an error says that the metaspace is full. Needs no memory.
    *
    * @param error any error or exception
    * @return whether the metaspace is full
    */
-  public static boolean record(Throwable error) {
-    // The first use of a lambda wraps the error.
-    Throwable shortage = error instanceof OutOfMemoryError ? error : error.getCause();
-    String area = shortage instanceof OutOfMemoryError ? shortage.getMessage() : null;
-    if (area != null && (area.startsWith(HEAP) || area.equals(OVERHEAD))) {
-      wasHeapFull = true;
-    }
-    boolean isFull = METASPACE.equals(area) || CLASS_SPACE.equals(area);
+  public static boolean releaseAfter(Throwable error) {
+    Throwable cause = error.getCause(); // the first use of a lambda wraps the error
+    boolean isFull = isFull(error) || cause != null && isFull(cause);
     if (isFull) {
       reserve = null;
     }
     return isFull;
   }
 
-  /**
-   * Returns whether the heap has been full.
-   *
-   * @return true from the first recorded error about the heap until the process ends
-   */
-  public static boolean wasHeapFull() {
-    return wasHeapFull;
+  private static boolean isFull(Throwable error) {
+    return error instanceof OutOfMemoryError
+        && (METASPACE.equals(error.getMessage()) || CLASS_SPACE.equals(error.getMessage()));
   }
 
   /** Returns a class without members (Java Virtual Machine Specification, section 4.1). */
