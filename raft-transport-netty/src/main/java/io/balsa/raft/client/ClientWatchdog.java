@@ -20,6 +20,7 @@ final class ClientWatchdog {
   /** A constant, because even a literal can need memory when it is first used. */
   private final String problem = "client: the watchdog continues after an error";
 
+  private final Reactor reactor;
   private final CallbackThreads callbacks;
   private final Runnable whileBlocked;
   private final Thread thread = DaemonThreads.named("balsa-client-watchdog").newThread(this::run);
@@ -29,14 +30,15 @@ final class ClientWatchdog {
 
   private volatile boolean hasEnded;
 
-  private ClientWatchdog(CallbackThreads callbacks, Runnable whileBlocked) {
+  private ClientWatchdog(Reactor reactor, CallbackThreads callbacks, Runnable whileBlocked) {
+    this.reactor = reactor;
     this.callbacks = callbacks;
     this.whileBlocked = whileBlocked;
   }
 
-  /** Runs a task periodically while the reactor is blocked. The watchdog ends with the reactor. */
+  /** Runs a task periodically while the reactor is blocked, and ends when the reactor is closed. */
   static void start(Reactor reactor, CallbackThreads callbacks, Runnable whileBlocked) {
-    ClientWatchdog watchdog = new ClientWatchdog(callbacks, whileBlocked);
+    ClientWatchdog watchdog = new ClientWatchdog(reactor, callbacks, whileBlocked);
     reactor.execute(watchdog::onAlive);
     reactor.repeat(watchdog::onAlive, PERIOD);
     reactor.whenEnded(watchdog::end);
@@ -57,11 +59,17 @@ final class ClientWatchdog {
   }
 
   private void run() {
-    while (!hasEnded) {
+    while (!hasEnded || !reactor.isClosed()) {
       try {
         Thread.interrupted(); // the flag would end each pause at once
         LockSupport.parkNanos(PERIOD.toNanos());
-        check(silentPeriods.incrementAndGet());
+        if (!hasEnded) {
+          check(silentPeriods.incrementAndGet());
+        } else if (!reactor.isClosed()) { // after an error, tasks must stop and requests must end
+          callbacks.replaceBlocked();
+        }
+        callbacks
+            .runUrgentIfLackingThreads(); // only then, because an action can block the watchdog
       } catch (Throwable e) {
         LOG.error(problem, e);
       }
@@ -79,6 +87,5 @@ final class ClientWatchdog {
       whileBlocked.run();
       callbacks.check();
     }
-    callbacks.runUrgentIfLackingThreads(); // only then, because an action can block the watchdog
   }
 }

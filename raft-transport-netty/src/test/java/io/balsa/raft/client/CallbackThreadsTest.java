@@ -100,6 +100,26 @@ class CallbackThreadsTest {
     reactor.close(LONG);
   }
 
+  /** Otherwise, one blocked action would let the tasks of all other locks continue. */
+  @Test
+  void watchdogAddsThreadsAfterAnErrorHasEndedTheReactor() {
+    ClientWatchdog.start(reactor, callbacks, () -> {});
+    CompletableFuture<Void> lastAction = new CompletableFuture<>();
+    reactor.whenEnded(
+        () -> {
+          callbacks.executeFirst(lastAction::join);
+          callbacks.executeFirst(lastAction::join);
+          callbacks.executeFirst(() -> lastAction.complete(null));
+        });
+    reactor.execute(
+        () -> {
+          throw new NoClassDefFoundError("on purpose");
+        });
+    assertThat(lastAction).succeedsWithin(LONG);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   @Test
   void checksInQuickSuccessionAddNoThreads() {
     CompletableFuture<Void> end = new CompletableFuture<>();
