@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ final class ClusterJoiner {
   private static final int FAILURES_PER_WARNING = 20;
 
   private final RaftNode<?> node;
+  private final Future<?> ready;
   private final Member self;
   private final List<Member> others;
   private final @Nullable Tls tls;
@@ -39,10 +41,12 @@ final class ClusterJoiner {
   private final Map<Member, Integer> failures = new HashMap<>();
 
   private final Thread thread = new Thread(this::run, "balsa-join");
+  private volatile boolean isClosed;
 
   /** Starts to observe a node. */
   ClusterJoiner(RaftNode<?> node, Member self, List<Member> members, @Nullable Tls tls) {
     this.node = node;
+    ready = node.ready();
     this.self = self;
     this.others = members.stream().filter(other -> !other.equals(self)).toList();
     this.tls = tls;
@@ -51,21 +55,19 @@ final class ClusterJoiner {
   }
 
   private void run() {
-    try {
-      while (!node.ready().isDone()) {
+    while (!isClosed && !ready.isDone()) {
+      try {
         TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
-        try {
-          for (Member other : others) {
-            if (isWaiting()) {
-              join(other);
-            }
+        for (Member other : others) {
+          if (!isClosed && isWaiting()) {
+            join(other);
           }
-        } catch (OutOfMemoryError e) {
-          // there was no memory even for the warning; the next round tries again
         }
+      } catch (InterruptedException e) {
+        // only close ends the attempts, because the service can interrupt any thread
+      } catch (OutOfMemoryError e) {
+        // there was no memory even for the warning; the next round tries again
       }
-    } catch (InterruptedException e) {
-      // this process ends
     }
   }
 
@@ -102,6 +104,7 @@ final class ClusterJoiner {
   }
 
   void close() throws InterruptedException {
+    isClosed = true;
     thread.interrupt();
     thread.join();
   }

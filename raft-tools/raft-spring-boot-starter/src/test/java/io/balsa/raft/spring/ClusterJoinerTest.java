@@ -60,7 +60,7 @@ class ClusterJoinerTest {
   /** Otherwise, the node would wait for ever after a short lack of threads, memory or time. */
   @Test
   @Timeout(150)
-  void triesAgainAfterAnyErrorAndAfterAPause() throws Exception {
+  void triesAgainAfterAnErrorAPauseOrAnInterrupt() throws Exception {
     Semaphore permit = new Semaphore(1);
     BlockingQueue<Thread> attempts = new LinkedBlockingQueue<>();
     Member self = Member.parse("n2=127.0.0.1:1");
@@ -98,6 +98,7 @@ class ClusterJoinerTest {
         while (thread.getState() != Thread.State.TIMED_WAITING) { // until its next attempt
           assertThat(thread.isAlive()).isTrue();
         }
+        thread.interrupt(); // like a service that interrupts its thread group
         permit.release();
       }
       joiner.close();
