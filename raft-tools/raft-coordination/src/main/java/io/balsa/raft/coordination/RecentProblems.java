@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
@@ -9,21 +10,33 @@ import java.util.stream.Collectors;
 final class RecentProblems {
   private static final int MAX_NAMED = 3;
   private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final Map<String, Long> reportedAt = new ConcurrentSkipListMap<>();
+  /** The latest report of a problem, and the time for which the status names it. */
+  private record Report(long time, long nanos) {}
 
+  private final Map<String, Report> reports = new ConcurrentSkipListMap<>();
+
+  /** A periodic problem stays until its next report is overdue, so that the log gets it once. */
   void add(String problem, long now) {
-    reportedAt.put(problem, now);
+    Report before = reports.get(problem);
+    long gap = before == null || now - before.time >= MEMORY_NANOS ? 0 : now - before.time;
+    reports.put(problem, new Report(now, Math.max(RECENT_NANOS, gap + gap / 4)));
   }
 
   /** Returns an empty string if there is no recent problem. */
   String describe(long now) {
-    if (reportedAt.isEmpty()) {
+    if (reports.isEmpty()) {
       return "";
     }
-    reportedAt.values().removeIf(time -> now - time >= RECENT_NANOS);
-    String named = reportedAt.keySet().stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
-    int others = reportedAt.size() - MAX_NAMED;
+    reports.values().removeIf(report -> now - report.time >= Math.max(report.nanos, MEMORY_NANOS));
+    List<String> recent =
+        reports.entrySet().stream()
+            .filter(entry -> now - entry.getValue().time < entry.getValue().nanos)
+            .map(Map.Entry::getKey)
+            .toList();
+    String named = recent.stream().limit(MAX_NAMED).collect(Collectors.joining("; "));
+    int others = recent.size() - MAX_NAMED;
     return others > 0 ? named + "; the log names " + others + " more of this process" : named;
   }
 }

@@ -15,6 +15,18 @@ class RecentProblemsTest {
   }
 
   @Test
+  void periodicProblemStaysUntilItsNextReportIsOverdue() {
+    RecentProblems problems = new RecentProblems();
+    problems.add("job", 0);
+    assertThat(problems.describe(SECONDS.toNanos(19))).isEmpty();
+    problems.add("job", SECONDS.toNanos(20));
+    assertThat(problems.describe(SECONDS.toNanos(41))).isEqualTo("job");
+    assertThat(problems.describe(SECONDS.toNanos(45))).isEmpty();
+    problems.add("job", SECONDS.toNanos(200));
+    assertThat(problems.describe(SECONDS.toNanos(205))).isEmpty();
+  }
+
+  @Test
   void frequentProblemHidesNoOther() {
     RecentProblems problems = new RecentProblems();
     problems.add("rare", 0);
