@@ -154,9 +154,11 @@ public final class MapWatch implements AutoCloseable {
     if (!isRepeating) {
       LOG.error(problem, error);
     }
+    // A listener that leaks memory must not use up the reserves with which a failed node stops.
+    Duration pause = isRepeating ? ClusterAccess.REPORT_PERIOD : RequestSender.RETRY_DELAY;
     isRepeating = true;
     sender.access().report(problem);
-    sender.access().schedule(RequestSender.RETRY_DELAY, this::start);
+    sender.access().schedule(pause, this::start);
   }
 
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */

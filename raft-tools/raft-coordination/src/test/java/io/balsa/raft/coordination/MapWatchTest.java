@@ -378,6 +378,21 @@ class MapWatchTest {
     assertThat(access.parts).isEqualTo(2);
   }
 
+  @Test
+  void listenerThatLacksMemoryAgainIsCalledRarely() {
+    List<String> calls = new ArrayList<>();
+    map.put("a", "1").join();
+    map.watch(
+        (key, entry) -> {
+          calls.add(key);
+          throw new OutOfMemoryError("on purpose");
+        });
+    cluster.advance(Duration.ofSeconds(3));
+    assertThat(calls).hasSize(2);
+    cluster.advance(Duration.ofSeconds(2));
+    assertThat(calls).hasSize(3);
+  }
+
   /** A backup was restored, or a group of hosts was deleted and created again. */
   @Test
   void watchOfAReplacedClusterGetsItsEntries() {
