@@ -12,8 +12,8 @@ final class RecentProblems {
   private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** The latest report of a problem, and the time for which the status names it. */
-  private record Report(long time, long nanos) {}
+  /** The latest report of a problem, the gap before it, and how long the status names it. */
+  private record Report(long time, long gap, long nanos) {}
 
   private final Map<String, Report> reports = new ConcurrentSkipListMap<>();
 
@@ -21,7 +21,8 @@ final class RecentProblems {
   void add(String problem, long now) {
     Report before = reports.get(problem);
     long gap = before == null || now - before.time >= MEMORY_NANOS ? 0 : now - before.time;
-    reports.put(problem, new Report(now, Math.max(RECENT_NANOS, gap + gap / 4)));
+    long period = before == null ? 0 : Math.min(gap, before.gap); // two reports are no series
+    reports.put(problem, new Report(now, gap, Math.max(RECENT_NANOS, period + period / 4)));
   }
 
   /** Returns an empty string if there is no recent problem. */

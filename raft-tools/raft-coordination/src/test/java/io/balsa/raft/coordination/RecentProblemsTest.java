@@ -18,10 +18,11 @@ class RecentProblemsTest {
   void periodicProblemStaysUntilItsNextReportIsOverdue() {
     RecentProblems problems = new RecentProblems();
     problems.add("job", 0);
-    assertThat(problems.describe(SECONDS.toNanos(19))).isEmpty();
     problems.add("job", SECONDS.toNanos(20));
-    assertThat(problems.describe(SECONDS.toNanos(41))).isEqualTo("job");
-    assertThat(problems.describe(SECONDS.toNanos(45))).isEmpty();
+    assertThat(problems.describe(SECONDS.toNanos(25))).isEmpty();
+    problems.add("job", SECONDS.toNanos(40));
+    assertThat(problems.describe(SECONDS.toNanos(61))).isEqualTo("job");
+    assertThat(problems.describe(SECONDS.toNanos(65))).isEmpty();
     problems.add("job", SECONDS.toNanos(200));
     assertThat(problems.describe(SECONDS.toNanos(205))).isEmpty();
   }
