@@ -94,7 +94,7 @@ public final class DiskMonitor {
     timeoutNanos = electionTimeout.toNanos();
     slowNanos = timeoutNanos / 2;
     slow =
-        ("the disk is slow: writes of the log take more than %d ms. Check the disk for errors and"
+        ("the disk is slow: writes of the log take more than %d ms, or hang. Check the disk for errors and"
                 + " for load of other programs, or replace it")
             .formatted(slowNanos / 2 / 1_000_000);
     inspectedAt = nanoTime.getAsLong() - INSPECTION * timeoutNanos;

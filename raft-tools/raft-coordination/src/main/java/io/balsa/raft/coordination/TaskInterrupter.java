@@ -74,7 +74,7 @@ public final class TaskInterrupter {
               + " {}, and let the task return after an interrupt",
           STOP_TIME.toSeconds(),
           grant,
-          thread.getName());
+          thread.getName().isEmpty() ? thread : thread.getName()); // a virtual thread has no name
       grant.access().setLate(this, true);
     }
   }
