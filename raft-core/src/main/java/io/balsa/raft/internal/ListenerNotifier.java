@@ -125,6 +125,18 @@ public final class ListenerNotifier {
     return problems.isEmpty() ? "" : String.join("; ", problems);
   }
 
+  /** Returns the first warning of a listener, or an empty string. Thread-safe. */
+  String warning() {
+    for (int i = 0; i < recipients.size(); i++) { // needs no memory, unlike an iterator
+      TaskListener task = recipients.get(i).task;
+      String warning = task == null ? "" : task.warning();
+      if (!warning.isEmpty()) {
+        return warning;
+      }
+    }
+    return "";
+  }
+
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */
   boolean needsTicks() {
     for (Recipient recipient : recipients) {

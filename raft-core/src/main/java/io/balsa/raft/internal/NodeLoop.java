@@ -181,7 +181,7 @@ public final class NodeLoop {
             events,
             context.applier().userCode,
             context.disk(),
-            context.link(),
+            this::warning,
             measurements,
             options.electionTicks());
     reminder = new ProblemReminder(events);
@@ -235,7 +235,11 @@ public final class NodeLoop {
 
   private boolean hasMissedProblem() {
     return rest.isResting() && (listeners.needsTicks() || health.isOutdated())
-        || !context.link().warning().equals(status.health().warning());
+        || !warning().equals(status.health().warning());
+  }
+
+  private String warning() {
+    return HealthMonitor.both(context.link().warning(), listeners.warning());
   }
 
   private NodeStatus failedStatus(Throwable thrown) {
@@ -841,7 +845,7 @@ public final class NodeLoop {
       return new NodeStatus.Health(
           NodeStatus.State.WAITING,
           (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections(),
-          context.link().warning());
+          warning());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

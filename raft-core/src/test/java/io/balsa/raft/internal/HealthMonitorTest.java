@@ -24,17 +24,7 @@ class HealthMonitorTest {
   private String warning = "";
   private final HealthMonitor monitor =
       new HealthMonitor(
-          events,
-          userCode,
-          disk,
-          new KeptPackets() {
-            @Override
-            public String warning() {
-              return warning;
-            }
-          },
-          TestSettings.measurements(),
-          BLOCKED / 2);
+          events, userCode, disk, () -> warning, TestSettings.measurements(), BLOCKED / 2);
 
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {

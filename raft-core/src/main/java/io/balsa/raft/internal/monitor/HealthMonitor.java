@@ -2,8 +2,8 @@ package io.balsa.raft.internal.monitor;
 
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
-import io.balsa.raft.spi.Transport;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
@@ -22,7 +22,7 @@ public final class HealthMonitor {
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
   private final DiskMonitor disk;
-  private final Transport.Link link;
+  private final Supplier<String> warning;
   private final ProgressMonitor progress;
   private final Measurements measurements;
 
@@ -75,13 +75,13 @@ public final class HealthMonitor {
       EventRecorder events,
       UserCodeMonitor userCode,
       DiskMonitor disk,
-      Transport.Link link,
+      Supplier<String> warning,
       Measurements measurements,
       long electionTicks) {
     this.events = events;
     this.userCode = userCode;
     this.disk = disk;
-    this.link = link;
+    this.warning = warning;
     blockedTicks = 2 * electionTicks;
     progress = new ProgressMonitor(electionTicks);
     this.measurements = measurements;
@@ -212,20 +212,21 @@ public final class HealthMonitor {
       return suspension;
     }
     if (!blockedCall.isEmpty()) {
-      return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall, link.warning());
+      return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall, warning.get());
     }
     if (!stall.isEmpty()) {
       return new NodeStatus.Health(
-          NodeStatus.State.BLOCKED, both(disk.problem(), stall), link.warning());
+          NodeStatus.State.BLOCKED, both(disk.problem(), stall), warning.get());
     }
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
     problem = both(both(problem, blocksOften ? BLOCKS_OFTEN : ""), both(lag, failureProblem));
     problem = both(both(disagreement, problem), changes);
-    return new NodeStatus.Health(NodeStatus.State.OK, problem, link.warning());
+    return new NodeStatus.Health(NodeStatus.State.OK, problem, warning.get());
   }
 
-  static String both(String first, String second) {
+  /** Joins two texts, each of which can be empty. */
+  public static String both(String first, String second) {
     return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
   }
 }

@@ -36,8 +36,10 @@ public final class Coordination implements AutoCloseable {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   static final String LOCK = "lock/";
+  static final String ELECTION = "election/";
 
   private final RequestSender sender;
+  private final IdleGrantMonitor idleGrants;
   private final ReentrantAdapter.Owners owners = new ReentrantAdapter.Owners();
 
   /** The threads of elections. */
@@ -45,6 +47,7 @@ public final class Coordination implements AutoCloseable {
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
+    idleGrants = new IdleGrantMonitor(sender);
   }
 
   /**
@@ -78,6 +81,7 @@ public final class Coordination implements AutoCloseable {
   private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
     Coordination opened = new Coordination(access, sessionTimeout);
     Timers.SHARED.addUser(opened, access::report);
+    opened.idleGrants.start();
     return opened;
   }
 
@@ -142,7 +146,7 @@ public final class Coordination implements AutoCloseable {
    */
   public Election election(String name) {
     return new Election(
-        this, new ClusterLock(sender, owners, new Acquire("election/" + name, 1, true)), name);
+        this, new ClusterLock(sender, owners, new Acquire(ELECTION + name, 1, true)), name);
   }
 
   /**
@@ -186,6 +190,7 @@ public final class Coordination implements AutoCloseable {
     candidates.forEach(Thread::interrupt);
     awaitCandidates();
     sender.close();
+    idleGrants.close();
     Timers.SHARED.removeUser(this);
   }
 

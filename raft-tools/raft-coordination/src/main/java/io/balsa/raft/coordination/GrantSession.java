@@ -94,8 +94,9 @@ final class GrantSession {
     return !hasEnded && grants.add(grant);
   }
 
-  synchronized List<String> heldLocks() {
-    return hasEnded ? List.of() : grants.stream().map(Grant::lock).toList();
+  /** Returns the grants, the oldest first. */
+  synchronized List<Grant> grants() {
+    return hasEnded ? List.of() : List.copyOf(grants);
   }
 
   void lockLost() {

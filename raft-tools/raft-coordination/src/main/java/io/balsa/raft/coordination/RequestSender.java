@@ -82,12 +82,13 @@ final class RequestSender {
   }
 
   LockStatistics lockStatistics() {
-    return new LockStatistics(heldLocks(), waitingRequests.get(), lostLocks.get());
+    List<String> held = grants().stream().map(Grant::lock).toList();
+    return new LockStatistics(held, waitingRequests.get(), lostLocks.get());
   }
 
-  private List<String> heldLocks() {
+  List<Grant> grants() {
     GrantSession present = presentSession();
-    return present == null ? List.of() : present.heldLocks();
+    return present == null ? List.of() : present.grants();
   }
 
   /** Returns whether the session has commands without a result, such as the release of a lock. */

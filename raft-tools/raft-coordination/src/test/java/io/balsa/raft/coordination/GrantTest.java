@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -181,6 +182,36 @@ class GrantTest {
             });
 
     assertThat(log).containsOnlyOnce("still runs").contains("ignores with token");
+  }
+
+  @Test
+  void warnsOfAHolderThatNeitherLimitsNorChecksItsGrant() throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, MINUTE);
+    process.lock("limited").acquire().limit(Duration.ofHours(1));
+    Acquisition.start(process.sender(), new Acquire("election/e", 1, true), ClusterLock.UNLIMITED);
+    Grant checked = process.lock("checked").acquire();
+    Grant hanging = process.lock("hanging").acquire();
+    IdleGrantMonitor monitor = new IdleGrantMonitor(process.sender());
+    monitor.start();
+
+    String log =
+        logOf(
+            () -> {
+              for (int period = 1; period < 100; period++) {
+                assertThat(access.warning.isEmpty()).isEqualTo(period < 15);
+                checked.check();
+                access.passTime();
+              }
+            });
+    assertThat(access.warning).contains("has kept " + hanging + " for 30 s");
+    assertThat(log).containsOnlyOnce("has kept");
+
+    hanging.close();
+    access.passTime();
+    assertThat(access.warning).isEmpty();
+    process.close();
+    monitor.close();
   }
 
   private static String logOf(Runnable scenario) {

@@ -1,17 +1,15 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import java.lang.ref.SoftReference;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that virtual threads get no carrier thread, or may be lost. Such a thread can be the
- * next in line for a lock or a monitor of the library, and then all other threads wait behind it.
+ * Finds out that virtual threads get no carrier thread. Such a thread can be the next in line for a
+ * lock or a monitor of the library, and then all other threads wait behind it.
  *
  * <p>The monitor starts virtual threads of its own, but only if the process already uses some. Not
  * thread-safe, except for {@link #warning}.
@@ -28,10 +26,6 @@ final class CarrierMonitor {
       "some virtual threads have had no carrier thread for 5 s, so requests and locks of this"
           + " process can hang, also on other threads. Run long or endless work on platform"
           + " threads, and check the limit of threads";
-
-  private static final String MAY_BE_LOST =
-      "the heap has probably been full, and Java can lose virtual threads at such a time. A lost"
-          + " thread never continues, and keeps its locks. Restart the process if work hangs";
 
   /**
    * Waits for a monitor once. Java schedules such a thread in a separate queue, which can starve
@@ -75,32 +69,19 @@ final class CarrierMonitor {
 
   private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final Executor virtualThreads;
-  private final BooleanSupplier hasVirtualThreads;
-
-  /**
-   * Java clears it before it throws an OutOfMemoryError in any thread, but hardly otherwise,
-   * because each check uses it.
-   */
-  SoftReference<Object> memory = new SoftReference<>(new Object());
 
   /** Initially a probe that has ended, so that its class is loaded before memory can run out. */
   private Probe probe = new Probe();
 
-  private long failedChecks;
-  private volatile String warning = "";
+  private volatile long failedChecks;
 
-  CarrierMonitor() {
-    this(CarrierMonitor::startVirtualThread, CarrierMonitor::hasVirtualThreads);
-  }
-
-  CarrierMonitor(Executor virtualThreads, BooleanSupplier hasVirtualThreads) {
+  CarrierMonitor(Executor virtualThreads) {
     this.virtualThreads = virtualThreads;
-    this.hasVirtualThreads = hasVirtualThreads;
     probe.hasEnded = true;
   }
 
   /** Returns whether this process has started a virtual thread, and can have the problem. */
-  private static boolean hasVirtualThreads() {
+  static boolean isNeeded() {
     if (Runtime.version().feature() < 21) {
       return false;
     }
@@ -124,27 +105,17 @@ final class CarrierMonitor {
 
   /** Called once a second. Does not block. */
   void check() {
-    boolean wasFull = memory.get() == null;
-    if (!hasVirtualThreads.getAsBoolean()) {
-      memory = wasFull ? new SoftReference<>(new Object()) : memory;
-      return;
-    }
     if (probe.hasEnded) {
       failedChecks = 0;
     } else {
       probe.wake();
-      failedChecks++;
-    }
-    if (failedChecks >= CHECKS_UNTIL_WARNING) {
-      warning = NO_CARRIER;
-    } else {
-      warning = wasFull ? MAY_BE_LOST : "";
-    }
-    if (!warning.isEmpty()) {
-      log.warn(warning);
+      failedChecks = failedChecks + 1;
     }
     if (failedChecks % CHECKS_OF_PROBE == 0) {
       startProbe();
+    }
+    if (failedChecks >= CHECKS_UNTIL_WARNING) {
+      log.warn(NO_CARRIER);
     }
   }
 
@@ -158,8 +129,8 @@ final class CarrierMonitor {
     }
   }
 
-  /** Returns why virtual threads may not run, or an empty string. */
+  /** Returns that virtual threads do not run, or an empty string. */
   String warning() {
-    return warning;
+    return failedChecks >= CHECKS_UNTIL_WARNING ? NO_CARRIER : "";
   }
 }

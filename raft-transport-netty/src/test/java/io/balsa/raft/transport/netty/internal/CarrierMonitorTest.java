@@ -20,7 +20,7 @@ class CarrierMonitorTest {
   @Test
   @DisabledForJreRange(min = JRE.JAVA_21, max = JRE.JAVA_23)
   void warnsUntilItsThreadHasBeenWoken() throws InterruptedException {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add);
     for (int i = 0; i <= CarrierMonitor.CHECKS_UNTIL_WARNING; i++) {
       assertThat(monitor.warning()).isEmpty();
       monitor.check();
@@ -46,8 +46,7 @@ class CarrierMonitorTest {
             task -> {
               probes.add(task);
               throw new RejectedExecutionException("no thread");
-            },
-            () -> true);
+            });
     monitor.check();
     monitor.check();
     assertThat(probes).hasSize(2);
@@ -55,28 +54,12 @@ class CarrierMonitorTest {
 
   @Test
   void replacesALostThreadAndKeepsTheWarningMeanwhile() {
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, () -> true);
+    CarrierMonitor monitor = new CarrierMonitor(probes::add);
     for (int i = 0; i <= CarrierMonitor.CHECKS_OF_PROBE; i++) {
       monitor.check();
     }
     assertThat(probes).hasSize(2);
     assertThat(monitor.warning()).isNotEmpty();
-  }
-
-  @Test
-  void warnsOfLostThreadsAfterAFullHeap() {
-    AtomicBoolean hasVirtualThreads = new AtomicBoolean();
-    CarrierMonitor monitor = new CarrierMonitor(probes::add, hasVirtualThreads::get);
-    monitor.memory.clear();
-    monitor.check();
-    hasVirtualThreads.set(true);
-    monitor.check();
-    assertThat(monitor.warning()).as("there was no thread to lose").isEmpty();
-
-    monitor.memory.clear();
-    monitor.check();
-    monitor.check();
-    assertThat(monitor.warning()).contains("the heap has probably been full");
   }
 
   @Test
