@@ -275,8 +275,9 @@ final class SnapshotDownload {
             ? "this node still writes or verifies the file, or takes a snapshot of its own."
                 + " Check its disk, and whether its SnapshotWriter blocks"
             : isUnsent
-                ? "other groups of this host download first, or the leader is not reached"
-                : "node " + sender + " sends no piece. See its status, and check the network");
+                ? "the leader is not reached, or other groups of a host download first"
+                : "node " + sender + " sends no piece. See its status, and check the network")
+        + ". If a change that adds this node has failed, repeat the change";
   }
 
   /** Returns why this node lacks a snapshot that it needs, or an empty string. */
