@@ -4,6 +4,7 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.TaskListener;
@@ -125,16 +126,14 @@ public final class ListenerNotifier {
     return problems.isEmpty() ? "" : String.join("; ", problems);
   }
 
-  /** Returns the first warning of a listener, or an empty string. Thread-safe. */
+  /** Returns the warnings of the listeners, or an empty string. Thread-safe. */
   String warning() {
+    String warning = "";
     for (int i = 0; i < recipients.size(); i++) { // needs no memory, unlike an iterator
       TaskListener task = recipients.get(i).task;
-      String warning = task == null ? "" : task.warning();
-      if (!warning.isEmpty()) {
-        return warning;
-      }
+      warning = task == null ? warning : HealthMonitor.both(warning, task.warning());
     }
-    return "";
+    return warning;
   }
 
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */

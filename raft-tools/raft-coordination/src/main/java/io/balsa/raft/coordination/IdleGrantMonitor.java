@@ -3,8 +3,11 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,57 +21,87 @@ final class IdleGrantMonitor {
   /** Counts periods and not time, so that a pause of the process causes no warning. */
   private static final int IDLE_PERIODS = 15;
 
-  private static final int QUIET_PERIODS = 30;
+  /** The shortest pause between two log lines, and the pause before a grant is logged again. */
+  private static final int QUIET_PERIODS = 10;
+
+  private static final int REPEAT_PERIODS = 1_800;
+  private static final int MAX_NAMED = 3;
   private static final String WARNING =
-      "this process has kept %s for 30 s without a time limit or a check, so other callers may"
-          + " wait. If a thread dump shows that the holder hangs, restart the process. For a long"
-          + " task, call Grant.limit or Grant.check";
+      "this process has kept %s for more than 30 s without a time limit or a check, so other callers"
+          + " may wait. If a thread dump shows that the holder hangs, restart the process. A long"
+          + " task can call Grant.limit or Grant.check, or acquire its Lock again";
+
+  /** One timer serves all monitors, because timers that are due together need a thread each. */
+  private static final Set<IdleGrantMonitor> STARTED = new HashSet<>();
+
+  private static @Nullable Future<?> timer;
 
   private final RequestSender sender;
-  private @Nullable Future<?> timer;
-  private @Nullable Grant logged;
-  private int quietPeriods;
+  private final Set<Grant> logged = new HashSet<>();
+  private long periodsSinceLine = QUIET_PERIODS;
 
   IdleGrantMonitor(RequestSender sender) {
     this.sender = sender;
   }
 
-  /** Checks the grants now, and then periodically until {@link #close}. */
-  synchronized void start() {
-    if (!sender.isClosed()) {
-      check();
-      timer = sender.access().schedule(PERIOD, this::start);
+  void start() {
+    synchronized (STARTED) {
+      if (timer == null) {
+        timer = Timers.SHARED.schedule(PERIOD, IdleGrantMonitor::checkAll);
+      }
+      STARTED.add(this);
     }
   }
 
-  private void check() {
+  private static void checkAll() {
+    synchronized (STARTED) {
+      if (timer != null) {
+        for (IdleGrantMonitor monitor : STARTED) {
+          try {
+            monitor.check();
+          } catch (OutOfMemoryError e) {
+            // the next period checks again; a repetition now would count this period twice
+          }
+        }
+        timer.cancel(false); // if it is another one, because of a close and a start
+        timer = Timers.SHARED.schedule(PERIOD, IdleGrantMonitor::checkAll);
+      }
+    }
+  }
+
+  /** Called once in each period. */
+  void check() {
     List<Grant> idle = new ArrayList<>();
     for (Grant grant : sender.grants()) {
       if (!grant.lock().startsWith(Coordination.ELECTION)
-          && grant.countIdlePeriod() >= IDLE_PERIODS) {
+          && grant.countIdlePeriod() > IDLE_PERIODS) {
         idle.add(grant);
       }
     }
-    quietPeriods = Math.max(0, quietPeriods - 1);
-    if (idle.isEmpty()) {
-      sender.access().setWarning("");
-      return;
-    }
-    Grant oldest = idle.get(0);
-    String warning =
-        WARNING.formatted(oldest + (idle.size() > 1 ? " and " + (idle.size() - 1) + " more" : ""));
-    sender.access().setWarning(warning);
-    if (oldest != logged && quietPeriods == 0) {
-      LOG.warn("{}", warning);
-      logged = oldest;
-      quietPeriods = QUIET_PERIODS;
+    sender.access().setWarning(idle.isEmpty() ? "" : describe(idle));
+    logged.retainAll(++periodsSinceLine < REPEAT_PERIODS ? new HashSet<>(idle) : Set.of());
+    idle.removeAll(logged);
+    if (!idle.isEmpty() && periodsSinceLine >= QUIET_PERIODS) {
+      LOG.warn("{}", describe(idle));
+      logged.addAll(idle);
+      periodsSinceLine = 0;
     }
   }
 
-  /** Called after the sender is closed. */
-  synchronized void close() {
-    if (timer != null) {
-      timer.cancel(false);
+  /** Names the latest grants, because older ones may be known and harmless. */
+  private static String describe(List<Grant> grants) {
+    int others = Math.max(0, grants.size() - MAX_NAMED);
+    String named =
+        grants.stream().skip(others).map(Grant::toString).collect(Collectors.joining(", "));
+    return WARNING.formatted(others == 0 ? named : named + " and " + others + " more");
+  }
+
+  void close() {
+    synchronized (STARTED) {
+      if (STARTED.remove(this) && STARTED.isEmpty() && timer != null) {
+        timer.cancel(false);
+        timer = null;
+      }
     }
     sender.access().setWarning("");
   }

@@ -191,27 +191,29 @@ class GrantTest {
     process.lock("limited").acquire().limit(Duration.ofHours(1));
     Acquisition.start(process.sender(), new Acquire("election/e", 1, true), ClusterLock.UNLIMITED);
     Grant checked = process.lock("checked").acquire();
-    Grant hanging = process.lock("hanging").acquire();
+    Grant first = process.lock("first").acquire();
+    Grant later = process.lock("later").acquire();
     IdleGrantMonitor monitor = new IdleGrantMonitor(process.sender());
-    monitor.start();
 
     String log =
         logOf(
             () -> {
               for (int period = 1; period < 100; period++) {
-                assertThat(access.warning.isEmpty()).isEqualTo(period < 15);
+                if (period < 20) {
+                  later.check();
+                }
                 checked.check();
-                access.passTime();
+                monitor.check();
+                assertThat(access.warning.isEmpty()).isEqualTo(period <= 15);
               }
             });
-    assertThat(access.warning).contains("has kept " + hanging + " for 30 s");
-    assertThat(log).containsOnlyOnce("has kept");
+    assertThat(access.warning).contains("has kept " + first + ", " + later + " for more than 30 s");
+    assertThat(log).containsOnlyOnce("kept " + first).containsOnlyOnce("kept " + later);
 
-    hanging.close();
-    access.passTime();
+    first.close();
+    later.close();
+    monitor.check();
     assertThat(access.warning).isEmpty();
-    process.close();
-    monitor.close();
   }
 
   private static String logOf(Runnable scenario) {
