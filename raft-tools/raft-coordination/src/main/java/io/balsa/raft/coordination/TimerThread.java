@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ final class TimerThread {
 
   private final ThreadFactory factory;
   private final TreeSet<Timer> timers = new TreeSet<>();
+  private final LongSupplier nanoTime;
+  private long reading;
+  private long elapsed;
   private long lastNumber;
   private boolean isKept;
   private @Nullable Thread thread;
@@ -53,8 +57,25 @@ final class TimerThread {
     }
   }
 
-  TimerThread(ThreadFactory factory) {
+  TimerThread(ThreadFactory factory, LongSupplier nanoTime) {
     this.factory = factory;
+    this.nanoTime = nanoTime;
+    reading = nanoTime.getAsLong();
+  }
+
+  /**
+   * Returns nanoseconds that never decrease. A step back of the clock ends nodes and clients, but
+   * this thread also serves the next ones.
+   */
+  synchronized long now() {
+    long before = reading;
+    reading = nanoTime.getAsLong();
+    if (reading - before < 0) {
+      LockSupport.unpark(thread); // its pause would end late
+    } else {
+      elapsed += reading - before;
+    }
+    return elapsed;
   }
 
   /** Starts and keeps the thread, or lets it end whenever no timer is left. */
@@ -74,7 +95,7 @@ final class TimerThread {
    */
   synchronized Future<?> schedule(Duration delay, BooleanSupplier action) {
     long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(delay), MAX_NANOS));
-    Timer timer = new Timer(System.nanoTime() + nanos, action);
+    Timer timer = new Timer(now() + nanos, action);
     Thread running = start();
     timers.add(timer);
     if (timers.first() == timer) {
@@ -101,7 +122,7 @@ final class TimerThread {
   /** Needs no memory. */
   private void runUntilUnused() {
     while (!endIfUnused()) {
-      long now = System.nanoTime();
+      long now = now();
       long pause = MAX_NANOS;
       Timer timer = after(null);
       for (; timer != null && timer.dueAt - now <= 0; timer = after(timer)) {
@@ -113,8 +134,7 @@ final class TimerThread {
         }
       }
       Thread.interrupted(); // the flag would end each pause
-      LockSupport.parkNanos(
-          this, timer == null ? pause : Math.min(pause, timer.dueAt - System.nanoTime()));
+      LockSupport.parkNanos(this, timer == null ? pause : Math.min(pause, timer.dueAt - now()));
     }
   }
 

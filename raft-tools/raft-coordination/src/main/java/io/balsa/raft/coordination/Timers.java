@@ -38,13 +38,13 @@ final class Timers {
   private final Map<Object, Consumer<String>> users = new ConcurrentHashMap<>();
 
   /** The earliest time of the next warning. Confined to the timer thread. */
-  private long quietUntil = System.nanoTime();
+  private long quietUntil;
 
   /** The end of the pause after a failed start, for all tasks. Confined to the timer thread. */
-  private long pausedUntil = System.nanoTime();
+  private long pausedUntil;
 
   Timers(ThreadFactory threads) {
-    clock = new TimerThread(threads);
+    clock = new TimerThread(threads, System::nanoTime);
     workers =
         new ThreadPoolExecutor(
             1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
@@ -92,7 +92,7 @@ final class Timers {
 
   /** Returns false if there is no thread or no memory for the task. */
   private boolean start(Runnable task) {
-    if (System.nanoTime() - pausedUntil < 0) {
+    if (clock.now() - pausedUntil < 0) {
       return false;
     }
     try {
@@ -100,16 +100,16 @@ final class Timers {
       return true;
     } catch (OutOfMemoryError e) {
       reportLate(e);
-      pausedUntil = System.nanoTime() + PAUSE_NANOS;
+      pausedUntil = clock.now() + PAUSE_NANOS;
       return false;
     }
   }
 
   private void reportLate(OutOfMemoryError cause) {
     try {
-      if (System.nanoTime() - quietUntil >= 0) {
+      if (clock.now() - quietUntil >= 0) {
         LOG.warn("{}: {}", LATE, cause.toString());
-        quietUntil = System.nanoTime() + QUIET_NANOS;
+        quietUntil = clock.now() + QUIET_NANOS;
       }
       for (Consumer<String> report : users.values()) {
         report.accept(LATE);

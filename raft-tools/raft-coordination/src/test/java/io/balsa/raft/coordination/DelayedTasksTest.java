@@ -156,7 +156,8 @@ class DelayedTasksTest {
             task -> {
               threads.add(new Thread(task));
               return threads.get(0);
-            });
+            },
+            System::nanoTime);
     List<String> actions = new CopyOnWriteArrayList<>();
     Future<?> never =
         clock.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> actions.add("never"));

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,17 @@ class TimerThreadTest {
     } finally {
       end.complete(null);
     }
+  }
+
+  @Test
+  void timersContinueAfterAStepBackOfTheClock() throws Exception {
+    AtomicLong clock = new AtomicLong();
+    TimerThread timers = new TimerThread(Thread::new, clock::get);
+    Future<?> earlier = timers.schedule(Duration.ofMillis(1), () -> true);
+    clock.addAndGet(-Duration.ofHours(1).toNanos());
+    timers.now();
+    clock.addAndGet(Duration.ofMillis(1).toNanos());
+    assertThat(earlier).succeedsWithin(Duration.ofMinutes(1));
   }
 
   public static void main(String[] args) throws InterruptedException {
