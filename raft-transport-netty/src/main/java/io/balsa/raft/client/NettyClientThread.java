@@ -84,7 +84,7 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   public String failure() {
     return reactor.isClosed()
         ? "the client is closed"
-        : "an error has ended the client: " + reactor.failure() + ". Open another client";
+        : "an error has ended the client: " + reactor.failure() + ". Restart the process";
   }
 
   @Override

@@ -397,7 +397,8 @@ public final class RaftClient implements AutoCloseable {
    * not depend on the cluster. Thread-safe, and does not block.
    *
    * @return false after {@link #close}, or after an error such as an {@link OutOfMemoryError} has
-   *     ended the client. Then open another client, or restart the process.
+   *     ended the client. Then restart the process. Another client works only after a lack of heap,
+   *     but not after a fault of the clock or a class that could not be loaded.
    */
   public boolean isOpen() {
     return groups.thread().isRunning();
