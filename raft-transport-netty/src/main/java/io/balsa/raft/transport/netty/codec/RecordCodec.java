@@ -99,6 +99,7 @@ public final class RecordCodec {
       try {
         return accessor.invoke(message);
       } catch (ReflectiveOperationException e) {
+        throwIfError(e);
         throw new AssertionError("cannot read " + accessor, e);
       }
     }
@@ -266,7 +267,15 @@ public final class RecordCodec {
     try {
       return schema.constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {
+      throwIfError(e);
       throw new MalformedFrameException(Wire.printable(Wire.describe(e.getCause())));
+    }
+  }
+
+  /** Reflection wraps a lack of memory, which is neither a bug nor bad input. */
+  private static void throwIfError(ReflectiveOperationException failure) {
+    if (failure.getCause() instanceof Error error) {
+      throw error;
     }
   }
 
