@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 final class RecentProblems {
   private static final int MAX_NAMED = 3;
   private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long BURST_NANOS = Duration.ofMillis(500).toNanos();
   private static final long MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** The latest report of a problem, the gap before it, and how long the status names it. */
@@ -20,6 +21,9 @@ final class RecentProblems {
   /** A periodic problem stays until its next report is overdue, so that the log gets it once. */
   void add(String problem, long now) {
     Report before = reports.get(problem);
+    if (before != null && Math.abs(now - before.time) < BURST_NANOS) {
+      return;
+    }
     long gap = before == null || now - before.time >= MEMORY_NANOS ? 0 : now - before.time;
     long period = before == null ? 0 : Math.min(gap, before.gap); // two reports are no series
     reports.put(problem, new Report(now, gap, Math.max(RECENT_NANOS, period + period / 4)));

@@ -21,6 +21,7 @@ class RecentProblemsTest {
     problems.add("job", SECONDS.toNanos(20));
     assertThat(problems.describe(SECONDS.toNanos(25))).isEmpty();
     problems.add("job", SECONDS.toNanos(40));
+    problems.add("job", SECONDS.toNanos(40) + 1); // a burst counts once
     assertThat(problems.describe(SECONDS.toNanos(61))).isEqualTo("job");
     assertThat(problems.describe(SECONDS.toNanos(65))).isEmpty();
     problems.add("job", SECONDS.toNanos(200));
