@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * </ul>
  */
 public final class ListenerNotifier {
+  /** The status gets no further warning after so many characters. */
+  private static final int LONG_WARNING = 1_000;
 
   /** The state of the node as listeners see it; the term is 0 unless the node leads. */
   private record State(
@@ -131,7 +133,9 @@ public final class ListenerNotifier {
     String warning = "";
     for (int i = 0; i < recipients.size(); i++) { // needs no memory, unlike an iterator
       TaskListener task = recipients.get(i).task;
-      warning = task == null ? warning : HealthMonitor.both(warning, task.warning());
+      if (task != null && warning.length() < LONG_WARNING) {
+        warning = HealthMonitor.both(warning, task.warning());
+      }
     }
     return warning;
   }

@@ -149,7 +149,7 @@ public final class Grant implements AutoCloseable {
   /** Returns the name of the lock and the token, for log lines. */
   @Override
   public String toString() {
-    return lock + " with token " + token;
+    return lock.replace('\n', '?').replace('\r', '?') + " with token " + token;
   }
 
   /**

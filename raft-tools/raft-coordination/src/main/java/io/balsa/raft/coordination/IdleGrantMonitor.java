@@ -61,6 +61,8 @@ final class IdleGrantMonitor {
             monitor.check();
           } catch (OutOfMemoryError e) {
             // the next period checks again; a repetition now would count this period twice
+          } catch (RuntimeException | Error e) {
+            LOG.error("could not look for holders of locks that hang", e);
           }
         }
         timer.cancel(false); // if it is another one, because of a close and a start
