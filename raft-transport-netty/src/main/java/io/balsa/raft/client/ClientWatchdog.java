@@ -68,8 +68,7 @@ final class ClientWatchdog {
         } else if (!reactor.isClosed()) { // after an error, tasks must stop and requests must end
           callbacks.replaceBlocked();
         }
-        callbacks
-            .runUrgentIfLackingThreads(); // only then, because an action can block the watchdog
+        callbacks.runUrgentIfLackingThreads(); // only then, as an action can block the watchdog
       } catch (Throwable e) {
         LOG.error(problem, e);
       }

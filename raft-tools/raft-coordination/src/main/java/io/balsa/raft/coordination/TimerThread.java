@@ -78,6 +78,16 @@ final class TimerThread {
     return elapsed;
   }
 
+  /**
+   * Ends a pause that has lasted too long. Java computes the end of a pause from one reading of the
+   * clock, and a faulty clock source can return a single reading that is far ahead.
+   */
+  synchronized void wakeIfOverdue() {
+    if (!timers.isEmpty() && timers.first().dueAt - now() < 0) {
+      LockSupport.unpark(thread);
+    }
+  }
+
   /** Starts and keeps the thread, or lets it end whenever no timer is left. */
   synchronized void keep(boolean keeps) {
     if (keeps) {

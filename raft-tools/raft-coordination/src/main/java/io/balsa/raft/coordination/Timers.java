@@ -12,7 +12,9 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Runs delayed tasks, each on a thread of its own. The timer thread and the common pool of the JDK
@@ -44,11 +46,32 @@ final class Timers {
   private long pausedUntil;
 
   Timers(ThreadFactory threads) {
-    clock = new TimerThread(threads, System::nanoTime);
+    this(threads, System::nanoTime);
+  }
+
+  Timers(ThreadFactory threads, LongSupplier nanoTime) {
+    clock = new TimerThread(threads, nanoTime);
     workers =
-        new ThreadPoolExecutor(
-            1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+        new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new Handover(), threads);
     keepThreads();
+  }
+
+  /** Passes tasks to idle threads. The thread that stays watches the timer thread meanwhile. */
+  @SuppressWarnings("serial")
+  private final class Handover extends SynchronousQueue<Runnable> {
+    @Override
+    public Runnable take() throws InterruptedException {
+      Runnable task = null;
+      while (task == null) {
+        try {
+          task = poll(1, TimeUnit.SECONDS);
+        } catch (OutOfMemoryError e) { // must not end the thread that stays
+          LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        clock.wakeIfOverdue();
+      }
+      return task;
+    }
   }
 
   synchronized void addUser(Object user, Consumer<String> report) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -68,16 +69,36 @@ class TimerThreadTest {
     assertThat(earlier).succeedsWithin(Duration.ofMinutes(1));
   }
 
+  /** For the timer thread, this step is like a pause that ends an hour late. */
+  @Test
+  void threadForTasksWakesATimerThreadThatOversleeps() {
+    AtomicLong clock = new AtomicLong();
+    List<Thread> threads = new CopyOnWriteArrayList<>();
+    Timers timers = new Timers(recording(threads), clock::get);
+    timers.addUser(this, problem -> {});
+    try {
+      Future<?> timer = timers.schedule(Duration.ofHours(1), () -> {});
+      threads.get(0).interrupt();
+      awaitWake(threads.get(0));
+      clock.set(Duration.ofMinutes(61).toNanos());
+      assertThat(timer).succeedsWithin(Duration.ofMinutes(1));
+    } finally {
+      timers.removeUser(this);
+    }
+  }
+
+  private static ThreadFactory recording(List<Thread> threads) {
+    return task -> {
+      Thread thread = new Thread(task);
+      thread.setDaemon(true);
+      threads.add(thread);
+      return thread;
+    };
+  }
+
   public static void main(String[] args) throws InterruptedException {
     List<Thread> threads = new CopyOnWriteArrayList<>();
-    Timers timers =
-        new Timers(
-            task -> {
-              Thread thread = new Thread(task);
-              thread.setDaemon(true);
-              threads.add(thread);
-              return thread;
-            });
+    Timers timers = new Timers(recording(threads));
     timers.addUser(threads, problem -> {});
     timers.schedule(Duration.ofHours(1), () -> {});
     Thread timer = threads.get(0);

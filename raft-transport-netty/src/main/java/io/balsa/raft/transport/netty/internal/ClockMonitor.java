@@ -108,7 +108,6 @@ final class ClockMonitor {
 
   /** Returns that the clock is too slow or too fast, or an empty string. */
   String warning() {
-
     boolean isLasting = Integer.numberOfTrailingZeros(~wrongPeriods) >= WRONG_PERIODS;
     return isLasting || isOftenWrong ? WRONG_SPEED : "";
   }

@@ -64,6 +64,7 @@ class TransportThread {
 
   final EventLoopGroup group;
   private final EventLoop loop;
+  private final LoopTimers timers;
 
   /** The tasks of Netty. An error can leave some of them. */
   private final TaskQueue tasks = new TaskQueue(this::isEnding, this::hasEnded);
@@ -120,6 +121,7 @@ class TransportThread {
       throw new IllegalStateException("cannot open connections: " + root, e);
     }
     this.loop = group.next();
+    this.timers = new LoopTimers(loop, this::run);
   }
 
   /** Works with Netty 4.1 and 4.2; the latter deprecates this class. */
@@ -329,7 +331,7 @@ class TransportThread {
 
   /** Runs a task on this thread after a delay, unless the event loop ends before. */
   public final Future<?> schedule(Runnable task, Duration delay) {
-    return loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    return timers.schedule(task, delay.toNanos());
   }
 
   /**
@@ -359,9 +361,8 @@ class TransportThread {
   }
 
   /** Runs a task periodically on this thread. An exception or error ends only one round. */
-  public final Future<?> repeat(Runnable task, Duration period) {
-    long nanos = period.toNanos();
-    return loop.scheduleWithFixedDelay(() -> run(task), nanos, nanos, TimeUnit.NANOSECONDS);
+  public final void repeat(Runnable task, Duration period) {
+    timers.repeat(task, period.toNanos());
   }
 
   /** Runs a task after the event loop has ended, whether it was closed or an error has ended it. */
