@@ -592,7 +592,7 @@ final class OpenLog extends LogState {
     readiness.tick(raft, applied, now);
     stopAdvisor.tick(raft, replicas.diverged(), replicas::defect, now);
     snapshotScheduler.tick();
-    download.tick(now);
+    download.tick(now, raft.configuration().member(raft.self()) == null);
     if (!leads()) {
       replicationTimes.clear();
     }

@@ -260,16 +260,17 @@ final class SnapshotDownload {
   }
 
   /** Looks for a download that does not grow. Called periodically. */
-  void tick(long now) {
+  void tick(long now, boolean isJoining) {
     grewAt = complete ? now : grewAt;
-    String found = current == null || now - grewAt < STALL * minTimeout ? "" : describeStall();
+    boolean isStalled = current != null && now - grewAt >= STALL * minTimeout;
+    String found = isStalled ? describeStall(isJoining) : "";
     if (stall.isEmpty() && !found.isEmpty()) {
       events.warn(Kind.SNAPSHOT, found);
     }
     stall = found;
   }
 
-  private String describeStall() {
+  private String describeStall(boolean isJoining) {
     return ("the download of a snapshot has not grown for " + STALL + " election timeouts: ")
         + (isDiskBusy()
             ? "this node still writes or verifies the file, or takes a snapshot of its own."
@@ -277,7 +278,7 @@ final class SnapshotDownload {
             : isUnsent
                 ? "the leader is not reached, or other groups of a host download first"
                 : "node " + sender + " sends no piece. See its status, and check the network")
-        + ". If a change that adds this node has failed, repeat the change";
+        + (isJoining ? ". If the change that adds this node has failed, repeat it" : "");
   }
 
   /** Returns why this node lacks a snapshot that it needs, or an empty string. */

@@ -220,7 +220,8 @@ class MissingResultsTest {
     hangs = name -> name.endsWith("-read");
     runners.values().forEach(Runner::wake);
     runFor(1000);
-    assertThat(fresh.status().health().problem()).contains("has not grown", "sends no piece");
+    assertThat(fresh.status().health().problem())
+        .contains("has not grown", "sends no piece", "change that adds this node");
 
     resume();
     turns.runUntil(() -> fresh.status().ready().ok());
