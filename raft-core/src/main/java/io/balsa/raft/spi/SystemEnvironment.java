@@ -28,7 +28,7 @@ enum SystemEnvironment implements Environment {
 
   @Override
   public long nanoTime() {
-    return System.nanoTime();
+    return MonotonicClock.nanoTime();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
@@ -21,7 +22,7 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   NettyClientThread(Reactor reactor) {
-    this(reactor, new RateLimitedLog(LOG, System::nanoTime, "client"));
+    this(reactor, new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "client"));
   }
 
   private NettyClientThread(Reactor reactor, RateLimitedLog log) {

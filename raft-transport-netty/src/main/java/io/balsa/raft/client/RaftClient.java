@@ -12,6 +12,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
@@ -542,7 +543,7 @@ public final class RaftClient implements AutoCloseable {
       if (insecure == (tls != null)) {
         throw new IllegalStateException("call exactly one of tls(...) and insecure()");
       }
-      RequestClock clock = new RequestClock(System::nanoTime, timeout);
+      RequestClock clock = new RequestClock(MonotonicClock.SYSTEM, timeout);
       ClientGroups groups =
           new ClientGroups(
               addresses,

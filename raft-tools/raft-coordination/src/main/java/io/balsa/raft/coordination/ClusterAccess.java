@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.Session;
+import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -54,7 +55,7 @@ interface ClusterAccess {
 
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
-    return System.nanoTime();
+    return MonotonicClock.nanoTime();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
@@ -78,16 +79,6 @@ final class TimerThread {
     return elapsed;
   }
 
-  /**
-   * Ends a pause that has lasted too long. Java computes the end of a pause from one reading of the
-   * clock, and a faulty clock source can return a single reading that is far ahead.
-   */
-  synchronized void wakeIfOverdue() {
-    if (!timers.isEmpty() && timers.first().dueAt - now() < 0) {
-      LockSupport.unpark(thread);
-    }
-  }
-
   /** Starts and keeps the thread, or lets it end whenever no timer is left. */
   synchronized void keep(boolean keeps) {
     if (keeps) {
@@ -129,8 +120,9 @@ final class TimerThread {
     }
   }
 
-  /** Needs no memory. */
+  /** Needs no memory after its first line. */
   private void runUntilUnused() {
+    MonotonicClock.SYSTEM.addSleeper(Thread.currentThread());
     while (!endIfUnused()) {
       long now = now();
       long pause = MAX_NANOS;
@@ -154,6 +146,7 @@ final class TimerThread {
 
   private synchronized boolean endIfUnused() {
     if (timers.isEmpty() && !isKept) {
+      MonotonicClock.SYSTEM.removeSleeper(Thread.currentThread()); // first, as it needs memory
       thread = null;
     }
     return thread == null;

@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.MetaspaceReserve;
+import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,9 +13,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /**
  * Runs delayed tasks, each on a thread of its own. The timer thread and the common pool of the JDK
@@ -46,32 +45,11 @@ final class Timers {
   private long pausedUntil;
 
   Timers(ThreadFactory threads) {
-    this(threads, System::nanoTime);
-  }
-
-  Timers(ThreadFactory threads, LongSupplier nanoTime) {
-    clock = new TimerThread(threads, nanoTime);
+    clock = new TimerThread(threads, MonotonicClock.SYSTEM);
     workers =
-        new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new Handover(), threads);
+        new ThreadPoolExecutor(
+            1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
     keepThreads();
-  }
-
-  /** Passes tasks to idle threads. The thread that stays watches the timer thread meanwhile. */
-  @SuppressWarnings("serial")
-  private final class Handover extends SynchronousQueue<Runnable> {
-    @Override
-    public Runnable take() throws InterruptedException {
-      Runnable task = null;
-      while (task == null) {
-        try {
-          task = poll(1, TimeUnit.SECONDS);
-        } catch (OutOfMemoryError e) { // must not end the thread that stays
-          LockSupport.parkNanos(PAUSE_NANOS);
-        }
-        clock.wakeIfOverdue();
-      }
-      return task;
-    }
   }
 
   synchronized void addUser(Object user, Consumer<String> report) {

@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.spi.MonotonicClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -69,22 +70,21 @@ class TimerThreadTest {
     assertThat(earlier).succeedsWithin(Duration.ofMinutes(1));
   }
 
-  /** For the timer thread, this step is like a pause that ends an hour late. */
+  /** For the timer thread, the step of its clock is like a pause that ends an hour late. */
   @Test
-  void threadForTasksWakesATimerThreadThatOversleeps() {
+  void readersOfTheClockWakeATimerThreadThatOversleeps() {
     AtomicLong clock = new AtomicLong();
     List<Thread> threads = new CopyOnWriteArrayList<>();
-    Timers timers = new Timers(recording(threads), clock::get);
-    timers.addUser(this, problem -> {});
-    try {
-      Future<?> timer = timers.schedule(Duration.ofHours(1), () -> {});
-      threads.get(0).interrupt();
-      awaitWake(threads.get(0));
-      clock.set(Duration.ofMinutes(61).toNanos());
-      assertThat(timer).succeedsWithin(Duration.ofMinutes(1));
-    } finally {
-      timers.removeUser(this);
+    TimerThread timers = new TimerThread(recording(threads), clock::get);
+    Future<?> timer = timers.schedule(Duration.ofHours(1), () -> true);
+    threads.get(0).interrupt();
+    awaitWake(threads.get(0));
+    clock.set(Duration.ofHours(1).toNanos());
+    long start = MonotonicClock.nanoTime();
+    while (!timer.isDone() && MonotonicClock.nanoTime() - start < TimeUnit.MINUTES.toNanos(1)) {
+      LockSupport.parkNanos(1_000_000);
     }
+    assertThat(timer).isDone();
   }
 
   private static ThreadFactory recording(List<Thread> threads) {

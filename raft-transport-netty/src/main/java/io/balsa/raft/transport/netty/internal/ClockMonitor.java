@@ -37,6 +37,11 @@ final class ClockMonitor {
 
   private final LongSupplier nanoTime;
   private final LongSupplier millisOfDay;
+
+  /** The sum of the steps back that any thread has noticed, and its value at the start. */
+  private final LongSupplier stepsOfProcess;
+
+  private final long earlierSteps;
   private long last;
 
   /** The highest reading, for which timers may wait, and the sum of the steps back since then. */
@@ -62,10 +67,12 @@ final class ClockMonitor {
 
   private volatile boolean isOftenWrong;
 
-  ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
+  ClockMonitor(LongSupplier nanoTime, LongSupplier millisOfDay, LongSupplier stepsOfProcess) {
     this.nanoTime = nanoTime;
     this.millisOfDay = millisOfDay;
+    this.stepsOfProcess = stepsOfProcess;
     last = nanoTime.getAsLong();
+    earlierSteps = stepsOfProcess.getAsLong();
     highest = last;
     periodNanos = last;
     periodMillis = millisOfDay.getAsLong();
@@ -85,8 +92,9 @@ final class ClockMonitor {
       stepsBack = 0;
     }
     stepsBack += Math.max(0, before - last);
-    return stepsBack > MAX_STEP_BACK
-        ? "the monotonic clock of this machine went back by " + stepsBack / 1_000_000 + " ms"
+    long steps = Math.max(stepsBack, stepsOfProcess.getAsLong() - earlierSteps);
+    return steps > MAX_STEP_BACK
+        ? "the monotonic clock of this machine went back by " + steps / 1_000_000 + " ms"
         : "";
   }
 

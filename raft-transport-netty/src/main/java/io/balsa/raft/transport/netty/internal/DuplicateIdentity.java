@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.MonotonicClock;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -28,7 +29,7 @@ final class DuplicateIdentity {
 
   /** Returns true if this is the first refusal, so that all connections must end. */
   boolean refusedBy(NodeId peer) {
-    refusals.put(peer, System.nanoTime());
+    refusals.put(peer, MonotonicClock.nanoTime());
     boolean isFirst = !refused;
     refused = true;
     return isFirst;
@@ -45,7 +46,7 @@ final class DuplicateIdentity {
    * that have refused this process.
    */
   boolean mayConnectTo(NodeId peer) {
-    long now = System.nanoTime();
+    long now = MonotonicClock.nanoTime();
     refusals.values().removeIf(time -> now - time > validNanos);
     refused = !refusals.isEmpty();
     return !refused || refusals.containsKey(peer);

@@ -10,6 +10,7 @@ import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.HandshakeIdentity;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LinkUsage;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.FrameDecoder;
@@ -86,7 +87,7 @@ public final class GroupLink implements Transport.Link {
     TransportLimits limits = reactor.limits();
     long aliveNanos = 2 * limits.keepAlive().toNanos();
     long exclusionNanos = 2 * limits.silence().toNanos();
-    var duplicates = new DuplicateProcesses(System::nanoTime, aliveNanos, exclusionNanos);
+    var duplicates = new DuplicateProcesses(MonotonicClock.SYSTEM, aliveNanos, exclusionNanos);
     this.admission = new PeerAdmission(this, duplicates);
     this.duplicateIdentity = new DuplicateIdentity(exclusionNanos);
   }

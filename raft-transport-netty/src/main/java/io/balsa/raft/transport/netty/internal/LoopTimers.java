@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Sets the timers of an event loop. Thread-safe.
  *
  * <p>Netty computes each deadline from one reading of the clock. Some faulty clock sources return a
- * single reading that is far ahead, and {@link ClockMonitor} does not see that reading. So a timer
+ * single reading that is far ahead, and Netty does not use the {@code MonotonicClock}. So a timer
  * is set again if its deadline is further away than its delay.
  */
 final class LoopTimers {

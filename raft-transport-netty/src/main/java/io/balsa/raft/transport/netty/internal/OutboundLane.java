@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Lane;
@@ -135,7 +136,7 @@ final class OutboundLane implements NodeConnection.User {
   @Override
   public void onConnected(Welcome welcome) {
     incarnation = welcome.sender().identity().incarnation();
-    openedAt = System.nanoTime();
+    openedAt = MonotonicClock.nanoTime();
     sender = new PacketSender(connection.channel(), lane, reactor);
     peer.opened(this);
   }
@@ -157,7 +158,7 @@ final class OutboundLane implements NodeConnection.User {
     if (wasOpen) {
       sender.close();
       sender = null;
-      if (System.nanoTime() - openedAt > RESET_AFTER) {
+      if (MonotonicClock.nanoTime() - openedAt > RESET_AFTER) {
         backoff.reset();
       }
     }

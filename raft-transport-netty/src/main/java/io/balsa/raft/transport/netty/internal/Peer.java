@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.Welcome;
@@ -29,7 +30,7 @@ final class Peer {
   private UUID pinned;
 
   /** The latest failure and the start of the time without a connection; null while connected. */
-  private volatile Outage outage = new Outage("not connected yet", System.nanoTime());
+  private volatile Outage outage = new Outage("not connected yet", MonotonicClock.nanoTime());
 
   private record Outage(String reason, long since) {}
 
@@ -40,9 +41,9 @@ final class Peer {
     this.consensus = new OutboundLane(this, Lane.CONSENSUS, reactor);
     this.bulk = new OutboundLane(this, Lane.BULK, reactor);
     this.lanes = List.of(consensus, bulk);
-    this.keepAlives = new KeepAliveRate(reactor.limits().keepAlive(), System.nanoTime());
+    this.keepAlives = new KeepAliveRate(reactor.limits().keepAlive(), MonotonicClock.nanoTime());
     this.connectionLog =
-        new ConnectionLog(LOG, System::nanoTime, link.name(), id + " at " + address);
+        new ConnectionLog(LOG, MonotonicClock.SYSTEM, link.name(), id + " at " + address);
   }
 
   GroupLink link() {
@@ -105,7 +106,7 @@ final class Peer {
   }
 
   void onKeepAlive() {
-    if (keepAlives.add(System.nanoTime())) {
+    if (keepAlives.add(MonotonicClock.nanoTime())) {
       link.groups.fastPeer = this;
       warn(clockWarning());
     }
@@ -113,7 +114,7 @@ final class Peer {
 
   /** Returns that the clock of the peer is much faster, or an empty string. Thread-safe. */
   String clockWarning() {
-    return keepAlives.isTooHigh(System.nanoTime())
+    return keepAlives.isTooHigh(MonotonicClock.nanoTime())
         ? ("the clock of this node is much slower than that of " + id)
             + ", so timeouts are wrong, and leases and locks not safe. Check the clocks of both machines"
         : "";
@@ -149,7 +150,8 @@ final class Peer {
     Outage now = outage;
     return now == null
         ? null
-        : new UnreachablePeer(id, now.reason, Duration.ofNanos(System.nanoTime() - now.since));
+        : new UnreachablePeer(
+            id, now.reason, Duration.ofNanos(MonotonicClock.nanoTime() - now.since));
   }
 
   void connect() {
@@ -177,7 +179,7 @@ final class Peer {
   void closed(OutboundLane lane, boolean wasOpen, String reason) {
     LOG.debug("{}: {} lane to {} at {}: {}", link.name(), lane.lane(), id, address, reason);
     Outage before = outage;
-    outage = new Outage(reason, before == null ? System.nanoTime() : before.since);
+    outage = new Outage(reason, before == null ? MonotonicClock.nanoTime() : before.since);
     connectionLog.failed(reason, unreachable().duration());
     if (wasOpen) {
       link.disconnected(id);

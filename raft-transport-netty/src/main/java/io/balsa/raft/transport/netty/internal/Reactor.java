@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
@@ -65,7 +66,7 @@ public final class Reactor extends TransportThread {
       Security security,
       NameLookup.Resolver resolver,
       RandomGenerator random) {
-    super(name, System::nanoTime);
+    super(name, MonotonicClock.SYSTEM);
     this.limits = limits;
     this.security = security;
     this.random = random;

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -12,11 +13,11 @@ final class RecentWarnings {
   private static final long NANOS = Duration.ofSeconds(15).toNanos();
 
   private final Map<String, Long> addedAt = new ConcurrentSkipListMap<>();
-  private long failedAt = System.nanoTime() - NANOS;
+  private long failedAt = MonotonicClock.nanoTime() - NANOS;
 
   /** Adds a constant text. The log has the details. */
   void add(String warning) {
-    addedAt.put(warning, System.nanoTime());
+    addedAt.put(warning, MonotonicClock.nanoTime());
   }
 
   /** A client lacks a permission. */
@@ -26,7 +27,7 @@ final class RecentWarnings {
 
   /** An inbound connection was refused or has failed. A single one may come from a port scan. */
   void onFailedHandshake() {
-    long now = System.nanoTime();
+    long now = MonotonicClock.nanoTime();
     if (now - failedAt < NANOS) {
       add("new connections to this node fail; the log names their addresses and the cause");
     }
@@ -38,7 +39,7 @@ final class RecentWarnings {
     if (addedAt.isEmpty()) {
       return "";
     }
-    addedAt.values().removeIf(time -> System.nanoTime() - time >= NANOS);
+    addedAt.values().removeIf(time -> MonotonicClock.nanoTime() - time >= NANOS);
     return String.join("; ", addedAt.keySet());
   }
 }

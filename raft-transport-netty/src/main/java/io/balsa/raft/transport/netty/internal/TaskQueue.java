@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -43,7 +44,7 @@ final class TaskQueue extends ConcurrentLinkedQueue<Runnable> {
     if (hasEnded.getAsBoolean()) {
       return null; // Netty would discard the task
     }
-    long now = System.nanoTime();
+    long now = MonotonicClock.nanoTime();
     if (isNewTurn) {
       turnStart = now;
     }

@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.MetaspaceReserve;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -103,7 +104,8 @@ class TransportThread {
     MetaspaceReserve.take();
     HeapReserve.take();
     this.nanoTime = nanoTime;
-    this.clock = new ClockMonitor(nanoTime, System::currentTimeMillis);
+    this.clock =
+        new ClockMonitor(nanoTime, System::currentTimeMillis, MonotonicClock.SYSTEM::stepsBack);
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
@@ -59,7 +60,7 @@ final class TlsSecurity implements Security {
 
   private long checkBeganAt;
   private volatile boolean checkHangs;
-  private volatile long authorizerFailedAt = System.nanoTime() - PROBLEM_NANOS;
+  private volatile long authorizerFailedAt = MonotonicClock.nanoTime() - PROBLEM_NANOS;
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
@@ -96,9 +97,9 @@ final class TlsSecurity implements Security {
   private void beginCheck() {
     if (check.isDone()) {
       checkHangs = false;
-      checkBeganAt = System.nanoTime();
+      checkBeganAt = MonotonicClock.nanoTime();
       check = threads.submit(this::reloadOrLog);
-    } else if (!checkHangs && System.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
+    } else if (!checkHangs && MonotonicClock.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
       checkHangs = true;
       log.warn(HANGING_CHECK);
     }
@@ -161,7 +162,7 @@ final class TlsSecurity implements Security {
     try {
       return tls.authorizer().permits(principal, action, group);
     } catch (Throwable e) { // Kotlin and Scala code can throw checked exceptions
-      authorizerFailedAt = System.nanoTime();
+      authorizerFailedAt = MonotonicClock.nanoTime();
       log.error(
           "the Authorizer threw an exception, so the action {} of {} was refused",
           action,
@@ -188,7 +189,7 @@ final class TlsSecurity implements Security {
 
   @Override
   public String warning() {
-    if (Math.abs(System.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
+    if (Math.abs(MonotonicClock.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
       return "the Authorizer threw an exception, so this node refuses some clients or peers";
     }
     return checkHangs ? HANGING_CHECK : keys.warning();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,19 @@ class TransportThreadTest {
     return failure.join();
   }
 
+  private static ClockMonitor monitor(LongSupplier nanoTime, LongSupplier millisOfDay) {
+    return new ClockMonitor(nanoTime, millisOfDay, () -> 0);
+  }
+
+  @Test
+  void stepBackThatAnotherThreadHasNoticedEndsOnlyThePresentLoops() {
+    AtomicLong steps = new AtomicLong(Duration.ofHours(1).toNanos());
+    ClockMonitor monitor = new ClockMonitor(nanos::incrementAndGet, () -> 0, steps::get);
+    assertThat(monitor.check()).isEmpty();
+    steps.addAndGet(Duration.ofSeconds(40).toNanos());
+    assertThat(monitor.check()).endsWith("went back by 40000 ms");
+  }
+
   /** A thread for the log may not start any more when there is a problem to report. */
   @Test
   void keepsAThreadForTheLog() {
@@ -57,7 +71,7 @@ class TransportThreadTest {
 
   @Test
   void coarseClockAndSmallStepBackAreNoFault() {
-    ClockMonitor monitor = new ClockMonitor(() -> nanos.incrementAndGet() / 1000 * 1000, () -> 0);
+    ClockMonitor monitor = monitor(() -> nanos.incrementAndGet() / 1000 * 1000, () -> 0);
     for (int i = 0; i < 10; i++) {
       assertThat(monitor.check()).isEmpty();
     }
@@ -70,7 +84,7 @@ class TransportThreadTest {
 
   @Test
   void clockThatRepeatsTheSameTimeIsAFaultButRareStepsBackAreNot() {
-    ClockMonitor monitor = new ClockMonitor(nanos::get, () -> nanos.get() / 1_000_000);
+    ClockMonitor monitor = monitor(nanos::get, () -> nanos.get() / 1_000_000);
     for (long millis : new long[] {-600, 2000, -600, 2000, 600, -600, 600}) {
       nanos.addAndGet(Duration.ofMillis(millis).toNanos());
       assertThat(monitor.check()).isEmpty();
@@ -81,7 +95,7 @@ class TransportThreadTest {
 
   @Test
   void offsetBetweenTheClocksOfTwoProcessorsIsNoFault() {
-    ClockMonitor monitor = new ClockMonitor(nanos::get, () -> nanos.get() / 1_000_000);
+    ClockMonitor monitor = monitor(nanos::get, () -> nanos.get() / 1_000_000);
     for (int i = 0; i < 1000; i++) {
       nanos.addAndGet(Duration.ofMillis(i % 2 == 0 ? 21 : -19).toNanos());
       assertThat(monitor.check()).isEmpty();
@@ -91,8 +105,7 @@ class TransportThreadTest {
   @Test
   void coarseClockCanStandStillToo() {
     AtomicLong millis = new AtomicLong();
-    ClockMonitor monitor =
-        new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), millis::get);
+    ClockMonitor monitor = monitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), millis::get);
     for (int i = 0; i < 3; i++) {
       assertThat(monitor.check()).isEmpty();
     }
@@ -103,8 +116,7 @@ class TransportThreadTest {
   /** One source drives both clocks. */
   @Test
   void coarseClockCanStandStillTogetherWithTheTimeOfDay() {
-    ClockMonitor monitor =
-        new ClockMonitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), () -> 0);
+    ClockMonitor monitor = monitor(() -> Math.min(1, nanos.incrementAndGet() / 1000), () -> 0);
     String fault = "";
     for (int i = 0; i < 100 && fault.isEmpty(); i++) {
       fault = monitor.check();
@@ -115,7 +127,7 @@ class TransportThreadTest {
   @Test
   void wrongSpeedIsAWarningButAStepOfTheTimeOfDayIsNot() {
     AtomicLong millis = new AtomicLong();
-    ClockMonitor monitor = new ClockMonitor(nanos::get, millis::get);
+    ClockMonitor monitor = monitor(nanos::get, millis::get);
     List<Boolean> warnings = new ArrayList<>();
     for (long passed : new long[] {1000, 3_600_000, -9000, 850, 1300, 800, 0, 1300, 1200}) {
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -151,7 +163,7 @@ class TransportThreadTest {
   @Test
   void frequentStepsOfTheTimeOfDayAreAWarning() {
     AtomicLong millis = new AtomicLong();
-    ClockMonitor monitor = new ClockMonitor(nanos::get, millis::get);
+    ClockMonitor monitor = monitor(nanos::get, millis::get);
     List<String> warnings = new ArrayList<>();
     for (int second = 0; second < 120; second++) {
       nanos.addAndGet(Duration.ofSeconds(1).toNanos());
