@@ -13,12 +13,15 @@ import java.util.function.LongSupplier;
  * needs no memory.
  *
  * <p>A faulty clock source can return readings that are far ahead, and a deadline from such a
- * reading would never come. So this class repeats a reading that is surprising. If that one is
- * wrong too, the next correct reading on any thread counts as a {@linkplain #stepsBack step back}.
+ * reading would never come. So this class replaces a surprising reading by the median of three. If
+ * that is wrong too, the next correct reading counts as a {@linkplain #stepsBack step back}.
  */
 public final class MonotonicClock implements LongSupplier {
   /** The clock of this process. */
   public static final MonotonicClock SYSTEM = new MonotonicClock(System::nanoTime);
+
+  /** Two unchecked readings can differ by twice this time, which must not be a step back. */
+  private static final long SURPRISE = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long STEP = TimeUnit.SECONDS.toNanos(1);
 
@@ -48,10 +51,12 @@ public final class MonotonicClock implements LongSupplier {
     while (true) {
       long before = confirmed.get(); // first, so that a pause of this thread is no step back
       long now = source.getAsLong();
-      if (Math.abs(now - before) <= STEP) {
+      if (Math.abs(now - before) <= SURPRISE) {
         return now;
       }
-      now = source.getAsLong();
+      long second = source.getAsLong() - now;
+      long third = source.getAsLong() - now;
+      now += Math.max(Math.min(0, second), Math.min(Math.max(0, second), third));
       if (confirmed.compareAndSet(before, now)) {
         stepsBack.addAndGet(before - now > STEP ? before - now : 0);
         sleepers.forEach(unpark);
@@ -70,8 +75,8 @@ public final class MonotonicClock implements LongSupplier {
   }
 
   /**
-   * Unparks a thread once a second while other threads read the clock. Java computes the end of a
-   * pause from a reading of its own, which can be wrong.
+   * Unparks a thread four times a second while other threads read the clock. Java computes the end
+   * of a pause from a reading of its own, which can be wrong.
    *
    * @param thread a thread that tolerates early ends of its pauses
    */

@@ -38,6 +38,31 @@ class MonotonicClockTest {
   }
 
   @Test
+  void wrongRepetitionIsReplaced() {
+    for (long error : new long[] {HOUR, -HOUR}) {
+      for (List<Long> readings : List.of(List.of(0L, error), List.of(0L, 0L, error))) {
+        time += 2 * SECOND;
+        errors.addAll(readings);
+        assertThat(clock.getAsLong()).isEqualTo(time);
+      }
+    }
+    assertThat(clock.stepsBack()).isZero();
+  }
+
+  /** A transport ends if its readings go back by more than a second. */
+  @Test
+  void singleWrongReadingIsAtMostHalfASecondBehindTheLatestOne() {
+    for (long error = 0; error < 3 * SECOND; error += SECOND / 10) {
+      for (int i = 0; i < 20; i++) {
+        time += SECOND / 10;
+        long latest = clock.getAsLong();
+        errors.add(-error);
+        assertThat(latest - clock.getAsLong()).isLessThanOrEqualTo(SECOND / 2);
+      }
+    }
+  }
+
+  @Test
   void wrongReadingThatIsUsedCountsAsAStepBack() {
     errors.addAll(List.of(HOUR, HOUR));
     assertThat(clock.getAsLong()).isEqualTo(time + HOUR);

@@ -20,6 +20,9 @@ final class ClientWatchdog {
   /** A constant, because even a literal can need memory when it is first used. */
   private final String problem = "client: the watchdog continues after an error";
 
+  /** Ends a pause that Netty has computed from a wrong reading of the clock. */
+  private final Runnable wake = () -> {};
+
   private final Reactor reactor;
   private final CallbackThreads callbacks;
   private final Runnable whileBlocked;
@@ -85,6 +88,9 @@ final class ClientWatchdog {
     if (periods > 1) {
       whileBlocked.run();
       callbacks.check();
+    }
+    if (periods > 1 && Long.bitCount(periods) == 1) { // rarely, because a blocked thread keeps them
+      reactor.execute(wake);
     }
   }
 }
