@@ -433,14 +433,14 @@ class LifecycleTest {
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
       b.link.close();
-      b.transport
-          .join(TestNode.GROUP, b.identity, b.address(), true, incomplete)
-          .setPeers(List.of(a.member()));
+      var link = b.transport.join(TestNode.GROUP, b.identity, b.address(), true, incomplete);
+      link.setPeers(List.of(a.member()));
       TestNode.until(
           () -> {
             a.link.send(b.id(), TestNode.heartbeat(1));
             return !reasons.isEmpty();
           });
+      assertThat(link.warning()).as("the call may have no memory").isEqualTo(reasons.peek());
       assertThat(reasons.remove()).contains("io/balsa/Missing", "Restart");
     }
   }

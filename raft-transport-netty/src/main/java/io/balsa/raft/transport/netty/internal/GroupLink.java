@@ -196,6 +196,9 @@ public final class GroupLink implements Transport.Link {
 
   @Override
   public String warning() {
+    if (!reactor.isRunning() && !reactor.isClosed()) {
+      return failure(); // the node may lack the memory to handle the end
+    }
     String warning = both(groups.acceptFailure, reactor.warning());
     warning = both(warning, reactor.carriers().warning());
     warning = both(warning, reactor.authorizations().warning());
@@ -389,9 +392,12 @@ public final class GroupLink implements Transport.Link {
   /** Called when the thread of the transport has ended. */
   public void stopped() {
     if (!closed) {
-      receiver.stopped(
-          "an error has ended the transport: " + reactor.failure() + ". Restart the process");
+      receiver.stopped(failure());
     }
+  }
+
+  private String failure() {
+    return "an error has ended the transport: " + reactor.failure() + ". Restart the process";
   }
 
   /** Called when the transport is closed. A node has usually closed its link before. */

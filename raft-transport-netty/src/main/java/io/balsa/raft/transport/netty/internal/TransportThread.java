@@ -63,6 +63,8 @@ class TransportThread {
   private final String missingClass =
       "a jar is missing or was replaced, or the process had no file descriptors left (see the log)";
 
+  private final String fullMetaspace = "java.lang.OutOfMemoryError: Metaspace";
+
   final EventLoopGroup group;
   private final EventLoop loop;
   private final LoopTimers timers;
@@ -165,8 +167,8 @@ class TransportThread {
       eventLoop.run();
     } catch (Throwable e) {
       failure = FATAL.isInstance(e) ? missingClass : failure;
+      failure = MetaspaceReserve.releaseAfter(e) ? fullMetaspace : failure;
       HeapReserve.releaseAfter(e);
-      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
     isRunning = false;
@@ -206,10 +208,11 @@ class TransportThread {
   private boolean isDone(BooleanSupplier task) {
     try {
       return task.getAsBoolean();
-    } catch (OutOfMemoryError e) {
-      HeapReserve.releaseAfter(e);
-      return false;
     } catch (Throwable e) {
+      HeapReserve.releaseAfter(e);
+      if (MetaspaceReserve.releaseAfter(e) || SHORTAGE.isInstance(e)) {
+        return false;
+      }
       logAndEndIfFatal(e);
       return true;
     }
@@ -239,13 +242,13 @@ class TransportThread {
       shortageAt = now;
       hadShortage = true;
     } else {
-      isRepeated = !FATAL.isInstance(error) && isRepeated(error, now);
+      isRepeated = isRepeated(error, now);
     }
-    boolean isMetaspaceFull = MetaspaceReserve.releaseAfter(error);
-    if (isMetaspaceFull || !isRepeated) {
+    boolean isFatal = MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error);
+    if (!isRepeated || isFatal && isRunning) {
       logError(error);
     }
-    if (isMetaspaceFull || FATAL.isInstance(error)) {
+    if (isFatal) {
       isRunning = false; // first, because the next steps may need classes
       failure = error.toString();
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);

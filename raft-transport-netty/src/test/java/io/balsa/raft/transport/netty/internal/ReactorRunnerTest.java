@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -222,6 +223,23 @@ class ReactorRunnerTest {
     }
     awaitPollAfter(polls.get());
     runner.stop();
+  }
+
+  /** Otherwise, the groups would not learn of the end. A first use of a lambda throws this. */
+  @Test
+  void lastTaskIsRepeatedIfTheMetaspaceWasFull() {
+    Error full = new InternalError(new OutOfMemoryError("Metaspace"));
+    AtomicInteger attempts = new AtomicInteger();
+    CompletableFuture<Integer> ended = new CompletableFuture<>();
+    reactor.whenEnded(
+        () -> {
+          if (attempts.incrementAndGet() < 3) {
+            throw full;
+          }
+          ended.complete(attempts.get());
+        });
+    reactor.endIfFatal(full);
+    assertThat(ended).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(3);
   }
 
   @Test

@@ -59,6 +59,15 @@ class TransportThreadTest {
   }
 
   @Test
+  void fatalErrorIsLoggedOnceAlsoAfterAnotherLackOfMemory() {
+    thread.logAndEndIfFatal(new OutOfMemoryError("Java heap space"));
+    for (int i = 0; i < 3; i++) {
+      thread.logAndEndIfFatal(new OutOfMemoryError("Metaspace"));
+    }
+    assertThat(logged).containsExactly("Java heap space", "Metaspace");
+  }
+
+  @Test
   void endsWhenTheClockStandsStill() {
     assertThat(failureAfter(() -> stands = true)).endsWith("stands still");
   }
