@@ -49,8 +49,9 @@ public class BackgroundLogger {
   static {
     WRITER.allowCoreThreadTimeOut(true);
     // The first calls need memory and readable jars, and may come with the first fault.
-    new BackgroundLogger(NOPLogger.NOP_LOGGER).isEnabled(Level.ERROR);
-    MessageFormatter.arrayFormat("{}", new Object[] {1});
+    BackgroundLogger silent = new BackgroundLogger(NOPLogger.NOP_LOGGER);
+    silent.isEnabled(Level.ERROR);
+    silent.line(Level.ERROR, "{}", 1, new Error()).run();
     LockSupport.parkNanos(0);
     new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII)
         .write(NO_MEMORY, 0, 0);
@@ -190,9 +191,7 @@ public class BackgroundLogger {
   public void log(Level level, String text, Object... values) {
     try {
       if (isEnabled(level)) {
-        FormattingTuple line = MessageFormatter.arrayFormat(text, values);
-        Runnable task = () -> write(level, line.getMessage(), line.getThrowable());
-        DROPPED.addAndGet(WRITER.getQueue().offer(task) ? 0 : 1);
+        DROPPED.addAndGet(WRITER.getQueue().offer(line(level, text, values)) ? 0 : 1);
         startThread();
       }
     } catch (Throwable e) { // for example, there is no memory for the line
@@ -246,9 +245,17 @@ public class BackgroundLogger {
     };
   }
 
+  private Runnable line(Level level, String text, Object... values) {
+    FormattingTuple line = MessageFormatter.arrayFormat(text, values);
+    return () -> write(level, line.getMessage(), line.getThrowable());
+  }
+
   private void write(Level level, String text, Throwable cause) {
     reportDropped();
     try {
+      if (cause != null) {
+        MetaspaceReserve.releaseAfter(cause); // the backend may need classes for its first line
+      }
       switch (level) {
         case ERROR -> target.error(text, cause);
         case WARN -> target.warn(text, cause);

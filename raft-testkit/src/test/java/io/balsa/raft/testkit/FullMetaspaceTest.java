@@ -14,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -53,6 +54,27 @@ class FullMetaspaceTest {
             first.propose(new byte[1]).handle((result, failure) -> null).join();
           }
         });
+  }
+
+  /** A healthy client writes no line before its first fault. */
+  @Test
+  void firstLineOfTheLogNamesTheError() throws Exception {
+    Process process =
+        FullHeapTest.startProcess("-XX:MaxMetaspaceSize=20m", FirstLine.class.getName());
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(output).contains("the first line", "OutOfMemoryError: Metaspace");
+  }
+
+  static final class FirstLine {
+    public static void main(String[] args) throws Exception {
+      RaftClient.builder("127.0.0.1:1").insecure().open();
+      BackgroundLogger log = new BackgroundLogger(FirstLine.class);
+      Error full = new OutOfMemoryError("Metaspace");
+      BackgroundLogger.flush(60_000);
+      fillMetaspace();
+      log.error("the first line", full);
+      BackgroundLogger.flush(60_000);
+    }
   }
 
   private static RaftNode<CoordinationState> start(NettyTransport transport, Path directory)
