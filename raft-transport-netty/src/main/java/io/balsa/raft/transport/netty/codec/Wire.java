@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -60,8 +61,8 @@ public final class Wire {
 
   /** Starts a handshake: sends the magic bytes and the first frame. */
   public static ChannelFuture sendHandshake(Channel channel, Record frame) {
-    channel.write(PreambleDecoder.magic());
-    return channel.writeAndFlush(RecordCodec.toFrame(frame));
+    return channel.writeAndFlush(
+        Unpooled.wrappedBuffer(PreambleDecoder.magic(), RecordCodec.toFrame(frame)));
   }
 
   /** Sends a keep-alive: an empty frame. */

@@ -11,6 +11,7 @@ import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
@@ -211,7 +212,8 @@ public final class NodeConnection {
       Hello message = hello.get();
       String mismatch = message.target() == null ? null : mismatch(message.target());
       if (mismatch == null) {
-        Wire.sendHandshake(channel, message);
+        Wire.sendHandshake(channel, message)
+            .addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
       } else {
         disconnect(mismatch);
       }
