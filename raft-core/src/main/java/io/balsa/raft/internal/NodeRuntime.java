@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.slf4j.event.Level;
 
 /**
  * Creates the parts and threads of a node, and stops them. Also passes the requests of the service
@@ -205,6 +206,7 @@ public final class NodeRuntime {
     RandomGenerator random = settings.environment().random();
     UUID incarnation = new UUID(random.nextLong(), random.nextLong());
     Identity fresh = new Identity(settings.clusterId(), settings.id(), incarnation);
+    events.logWithoutEvent(Level.INFO, "opening the storage; the start waits for the disk");
     return settings.storage().open(settings.group(), fresh, settings.environment());
   }
 

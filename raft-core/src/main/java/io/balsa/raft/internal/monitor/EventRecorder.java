@@ -65,9 +65,9 @@ public final class EventRecorder {
   }
 
   /** Returns false if the limit of the host has suppressed the line. */
-  boolean warnWithoutEvent(String text) {
+  public boolean logWithoutEvent(Level level, String text) {
     boolean isPermitted = permitsLine.test(text);
-    LOG.log(isPermitted ? Level.WARN : Level.DEBUG, "{}: {}", node, text);
+    LOG.log(isPermitted ? level : Level.DEBUG, "{}: {}", node, text);
     return isPermitted;
   }
 

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.event.Level;
 
 /**
  * Logs each lasting problem of the status again, after growing pauses. Its cause may have changed,
@@ -66,7 +67,7 @@ public final class ProblemReminder {
       logged.clear();
     }
     String pattern = pattern(problem);
-    if (!logged.contains(pattern) && events.warnWithoutEvent(PREFIX + problem)) {
+    if (!logged.contains(pattern) && events.logWithoutEvent(Level.WARN, PREFIX + problem)) {
       logged.add(pattern);
     }
   }

@@ -126,7 +126,9 @@ public final class GroupRegistry {
   private Decision absent(String group) {
     return Decision.refuse(
         Refusal.UNKNOWN_GROUP,
-        absences.getOrDefault(group, "this node is not in group " + Wire.printable(group)));
+        absences.getOrDefault(
+            group,
+            "this node is not in group " + Wire.printable(group) + ", or still opens its storage"));
   }
 
   private Decision admit(Hello hello, Channel channel) {
