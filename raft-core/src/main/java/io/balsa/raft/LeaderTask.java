@@ -1,9 +1,10 @@
 package io.balsa.raft;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.TaskListener;
 import java.util.Objects;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,6 @@ public final class LeaderTask implements TaskListener {
       new ThreadPoolExecutor(
           1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LeaderTask::newThread);
   private @Nullable Run latest;
-  private @Nullable Future<?> future;
   private volatile @Nullable Run running;
 
   /**
@@ -70,6 +70,7 @@ public final class LeaderTask implements TaskListener {
   public LeaderTask(Task task) {
     this.task = Objects.requireNonNull(task, "task");
     thread.allowCoreThreadTimeOut(true);
+    Interrupts.prepare();
   }
 
   private static Thread newThread(Runnable work) {
@@ -82,13 +83,13 @@ public final class LeaderTask implements TaskListener {
       latest.isLost = true; // it may still wait, if there was no thread for it
     }
     latest = new Run(term);
-    future = thread.submit(latest);
+    thread.execute(latest.future);
   }
 
   @Override
   public void leadershipLost(long term) {
     latest.isLost = true;
-    future.cancel(true);
+    Interrupts.send(latest.runner, latest.cancel);
   }
 
   @Override
@@ -109,6 +110,9 @@ public final class LeaderTask implements TaskListener {
   private final class Run implements Runnable {
     private final long term;
     private final String failure;
+    private final FutureTask<Void> future = new FutureTask<>(this, null);
+    private final Runnable cancel = () -> future.cancel(true);
+    private volatile @Nullable Thread runner;
     private volatile boolean isLost;
     private volatile boolean isPausing;
 
@@ -119,6 +123,7 @@ public final class LeaderTask implements TaskListener {
 
     @Override
     public void run() {
+      runner = Thread.currentThread();
       running = this;
       long pause = 0;
       while (!isLost && !attempt(pause)) {

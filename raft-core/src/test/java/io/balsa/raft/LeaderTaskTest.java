@@ -38,6 +38,18 @@ class LeaderTaskTest {
   }
 
   @Test
+  void taskOnAHangingDiskDoesNotBlockTheListeners() {
+    HangingChannel file = new HangingChannel();
+    LeaderTask listener = new LeaderTask(term -> file.read());
+    listener.leadershipGained(1);
+    file.reading.join();
+    listener.leadershipLost(1);
+    file.interrupted.join();
+    assertThat(listener.isStopping()).isTrue();
+    file.repaired.complete(null);
+  }
+
+  @Test
   void startsAfterEndOfEarlierRun() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     LeaderTask listener =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.HangingChannel;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -139,6 +140,40 @@ class CoordinationFailuresTest {
     while (!node.status().health().problem().isEmpty()) {
       Thread.yield();
     }
+  }
+
+  @Test
+  void taskOnAHangingDiskIsAProblemOfItsNodeAfterItsLoss() {
+    HangingChannel file = new HangingChannel();
+    CompletableFuture<Grant> elected = new CompletableFuture<>();
+    process(one, LONG)
+        .election("a")
+        .whenElected(
+            grant -> {
+              elected.complete(grant);
+              file.read();
+            });
+    file.reading.join();
+    elected.join().limit(Duration.ofMillis(1));
+    file.interrupted.join();
+    while (!nodes.get(one).status().health().problem().startsWith("a task still runs")) {
+      LockSupport.parkNanos(10_000_000);
+    }
+    file.repaired.complete(null);
+  }
+
+  @Test
+  void closeReleasesTheElectionOfATaskOnAHangingDisk() {
+    HangingChannel file = new HangingChannel();
+    Coordination closed = process(one, LONG);
+    closed.election("a").whenElected(grant -> file.read());
+    file.reading.join();
+    CompletableFuture<Grant> next = new CompletableFuture<>();
+    process(other, LONG).election("a").whenElected(next::complete);
+    closed.close();
+    file.interrupted.join();
+    next.join();
+    file.repaired.complete(null);
   }
 
   private void isolate(int node) {

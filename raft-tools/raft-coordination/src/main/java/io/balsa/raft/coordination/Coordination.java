@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,7 +189,7 @@ public final class Coordination implements AutoCloseable {
     synchronized (candidates) {
       sender.beginClosing();
     }
-    candidates.forEach(Thread::interrupt);
+    candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
     awaitCandidates();
     sender.close();
     idleGrants.close();

@@ -1,13 +1,14 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.Interrupts;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
  * Interrupts a task when its grant is lost, but not the work of the thread after the task. For
  * frameworks that start and end a task in separate calls; otherwise, use {@link ClusterLock#run}.
- * Thread-safe, and never blocks.
+ * Thread-safe.
  *
  * <p>If the task still runs 5 seconds after the loss, a warning is logged, and the status of the
  * local node names the problem.
@@ -21,6 +22,14 @@ public final class TaskInterrupter {
   private static final Consumer<TaskInterrupter> SCHEDULE_REPORT =
       task -> task.grant.access().schedule(STOP_TIME, task::reportIfRunning);
 
+  static {
+    Interrupts.prepare();
+  }
+
+  /** Not the monitor of this object, because an interrupt can block, and the report must not. */
+  private final Object interruption = new Object();
+
+  private final Runnable interrupt = this::interrupt;
   private final Grant grant;
   private final Thread thread = Thread.currentThread();
   private boolean isRunning = true;
@@ -34,7 +43,7 @@ public final class TaskInterrupter {
    */
   public TaskInterrupter(Grant grant) {
     this.grant = grant;
-    grant.onLost(this::interrupt);
+    grant.onLost(this::onLost);
   }
 
   void run(Grant.Task task) throws Exception {
@@ -58,11 +67,23 @@ public final class TaskInterrupter {
     return end() || !grant.isValid() && !grant.isClosed();
   }
 
-  private synchronized void interrupt() {
-    if (isRunning) {
-      isInterrupted = true;
-      thread.interrupt();
+  private void onLost() {
+    if (markInterrupted()) {
+      Interrupts.send(thread, interrupt);
       CallbackGuard.untilDone(SCHEDULE_REPORT, this);
+    }
+  }
+
+  private synchronized boolean markInterrupted() {
+    isInterrupted |= isRunning;
+    return isRunning;
+  }
+
+  private void interrupt() {
+    synchronized (interruption) {
+      if (isRunning) {
+        thread.interrupt();
+      }
     }
   }
 
@@ -81,10 +102,17 @@ public final class TaskInterrupter {
 
   /**
    * Ends the task. On the thread of the task, also clears the interrupt that the loss has caused.
+   * Waits for an interrupt that is under way.
    *
    * @return whether the task was interrupted
    */
-  public synchronized boolean end() {
+  public boolean end() {
+    synchronized (interruption) {
+      return markEnded();
+    }
+  }
+
+  private synchronized boolean markEnded() {
     isRunning = false;
     if (isInterrupted) {
       if (Thread.currentThread() == thread) {

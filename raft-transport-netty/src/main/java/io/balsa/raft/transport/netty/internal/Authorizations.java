@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.Principal;
@@ -49,6 +50,7 @@ final class Authorizations {
   /** The result of a call. */
   private static final class Permission extends CompletableFuture<Boolean> {
     private long decidedAt;
+    private volatile Thread caller;
 
     /** Returns false if there is a result already. */
     boolean decide(boolean permitted) {
@@ -77,6 +79,7 @@ final class Authorizations {
     this.limit = limit;
     this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
     if (security.isTls()) {
+      Interrupts.prepare();
       reactor.repeat(this::removeObsolete, VALIDITY);
     }
   }
@@ -108,6 +111,7 @@ final class Authorizations {
     FutureTask<Void> call =
         new FutureTask<>(
             () -> {
+              decision.caller = Thread.currentThread();
               boolean permitted = security.permits(q.principal, q.action, q.group);
               reactor.execute(() -> decision.decide(permitted));
             },
@@ -128,7 +132,7 @@ final class Authorizations {
 
   private void refuse(Question q, Permission decision, Future<?> call) {
     if (decision.decide(false)) {
-      call.cancel(true); // the thread is needed for other questions
+      Interrupts.send(decision.caller, () -> call.cancel(true)); // other questions need the thread
       log.warn(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
           limit.toMillis(),
@@ -152,7 +156,10 @@ final class Authorizations {
   }
 
   void close() {
-    threads.shutdownNow();
+    threads.shutdown();
+    if (!threads.isTerminated()) {
+      Interrupts.sendElsewhere(threads::shutdownNow);
+    }
   }
 
   /** The calls for one principal. A client of many groups asks many questions at once. */

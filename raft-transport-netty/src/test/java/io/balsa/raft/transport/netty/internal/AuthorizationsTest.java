@@ -8,6 +8,7 @@ import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +159,49 @@ class AuthorizationsTest {
     }
     released.countDown();
     authorizations.close();
+    reactor.close(Duration.ofSeconds(10));
+  }
+
+  /** An interrupt of a thread that reads a file waits as long as the disk hangs. */
+  @Test
+  void callOnAHangingDiskBlocksNeitherTheEventLoopNorTheClose() throws Exception {
+    CompletableFuture<Void> interrupted = new CompletableFuture<>();
+    CompletableFuture<Void> repaired = new CompletableFuture<>();
+    CompletableFuture<Void> reading = new CompletableFuture<>();
+    class File extends AbstractInterruptibleChannel {
+      boolean read() {
+        begin();
+        reading.complete(null);
+        while (!repaired.isDone()) {
+          Thread.yield();
+        }
+        return true;
+      }
+
+      @Override
+      protected void implCloseChannel() {
+        interrupted.complete(null);
+        repaired.join();
+      }
+    }
+    Security security =
+        (Security)
+            Proxy.newProxyInstance(
+                Security.class.getClassLoader(),
+                new Class<?>[] {Security.class},
+                (proxy, method, arguments) ->
+                    !method.getName().equals("permits") || new File().read());
+    Authorizations authorizations =
+        new Authorizations(reactor, security, Duration.ofMillis(50), "balsa-test-authorizer");
+    reactor.execute(
+        () -> {
+          authorizations.permits(new Principal.Client("c", "bob"), Authorizer.Action.ADMIN, "g");
+          reading.join(); // so the time limit finds the call in its read
+        });
+    interrupted.join();
+    assertThat(reactor.call(() -> {}, Duration.ofMinutes(2))).isTrue();
+    authorizations.close();
+    repaired.complete(null);
     reactor.close(Duration.ofSeconds(10));
   }
 
