@@ -154,8 +154,11 @@ class CoordinationFailuresTest {
               file.read();
             });
     file.reading.join();
+    CompletableFuture<Void> nextAction = new CompletableFuture<>();
+    elected.join().onLost(() -> nextAction.complete(null));
     elected.join().limit(Duration.ofMillis(1));
     file.interrupted.join();
+    nextAction.join();
     while (!nodes.get(one).status().health().problem().startsWith("a task still runs")) {
       LockSupport.parkNanos(10_000_000);
     }
