@@ -85,7 +85,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       return false;
     }
     if (!hasBlockedNode) {
-      context.measurements().requests.queryReturned();
+      context.measurements().requests.queryReturned(this instanceof When);
     }
     if (!future.waitsForState()) {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
@@ -137,7 +137,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   void blocksNode() {
     if (context.callbacks() == ServiceFuture.IN_PLACE && !hasBlockedNode) {
       hasBlockedNode = true;
-      context.measurements().requests.queryBlocked();
+      context.measurements().requests.queryBlocked(this instanceof When);
       failed(
           NotExecutedException.permanent(
               "the query has not returned for two election timeouts, and blocks the node"));
@@ -166,7 +166,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       }
       e = e.getCause();
     }
-    context.measurements().requests.queryThrew(Throwables.brief(thrown));
+    context.measurements().requests.queryThrew(this instanceof When, Throwables.brief(thrown));
   }
 
   /** Fails the request because of overload. */

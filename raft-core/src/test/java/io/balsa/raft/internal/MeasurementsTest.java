@@ -14,6 +14,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.LongConsumer;
@@ -295,6 +296,26 @@ class MeasurementsTest {
     millis = 20_000;
     measurements.refused("overloaded");
     assertThat(measurements.problem().contains("overloaded")).isEqualTo(isProblem);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void exceptionsOfQueriesAreAProblemUnlessTheirKindSucceeds(
+      boolean failingCanWait, boolean succeedingCanWait) {
+    for (int i = 0; i < 10; i++) {
+      millis += 1000;
+      runQuery(failingCanWait, () -> Optional.<Integer>empty().orElseThrow());
+      runQuery(succeedingCanWait, () -> 1);
+    }
+    assertThat(measurements.problem().contains("each query throws"))
+        .isEqualTo(failingCanWait != succeedingCanWait);
+  }
+
+  private void runQuery(boolean canWait, Supplier<Integer> query) {
+    (canWait
+            ? new ReadRequest.When<>("topic", query, context, Long.MAX_VALUE)
+            : new ReadRequest.Linearizable<>(query, context, Long.MAX_VALUE))
+        .execute(17);
   }
 
   @Test

@@ -50,6 +50,9 @@ public final class RequestMonitor {
   /** Ends with each result of a query, because a runtime exception can be a normal result. */
   private final FailureSeries queryFailures;
 
+  /** Separate, so that watches do not hide that all other queries fail. */
+  private final FailureSeries waitingQueryFailures;
+
   /** Separate, so that the reports of clients do not hide a cause that this node knows. */
   private final FailureSeries clientFailures;
 
@@ -79,6 +82,7 @@ public final class RequestMonitor {
     codecFailures = new FailureSeries(nanoTime, electionTimeout);
     readCodecFailures = new FailureSeries(nanoTime, electionTimeout);
     queryFailures = new FailureSeries(nanoTime, electionTimeout);
+    waitingQueryFailures = new FailureSeries(nanoTime, electionTimeout);
     clientFailures = new FailureSeries(nanoTime, CALLER_SCALE);
     slowReads = new FailureSeries(nanoTime, CALLER_SCALE);
     slowCommands = new FailureSeries(nanoTime, CALLER_SCALE);
@@ -134,17 +138,18 @@ public final class RequestMonitor {
     return text.replaceAll("\\d", "");
   }
 
-  public void queryThrew(String runtimeException) {
-    queryFailures.add("each query throws an exception, such as " + runtimeException);
+  public void queryThrew(boolean canWait, String runtimeException) {
+    (canWait ? waitingQueryFailures : queryFailures)
+        .add("each query throws an exception, such as " + runtimeException);
   }
 
-  public void queryBlocked() {
-    queryFailures.add(
-        "each query blocks the node for two election timeouts. Make the queries shorter");
+  public void queryBlocked(boolean canWait) {
+    (canWait ? waitingQueryFailures : queryFailures)
+        .add("each query blocks the node for two election timeouts. Make the queries shorter");
   }
 
-  public void queryReturned() {
-    queryFailures.end();
+  public void queryReturned(boolean canWait) {
+    (canWait ? waitingQueryFailures : queryFailures).end();
   }
 
   public void codecFailed(boolean isRead, String reason) {
@@ -228,6 +233,7 @@ public final class RequestMonitor {
     problem = problem.isEmpty() ? codecFailures.problem() : problem;
     problem = problem.isEmpty() ? readCodecFailures.problem() : problem;
     problem = problem.isEmpty() ? queryFailures.problem() : problem;
+    problem = problem.isEmpty() ? waitingQueryFailures.problem() : problem;
     if (!problem.isEmpty()) {
       return problem;
     } else if (!reported.isEmpty() && now() - reportedAt < thresholds.late()) {
