@@ -25,8 +25,9 @@ import java.util.function.Function;
  * </ul>
  *
  * <p>The functions of the codec must be deterministic and thread-safe. If a function of the codec
- * throws an exception, the request fails, but no node stops. A node logs the first exception of a
- * series, and names a lasting series in its status.
+ * throws an exception, the request fails, but no node stops. The result decoder and the request
+ * encoder run in the caller, who gets their exceptions. For the other two functions, the node logs
+ * the first exception of a series, and names a lasting series in its status.
  *
  * @param <Q> the type of requests
  * @param <R> the type of results
