@@ -89,7 +89,9 @@ public final class LeaderTask implements TaskListener {
   @Override
   public void leadershipLost(long term) {
     latest.isLost = true;
-    Interrupts.send(latest.runner, latest.cancel);
+    if (!Interrupts.trySend(latest.runner, latest.cancel)) {
+      latest.cancel.run(); // the node reports a listener that blocks
+    }
   }
 
   @Override

@@ -39,7 +39,7 @@ class LeaderTaskTest {
 
   @Test
   void taskOnAHangingDiskDoesNotBlockTheListeners() {
-    HangingChannel file = new HangingChannel();
+    HangingFileChannel file = new HangingFileChannel();
     LeaderTask listener = new LeaderTask(term -> file.read());
     listener.leadershipGained(1);
     file.reading.join();

@@ -189,9 +189,9 @@ public final class Coordination implements AutoCloseable {
     synchronized (candidates) {
       sender.beginClosing();
     }
-    candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
+    candidates.forEach(candidate -> Interrupts.trySend(candidate, candidate::interrupt));
     awaitCandidates();
-    sender.close();
+    sender.close(); // interrupts the remaining tasks
     idleGrants.close();
     Timers.SHARED.removeUser(this);
   }

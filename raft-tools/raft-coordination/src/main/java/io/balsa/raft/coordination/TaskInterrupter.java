@@ -22,6 +22,9 @@ public final class TaskInterrupter {
   private static final Consumer<TaskInterrupter> SCHEDULE_REPORT =
       task -> task.grant.access().schedule(STOP_TIME, task::reportIfRunning);
 
+  private static final Consumer<TaskInterrupter> SCHEDULE_RETRY =
+      task -> task.grant.access().schedule(Duration.ofMillis(10), task::sendInterrupt);
+
   static {
     Interrupts.prepare();
   }
@@ -69,8 +72,14 @@ public final class TaskInterrupter {
 
   private void onLost() {
     if (markInterrupted()) {
-      Interrupts.send(thread, interrupt);
+      sendInterrupt();
       CallbackGuard.untilDone(SCHEDULE_REPORT, this);
+    }
+  }
+
+  private void sendInterrupt() {
+    if (!Interrupts.trySend(thread, interrupt) && markInterrupted()) {
+      CallbackGuard.untilDone(SCHEDULE_RETRY, this);
     }
   }
 

@@ -132,7 +132,8 @@ final class Authorizations {
 
   private void refuse(Question q, Permission decision, Future<?> call) {
     if (decision.decide(false)) {
-      Interrupts.send(decision.caller, () -> call.cancel(true)); // other questions need the thread
+      // Other questions need the thread. No interrupt frees a thread that waits for a disk.
+      Interrupts.trySend(decision.caller, () -> call.cancel(true));
       log.warn(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
           limit.toMillis(),

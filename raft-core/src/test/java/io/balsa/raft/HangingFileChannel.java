@@ -4,7 +4,7 @@ import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.util.concurrent.CompletableFuture;
 
 /** Like a file on a disk that hangs: a read ignores interrupts, and an interrupt waits for it. */
-public final class HangingChannel extends AbstractInterruptibleChannel {
+public final class HangingFileChannel extends AbstractInterruptibleChannel {
   public final CompletableFuture<Void> reading = new CompletableFuture<>();
   public final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   public final CompletableFuture<Void> repaired = new CompletableFuture<>();
