@@ -75,7 +75,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
             waiting,
             factory,
             (task, ended) -> task.run());
-    reactor.execute(threads::prestartCoreThread); // a later start may fail
+    threads.prestartCoreThread(); // a later start may fail
     reactor.repeat(this::check, PERIOD);
   }
 

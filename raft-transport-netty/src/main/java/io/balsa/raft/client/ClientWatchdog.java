@@ -42,17 +42,14 @@ final class ClientWatchdog {
   /** Runs a task periodically while the reactor is blocked, and ends when the reactor is closed. */
   static void start(Reactor reactor, CallbackThreads callbacks, Runnable whileBlocked) {
     ClientWatchdog watchdog = new ClientWatchdog(reactor, callbacks, whileBlocked);
-    reactor.execute(watchdog::onAlive);
     reactor.repeat(watchdog::onAlive, PERIOD);
     reactor.whenEnded(watchdog::end);
+    watchdog.thread.start();
   }
 
   private void onAlive() {
     if (silentPeriods.getAndSet(0) >= PERIODS_UNTIL_WARNING) {
       LOG.info("client: the thread balsa-transport-client runs again");
-    }
-    if (thread.getState() == Thread.State.NEW) { // an earlier start may have failed
-      thread.start();
     }
   }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.MonotonicClock;
+import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
@@ -10,9 +11,12 @@ import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.internal.NodeConnection;
 import io.balsa.raft.transport.netty.internal.RateLimitedLog;
 import io.balsa.raft.transport.netty.internal.Reactor;
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a client on the thread of a reactor. */
 record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimitedLog log)
@@ -20,6 +24,18 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Starts the threads of a client, or throws: without them, it could not even report a fault. */
+  static NettyClientThread open(@Nullable Tls tls) throws IOException {
+    Reactor reactor = Reactor.ofClient(tls);
+    try {
+      SocketChannel.open().close(); // if the first socket finds no descriptor, no later one works
+      return new NettyClientThread(reactor);
+    } catch (Throwable e) {
+      reactor.close(CLOSE_TIMEOUT);
+      throw e;
+    }
+  }
 
   NettyClientThread(Reactor reactor) {
     this(reactor, new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "client"));
@@ -68,7 +84,12 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
 
   @Override
   public void whileBlocked(Runnable task) {
-    ClientWatchdog.start(reactor, callbacks, task);
+    try {
+      ClientWatchdog.start(reactor, callbacks, task);
+    } catch (Throwable e) { // no thread is left, so the client does not open
+      close();
+      throw e;
+    }
   }
 
   @Override

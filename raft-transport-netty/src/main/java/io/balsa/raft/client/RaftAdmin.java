@@ -16,7 +16,6 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.internal.Reactor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +62,7 @@ public final class RaftAdmin implements AutoCloseable {
   private RaftAdmin(String address, String group, @Nullable Tls tls) throws IOException {
     HostPort.parse(address); // throws if it is invalid
     Hello.checkGroup(group);
-    thread = new NettyClientThread(Reactor.ofClient(tls));
+    thread = NettyClientThread.open(tls);
     connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
     thread.whenEnded(() -> connection.close("the connection is closed"));
   }

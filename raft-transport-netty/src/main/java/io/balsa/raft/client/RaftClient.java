@@ -20,7 +20,6 @@ import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.internal.Reactor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -537,7 +536,8 @@ public final class RaftClient implements AutoCloseable {
      * @return the client
      * @throws IllegalStateException if neither or both of {@link #tls} and {@link #insecure} were
      *     called, or the process can open no more files
-     * @throws IOException if the keys cannot be loaded
+     * @throws IOException if the keys cannot be loaded, or no socket can be opened
+     * @throws OutOfMemoryError if the threads of the client cannot start
      */
     public RaftClient open() throws IOException {
       if (insecure == (tls != null)) {
@@ -552,7 +552,7 @@ public final class RaftClient implements AutoCloseable {
               clock,
               new RequestLimits(
                   bytesInFlight, Limits.MAX_COMMAND_BYTES, ClientRequest.Propose.PART_BYTES),
-              new NettyClientThread(Reactor.ofClient(tls)),
+              NettyClientThread.open(tls),
               new ConcurrentHashMap<>());
       return new RaftClient(groups, groups.group(group), clock);
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
@@ -46,6 +47,16 @@ class CallbackThreadsTest {
     return thread;
   }
 
+  /** Otherwise, a client would open whose requests have neither results nor timeouts. */
+  @Test
+  void startFailsWithoutAThread() {
+    hasThreads.set(false);
+    assertThatThrownBy(() -> new CallbackThreads(reactor, this::newThread, warnings::add))
+        .isInstanceOf(OutOfMemoryError.class);
+    callbacks.close(LONG);
+    reactor.close(LONG);
+  }
+
   @Test
   void endOfASessionOvertakesWaitingCallbacks() {
     CompletableFuture<String> first = new CompletableFuture<>();
@@ -69,7 +80,7 @@ class CallbackThreadsTest {
   @Test
   void watchdogRunsTheEndOfASessionIfNoOtherThreadCan() {
     ClientWatchdog.start(reactor, callbacks, () -> {});
-    reactor.call(() -> hasThreads.set(false), LONG); // after the start of the first thread
+    hasThreads.set(false);
     CompletableFuture<Void> blocks = new CompletableFuture<>();
     CompletableFuture<Void> ended = new CompletableFuture<>();
     callbacks.execute(

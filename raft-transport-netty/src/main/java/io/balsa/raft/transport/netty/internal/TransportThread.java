@@ -112,7 +112,13 @@ class TransportThread {
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
         DaemonThreads.ofEventLoop("balsa-transport-" + name, () -> runThread(eventLoop.join()));
-    thread.start(); // first, because Netty would not close its files if no thread could start
+    try {
+      BackgroundLogger.retainThread(); // first, so that no other thread takes the last place
+      thread.start(); // before Netty, which would not close its files if no thread could start
+    } catch (Throwable e) {
+      BackgroundLogger.releaseThread();
+      throw e;
+    }
     try {
       this.group = newGroup(eventLoop::complete);
     } catch (Throwable e) {
@@ -163,7 +169,6 @@ class TransportThread {
 
   private void runThread(Runnable eventLoop) {
     try {
-      BackgroundLogger.retainThread();
       eventLoop.run();
     } catch (Throwable e) {
       failure = FATAL.isInstance(e) ? missingClass : failure;
