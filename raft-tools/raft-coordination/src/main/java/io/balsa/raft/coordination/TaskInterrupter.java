@@ -49,6 +49,9 @@ public final class TaskInterrupter {
     grant.onLost(this::onLost);
   }
 
+  /** Loads this class, which may be impossible after a fault. */
+  static void prepare() {}
+
   void run(Grant.Task task) throws Exception {
     try {
       task.run(grant);
