@@ -9,8 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out that virtual threads get no carrier thread. Such a thread can be the next in line for a
- * lock or a monitor of the library, and then all other threads wait behind it.
+ * Finds out that virtual threads get no carrier thread, or are lost. Such a thread can be the next
+ * in line for a lock or a monitor of the library, and then all other threads wait behind it.
  *
  * <p>The monitor starts virtual threads of its own, but only if the process already uses some. Not
  * thread-safe, except for {@link #warning}.
@@ -27,6 +27,11 @@ final class CarrierMonitor {
       "some virtual threads have had no carrier thread for 5 s, so requests and locks of this"
           + " process can hang, also on other threads. Run long or endless work on platform"
           + " threads, and check the limit of threads";
+
+  private static final String BLOCKED =
+      " has waited for a monitor of the library for 10 s, so requests and locks of this process"
+          + " can hang. If a thread dump shows no owner, Java has lost a virtual thread. Then"
+          + " restart the process, and check the limit of threads";
 
   /**
    * Waits for a monitor once. Java schedules such a thread in a separate queue, which can starve
@@ -74,7 +79,10 @@ final class CarrierMonitor {
   /** Initially a probe that has ended, so that its class is loaded before memory can run out. */
   private Probe probe = new Probe();
 
-  private volatile long failedChecks;
+  private long failedChecks;
+
+  private final BlockedThreads blockedThreads = new BlockedThreads();
+  private volatile String warning = "";
 
   CarrierMonitor(Executor virtualThreads) {
     this.virtualThreads = virtualThreads;
@@ -86,13 +94,18 @@ final class CarrierMonitor {
     if (Runtime.version().feature() < 21) {
       return false;
     }
+    ThreadGroup root = rootGroup();
+    @Nullable ThreadGroup[] groups = new ThreadGroup[root.activeGroupCount()];
+    root.enumerate(groups, false);
+    return Arrays.stream(groups).anyMatch(g -> g != null && "CarrierThreads".equals(g.getName()));
+  }
+
+  private static ThreadGroup rootGroup() {
     ThreadGroup root = Thread.currentThread().getThreadGroup();
     while (root.getParent() != null) {
       root = root.getParent();
     }
-    @Nullable ThreadGroup[] groups = new ThreadGroup[root.activeGroupCount()];
-    root.enumerate(groups, false);
-    return Arrays.stream(groups).anyMatch(g -> g != null && "CarrierThreads".equals(g.getName()));
+    return root;
   }
 
   static void startVirtualThread(Runnable task) {
@@ -116,7 +129,13 @@ final class CarrierMonitor {
       startProbe();
     }
     if (failedChecks >= CHECKS_UNTIL_WARNING) {
-      log.warn(NO_CARRIER);
+      warning = NO_CARRIER;
+    } else {
+      Thread blocked = blockedThreads.check(rootGroup());
+      warning = blocked == null ? "" : "the thread " + blocked.getName() + BLOCKED;
+    }
+    if (!warning.isEmpty()) {
+      log.warn("{}", warning);
     }
   }
 
@@ -132,6 +151,6 @@ final class CarrierMonitor {
 
   /** Returns that virtual threads do not run, or an empty string. */
   String warning() {
-    return failedChecks >= CHECKS_UNTIL_WARNING ? NO_CARRIER : "";
+    return warning;
   }
 }

@@ -295,8 +295,9 @@ class TransportThread {
   /** Returns a recent lack of memory or a wrong clock, or an empty string. */
   final String warning() {
     return lacksMemory()
-        ? "connections fail, because the process has no memory left. See the OutOfMemoryError in"
-            + " the log, and check -Xmx and -XX:MaxDirectMemorySize"
+        ? "connections fail, because the process has no memory left, or can start no thread. See the"
+            + " OutOfMemoryError in the log, and check -Xmx, -XX:MaxDirectMemorySize and the limit"
+            + " of threads"
         : clock.warning();
   }
 

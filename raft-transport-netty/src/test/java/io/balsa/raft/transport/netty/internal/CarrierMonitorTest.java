@@ -40,6 +40,40 @@ class CarrierMonitorTest {
   }
 
   @Test
+  void namesAThreadThatKeepsWaitingForAMonitorOfTheLibrary() throws InterruptedException {
+    CarrierMonitor monitor =
+        new CarrierMonitor(
+            task -> {
+              throw new RejectedExecutionException("so no probe is late");
+            });
+    StringBuffer contended = new StringBuffer();
+    Thread ofService = new Thread(contended::reverse, "service");
+    Thread ofLibrary =
+        new Thread(
+            () -> {
+              synchronized (contended) {
+                contended.reverse();
+              }
+            },
+            "caller");
+    synchronized (contended) {
+      for (Thread thread : List.of(ofService, ofLibrary)) {
+        thread.start();
+        TestNode.until(() -> thread.getState() == Thread.State.BLOCKED);
+        for (int i = 0; i < BlockedThreads.CHECKS_UNTIL_FOUND; i++) {
+          assertThat(monitor.warning()).isEmpty();
+          monitor.check();
+        }
+      }
+      monitor.check();
+      assertThat(monitor.warning()).startsWith("the thread caller has waited for a monitor");
+    }
+    ofLibrary.join();
+    monitor.check();
+    assertThat(monitor.warning()).isEmpty();
+  }
+
+  @Test
   void startsAnotherThreadAfterAFailedStart() {
     CarrierMonitor monitor =
         new CarrierMonitor(
