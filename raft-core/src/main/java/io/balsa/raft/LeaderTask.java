@@ -62,8 +62,11 @@ public final class LeaderTask implements TaskListener {
   private @Nullable Run latest;
   private volatile @Nullable Run running;
 
+  private @Nullable RaftNode<?> node;
+
   /**
-   * Creates a listener that runs the task. Register the listener with one node only.
+   * Creates a listener that runs the task. Each node and each group needs its own listener. Another
+   * node can get the listener only after the first one is closed.
    *
    * @param task the task; it may block
    */
@@ -71,6 +74,20 @@ public final class LeaderTask implements TaskListener {
     this.task = Objects.requireNonNull(task, "task");
     thread.allowCoreThreadTimeOut(true);
     Interrupts.prepare();
+  }
+
+  /** Throws if a node uses this listener, because the leaderships would end each other's runs. */
+  synchronized void checkUnused() {
+    if (node != null && !node.isClosed()) {
+      throw new IllegalArgumentException(
+          "node %s already runs this LeaderTask. Create a LeaderTask for each node and group"
+              .formatted(node.status().id()));
+    }
+  }
+
+  synchronized void assignTo(RaftNode<?> next) {
+    checkUnused();
+    node = next;
   }
 
   private static Thread newThread(Runnable work) {

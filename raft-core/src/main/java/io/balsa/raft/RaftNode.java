@@ -18,8 +18,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -598,9 +600,18 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * change.
    *
    * @param listener the listener; called until this node is closed
+   * @throws IllegalArgumentException if the listener is a {@link LeaderTask} that a node already
+   *     runs
    */
   public void addListener(RaftListener listener) {
+    if (listener instanceof LeaderTask task) {
+      task.assignTo(this);
+    }
     runtime.loop.addListener(Objects.requireNonNull(listener, "listener"));
+  }
+
+  boolean isClosed() {
+    return shutdown.isComplete;
   }
 
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */
@@ -651,7 +662,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /** The end of a node, which all objects for this node share. */
   private static final class Shutdown {
     private final ReentrantLock lock = new ReentrantLock();
-    private boolean isComplete;
+    private volatile boolean isComplete;
   }
 
   /**
@@ -676,7 +687,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     private @Nullable Duration requestTimeout;
     private @Nullable Executor callbackExecutor;
     private int version = 1;
-    private final List<RaftListener> listeners = new ArrayList<>();
+    private final Set<RaftListener> listeners = new LinkedHashSet<>();
     private Environment environment = Environment.system();
     private @Nullable RaftHost host;
     private boolean started;
@@ -914,8 +925,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @return the running node
      * @throws IllegalStateException if members, storage or transport are missing, or if this
      *     builder has already started a node
-     * @throws IllegalArgumentException if the node is not one of the members, or a {@linkplain
-     *     #decorate decorator} lacks a method
+     * @throws IllegalArgumentException if the node is not one of the members, a {@linkplain
+     *     #decorate decorator} lacks a method, or another node runs a {@link LeaderTask} of this
+     *     one
      * @throws CorruptDataException if the log on disk is corrupt
      * @throws StorageException if the storage belongs to another node or cluster, is in use, or
      *     cannot be used
@@ -979,6 +991,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       if (members != null && !members.isVoter(id)) {
         throw new IllegalArgumentException(
             "node " + id + " is not one of the members " + members.voters());
+      }
+      for (RaftListener listener : listeners) {
+        if (listener instanceof LeaderTask task) {
+          task.checkUnused();
+        }
       }
     }
 
