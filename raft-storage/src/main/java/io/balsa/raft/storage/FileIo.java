@@ -218,7 +218,7 @@ final class FileIo {
     try (FileChannel source = openForReading(from);
         FileChannel target = create(to)) {
       // Not transferTo: the two files could share the blocks.
-      ByteBuffer chunk = ByteBuffer.allocateDirect((int) Math.min(CHUNK, size));
+      ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK, size));
       for (long at = 0; at < length; at += chunk.limit()) {
         chunk.clear().limit((int) Math.min(chunk.capacity(), length - at));
         read(source, chunk, at);

@@ -39,6 +39,9 @@ final class SegmentPreallocator implements Closeable {
   /** A file is filled with this many bytes between two syncs. */
   static final int CHUNK = 1 << 20;
 
+  /** A failed log opens again and again, and only a garbage collection frees direct memory. */
+  private static ByteBuffer sharedZeros;
+
   /** The state of the file that is filled for the next segment. */
   private enum Spare {
     NONE,
@@ -61,7 +64,14 @@ final class SegmentPreallocator implements Closeable {
     this.directory = disk.directory();
     this.size = disk.segmentBytes();
     this.disk = disk;
-    this.zeros = ByteBuffer.allocateDirect((int) Math.min(CHUNK, size));
+    this.zeros = newZeros();
+  }
+
+  private static synchronized ByteBuffer newZeros() {
+    if (sharedZeros == null) {
+      sharedZeros = ByteBuffer.allocateDirect(CHUNK);
+    }
+    return sharedZeros.asReadOnlyBuffer();
   }
 
   /** Returns the size of a segment in bytes. */
@@ -136,7 +146,10 @@ final class SegmentPreallocator implements Closeable {
   void checkRoom() throws IOException {
     Path file = directory.resolve(EMPTY);
     try (FileChannel channel = FileIo.create(file)) {
-      FileIo.write(channel, ByteBuffer.allocateDirect((int) Math.min(size, ROOM)), 0);
+      long room = Math.min(size, ROOM);
+      for (long at = 0; at < room; at += CHUNK) {
+        FileIo.write(channel, newZeros().limit((int) Math.min(CHUNK, room - at)), at);
+      }
       channel.force(false);
     } catch (IOException e) {
       throw new IOException(e.getMessage() + " (the log needs " + (ROOM >> 20) + " MiB)", e);
