@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.host.HostLink;
+import io.balsa.raft.internal.host.PendingOperations;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
@@ -10,8 +11,8 @@ import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,7 @@ public final class RaftHost implements AutoCloseable {
   private final HostLink link;
   private final SortedMap<String, RaftNode<?>> nodes = new ConcurrentSkipListMap<>();
   private final SortedMap<String, String> failures = new ConcurrentSkipListMap<>();
+  private final PendingOperations pending;
   private volatile boolean closed;
 
   private RaftHost(NodeId id, HostStorage storage, Transport transport, Builder builder) {
@@ -67,15 +70,16 @@ public final class RaftHost implements AutoCloseable {
     this.storage = storage;
     this.transport = transport;
     this.electionTimeout = builder.electionTimeout;
+    pending = new PendingOperations(id, electionTimeout, builder.environment::nanoTime);
     link = new HostLink(id, transport, builder.environment, this::summaries);
     environment =
         new HostEnvironment(
-            builder.environment,
-            id.value(),
-            transport,
-            electionTimeout,
-            link,
-            () -> nodes.values().forEach(RaftNode::checkListeners));
+            builder.environment, id.value(), transport, electionTimeout, link, this::check);
+  }
+
+  private void check() {
+    nodes.values().forEach(RaftNode::checkListeners);
+    pending.check();
   }
 
   /**
@@ -120,6 +124,10 @@ public final class RaftHost implements AutoCloseable {
         .electionTimeout(electionTimeout)
         .environment(environment)
         .host(this);
+  }
+
+  PendingOperations.Operation beginStart(String group) {
+    return pending.begin(group, "start");
   }
 
   /** Closes a node that has started while the host was closed: it has no threads. */
@@ -167,11 +175,14 @@ public final class RaftHost implements AutoCloseable {
   }
 
   private List<GroupSummary> summaries() {
-    List<GroupSummary> summaries = new ArrayList<>();
-    failures.forEach((name, reason) -> summaries.add(GroupSummary.failed(name, id, reason)));
+    Map<String, GroupSummary> summaries = new LinkedHashMap<>();
+    BiConsumer<String, String> withoutNode =
+        (name, reason) -> summaries.put(name, GroupSummary.failed(name, id, reason));
+    failures.forEach(withoutNode);
+    pending.forEachProblem(withoutNode);
     nodes.forEach(
-        (name, node) -> summaries.add(GroupSummary.of(name, node, link.missingNodes(name))));
-    return summaries;
+        (name, node) -> summaries.put(name, GroupSummary.of(name, node, link.missingNodes(name))));
+    return List.copyOf(summaries.values());
   }
 
   /**
@@ -187,7 +198,10 @@ public final class RaftHost implements AutoCloseable {
     if (node != null) {
       node.close();
     }
-    storage.delete(group);
+    PendingOperations.Operation deletion = pending.begin(group, "deletion");
+    try (deletion) {
+      storage.delete(group);
+    }
     failures.remove(group);
   }
 

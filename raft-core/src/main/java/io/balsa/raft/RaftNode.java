@@ -4,6 +4,7 @@ import io.balsa.raft.internal.Decorators;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.NodeSettings;
 import io.balsa.raft.internal.ReadRequest;
+import io.balsa.raft.internal.host.PendingOperations;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -938,7 +939,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         throw new IllegalStateException(
             "node " + id + " has already been started; create another builder for another node");
       }
-      try {
+      PendingOperations.Operation start = host == null ? null : host.beginStart(group);
+      try (start) {
         checkComplete();
         List<StateMachine> modules = Decorators.apply(decorators, stateMachine);
         NodeRuntime runtime =

@@ -163,7 +163,8 @@ final class LogWriter {
     } catch (CorruptDataException e) {
       loop.put(new LoopEvent.SnapshotCorrupt(store, latest, e));
     } catch (IOException e) { // for example, no file descriptor is left; the log still works
-      events.debug(Kind.SNAPSHOT, "could not check the latest snapshot: " + e);
+      disk.setReadFailure(
+          "the latest snapshot is unreadable, so the next start of this node can fail: " + e);
     }
   }
 

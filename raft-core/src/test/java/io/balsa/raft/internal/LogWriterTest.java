@@ -234,6 +234,34 @@ class LogWriterTest {
     assertThat(calls).hasSize(2).allMatch(call -> call.contains(": the disk is slow"));
   }
 
+  @Test
+  void reportsAnUnreadableSnapshot() {
+    DiskMonitor disk = TestSettings.disk(() -> 0);
+    LogStore unreadable =
+        new Recorder() {
+          @Override
+          public SnapshotStore snapshots() {
+            return new NoSnapshots() {
+              @Override
+              public SnapshotMetadata latest() {
+                return SNAPSHOT;
+              }
+
+              @Override
+              public byte[] read(UUID id, long offset, int maxBytes) throws IOException {
+                throw new IOException("Input/output error");
+              }
+            };
+          }
+        };
+    LogWriter idle = writer(unreadable, Runnable::run, disk);
+    tasks.put(new LogWriter.Task.Inspect());
+    idle.poll();
+    disk.tick(1, false);
+    assertThat(disk.problem()).contains("the latest snapshot is unreadable", "Input/output error");
+    assertThat(loop.take()).as("the log still works").isEmpty();
+  }
+
   /** The event loop may not know that the save is durable, so the log must be opened again. */
   @Test
   void writesNothingAfterAnUnreportedSync() {

@@ -56,7 +56,7 @@ public final class FileHostStorage implements HostStorage {
   private volatile boolean isUnused;
 
   private Owner owner;
-  private boolean closed;
+  private volatile boolean closed;
 
   FileHostStorage(DataDirectory directory, Environment environment, boolean isOfNode) {
     this.directory = directory;
@@ -107,7 +107,7 @@ public final class FileHostStorage implements HostStorage {
     }
   }
 
-  private synchronized void checkOpen() throws StorageException {
+  private void checkOpen() throws StorageException {
     if (closed) {
       throw new StorageException(directory.path() + ": the storage is closed");
     }

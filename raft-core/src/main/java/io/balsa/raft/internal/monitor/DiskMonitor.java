@@ -141,8 +141,8 @@ public final class DiskMonitor {
   }
 
   /**
-   * Sets why the latest read of a snapshot for another node or a backup has failed, or an empty
-   * string.
+   * Sets why the latest read of a snapshot has failed, or an empty string. The log thread also
+   * calls this, after an inspection.
    */
   public void setReadFailure(String failure) {
     readFailedAt = nanoTime.getAsLong();
