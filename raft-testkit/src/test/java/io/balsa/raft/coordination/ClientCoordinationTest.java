@@ -87,6 +87,7 @@ class ClientCoordinationTest extends CoordinationTest {
   @Test
   void closedCoordinationLeavesNoSession() throws Exception {
     Coordination.connect(clients.get(0)).counter("c").add(1).join(); // in the client's session
+    nodes.get(0).read(state -> true).join(); // a follower may not have applied that session yet
     int before = nodes.get(0).resources().sessions();
     for (int i = 0; i < 3; i++) {
       try (Coordination coordination = Coordination.connect(clients.get(0))) {
@@ -94,7 +95,7 @@ class ClientCoordinationTest extends CoordinationTest {
         coordination.lock("a").acquire();
       }
     }
-    while (nodes.get(0).resources().sessions() > before) {
+    while (nodes.get(0).resources().sessions() > before && !Thread.interrupted()) {
       Thread.onSpinWait();
     }
   }
