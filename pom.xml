@@ -85,7 +85,7 @@
     <spotless.check.skip>${skipTests}</spotless.check.skip>
 
     <!-- Most code of a test runs for a short time: compiling it thoroughly costs more than it saves. -->
-    <test.options>-ea -XX:+UseParallelGC -XX:TieredStopAtLevel=1 ${test.keys}</test.options>
+    <test.options>-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.keys}</test.options>
     <!-- Java encrypts the private key of each TLS connection in memory, which takes longer than the
          connection. -->
     <test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.keys>
