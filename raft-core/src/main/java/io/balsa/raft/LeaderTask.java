@@ -8,6 +8,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,12 +62,11 @@ public final class LeaderTask implements TaskListener {
           1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LeaderTask::newThread);
   private @Nullable Run latest;
   private volatile @Nullable Run running;
-
-  private @Nullable RaftNode<?> node;
+  private final AtomicBoolean isTaken = new AtomicBoolean();
 
   /**
-   * Creates a listener that runs the task. Each node and each group needs its own listener. Another
-   * node can get the listener only after the first one is closed.
+   * Creates a listener that runs the task. Each node and each group needs a new listener, also
+   * after a restart.
    *
    * @param task the task; it may block
    */
@@ -76,18 +76,18 @@ public final class LeaderTask implements TaskListener {
     Interrupts.prepare();
   }
 
-  /** Throws if a node uses this listener, because the leaderships would end each other's runs. */
-  synchronized void checkUnused() {
-    if (node != null && !node.isClosed()) {
+  /** The calls of two nodes would end each other's runs, and a closed node can call late. */
+  void take() {
+    if (isTaken.getAndSet(true)) {
       throw new IllegalArgumentException(
-          "node %s already runs this LeaderTask. Create a LeaderTask for each node and group"
-              .formatted(node.status().id()));
+          "a node already has this LeaderTask. Create a new LeaderTask for each node and group,"
+              + " also after a restart");
     }
   }
 
-  synchronized void assignTo(RaftNode<?> next) {
-    checkUnused();
-    node = next;
+  /** Called if the node has not started. */
+  void giveBack() {
+    isTaken.set(false);
   }
 
   private static Thread newThread(Runnable work) {

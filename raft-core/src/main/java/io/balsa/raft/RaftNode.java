@@ -19,10 +19,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -602,17 +600,13 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *
    * @param listener the listener; called until this node is closed
    * @throws IllegalArgumentException if the listener is a {@link LeaderTask} that a node already
-   *     runs
+   *     has
    */
   public void addListener(RaftListener listener) {
     if (listener instanceof LeaderTask task) {
-      task.assignTo(this);
+      task.take();
     }
     runtime.loop.addListener(Objects.requireNonNull(listener, "listener"));
-  }
-
-  boolean isClosed() {
-    return shutdown.isComplete;
   }
 
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */
@@ -663,7 +657,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /** The end of a node, which all objects for this node share. */
   private static final class Shutdown {
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile boolean isComplete;
+    private boolean isComplete;
   }
 
   /**
@@ -688,7 +682,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     private @Nullable Duration requestTimeout;
     private @Nullable Executor callbackExecutor;
     private int version = 1;
-    private final Set<RaftListener> listeners = new LinkedHashSet<>();
+    private final List<RaftListener> listeners = new ArrayList<>();
     private Environment environment = Environment.system();
     private @Nullable RaftHost host;
     private boolean started;
@@ -927,8 +921,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @throws IllegalStateException if members, storage or transport are missing, or if this
      *     builder has already started a node
      * @throws IllegalArgumentException if the node is not one of the members, a {@linkplain
-     *     #decorate decorator} lacks a method, or another node runs a {@link LeaderTask} of this
-     *     one
+     *     #decorate decorator} lacks a method, or a node already has one of the {@link LeaderTask}s
      * @throws CorruptDataException if the log on disk is corrupt
      * @throws StorageException if the storage belongs to another node or cluster, is in use, or
      *     cannot be used
@@ -939,9 +932,16 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         throw new IllegalStateException(
             "node " + id + " has already been started; create another builder for another node");
       }
+      List<LeaderTask> taken = new ArrayList<>();
       PendingOperations.Operation start = host == null ? null : host.beginStart(group);
       try (start) {
         checkComplete();
+        for (RaftListener listener : listeners) {
+          if (listener instanceof LeaderTask task) {
+            task.take();
+            taken.add(task);
+          }
+        }
         List<StateMachine> modules = Decorators.apply(decorators, stateMachine);
         NodeRuntime runtime =
             new NodeRuntime(
@@ -960,12 +960,14 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     environment));
         started = true;
         RaftNode<M> node = new RaftNode<>(stateMachine, modules, runtime, new Shutdown(), null);
-        listeners.forEach(node::addListener);
+        taken.clear();
+        listeners.forEach(runtime.loop::addListener);
         if (host != null) {
           host.started(group, node);
         }
         return node;
       } catch (Throwable e) {
+        taken.forEach(LeaderTask::giveBack);
         closeAfter(e, storage);
         closeAfter(e, transport);
         if (host != null) {
@@ -993,11 +995,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       if (members != null && !members.isVoter(id)) {
         throw new IllegalArgumentException(
             "node " + id + " is not one of the members " + members.voters());
-      }
-      for (RaftListener listener : listeners) {
-        if (listener instanceof LeaderTask task) {
-          task.checkUnused();
-        }
       }
     }
 

@@ -189,8 +189,8 @@ public final class NodeLoop {
     closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
+    String divergence = store.divergence(); // reads the disk, so before the log says "started"
     open(store);
-    String divergence = store.divergence();
     if (!divergence.isEmpty()) {
       NodeStatus.Health diverged = new NodeStatus.Health(NodeStatus.State.DIVERGED, divergence);
       context.applier().suspend(diverged);

@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.LeaderTask;
@@ -94,19 +93,6 @@ class ListenerTest {
             () -> leader.status().configuration().equals(each.configuration));
         assertThat(each.configuration.members()).hasSize(2);
       }
-    }
-  }
-
-  @Test
-  void leaderTaskServesOneOpenNode() throws Exception {
-    LeaderTask task = new LeaderTask(term -> {});
-    try (TestCluster cluster = TestCluster.started(dir, 3)) {
-      cluster.node("n1").addListener(task);
-      assertThatThrownBy(() -> cluster.node("n2").addListener(task))
-          .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("node n1 already runs this LeaderTask");
-      cluster.node("n1").close();
-      cluster.node("n2").addListener(task);
     }
   }
 

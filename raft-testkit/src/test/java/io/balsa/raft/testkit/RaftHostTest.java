@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.GroupSummary;
+import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftListener;
@@ -121,6 +122,21 @@ class RaftHostTest {
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("already open");
     assertThat(host.groups()).as("the host still closes the group").containsValue(node);
+  }
+
+  @Test
+  void leaderTaskServesOneNode() throws IOException {
+    RaftHost host = hosts.get("h1");
+    LeaderTask task = new LeaderTask(term -> {});
+    RaftNode<?> other = host.group("g0", new Counter()).members(members).start();
+    assertThatThrownBy(host.group("g0", new Counter()).members(members).listener(task)::start)
+        .hasMessageContaining("already open");
+    host.group("g1", new Counter()).members(members).listener(task).start().close();
+
+    assertThatThrownBy(host.group("g2", new Counter()).members(members).listener(task)::start)
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("a node already has this LeaderTask");
+    assertThatThrownBy(() -> other.addListener(task)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
