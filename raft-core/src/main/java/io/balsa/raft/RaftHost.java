@@ -120,10 +120,15 @@ public final class RaftHost implements AutoCloseable {
     return RaftNode.builder(id.value(), stateMachine)
         .group(name)
         .storage(storage.group(name))
-        .transport(new GroupTransport(link, environment, () -> nodes.remove(name)))
+        .transport(new GroupTransport(link, environment, () -> removeClosed(name)))
         .electionTimeout(electionTimeout)
         .environment(environment)
         .host(this);
+  }
+
+  /** After a failure of the storage, the next node can start while the old one still closes. */
+  private void removeClosed(String group) {
+    nodes.computeIfPresent(group, (name, node) -> node.isClosing() ? null : node);
   }
 
   PendingOperations.Operation beginStart(String group) {
@@ -195,11 +200,11 @@ public final class RaftHost implements AutoCloseable {
    */
   public void delete(String group) throws IOException {
     RaftNode<?> node = nodes.get(group);
-    if (node != null) {
-      node.close();
-    }
     PendingOperations.Operation deletion = pending.begin(group, "deletion");
     try (deletion) {
+      if (node != null) {
+        node.close();
+      }
       storage.delete(group);
     }
     failures.remove(group);
@@ -208,7 +213,8 @@ public final class RaftHost implements AutoCloseable {
   /**
    * Closes all groups, then the transport and the storage. The groups transfer their leaderships at
    * the same time, which takes up to an election timeout. A disk that hangs delays the end by some
-   * seconds. Idempotent.
+   * seconds. If it hangs in the last step of a snapshot, the call waits until the disk responds.
+   * Idempotent.
    */
   @Override
   public void close() {

@@ -609,6 +609,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     runtime.loop.addListener(Objects.requireNonNull(listener, "listener"));
   }
 
+  boolean isClosing() {
+    return runtime.isClosing();
+  }
+
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */
   void checkListeners() {
     runtime.loop.checkListeners();
@@ -631,6 +635,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * OutcomeUnknownException}. The node also closes its storage and transport. This method returns
    * within a few seconds. The storage stays open while a call of the state machine or an operation
    * of the disk blocks, and the blocked thread keeps the process alive until {@link System#exit}.
+   * In a {@link RaftHost}, this method can wait for a disk that hangs.
    *
    * <p>Idempotent and thread-safe. Preserves the caller's interrupt status. A second call waits
    * until the first call has ended, except in a callback of this node, where it returns at once.

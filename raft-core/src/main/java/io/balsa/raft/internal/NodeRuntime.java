@@ -561,6 +561,10 @@ public final class NodeRuntime {
     }
   }
 
+  public boolean isClosing() {
+    return isClosing;
+  }
+
   /** Lets the event loop end all requests and notify the listeners. Does not wait for it. */
   public void endLoop() {
     take(() -> refuseRequests(new LoopEvent.Close()));
