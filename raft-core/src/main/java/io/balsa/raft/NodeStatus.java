@@ -201,9 +201,8 @@ public record NodeStatus(
      */
     STORAGE_FAILED,
     /**
-     * The node has stopped for good: the state machine threw an exception, the data is corrupt, the
-     * clock is faulty, or an invariant of Raft is broken. Solve the problem, then restart the
-     * process.
+     * The node has stopped for good: the state machine threw an exception, the data is corrupt, or
+     * an invariant of Raft is broken. Solve the problem, then restart the process.
      */
     FAILED,
     /** The node was closed. */

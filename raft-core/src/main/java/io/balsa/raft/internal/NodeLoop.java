@@ -288,8 +288,6 @@ public final class NodeLoop {
     listeners.repeat();
     if (rest.isResting()) {
       checkAtRest();
-    } else if (!context.callbacks().hasTasks()) {
-      mailbox.wakeReader(); // with a faulty clock, the transport would not wake and check it
     }
     BackgroundLogger.startWriter();
     if (!isSilent) {

@@ -111,11 +111,9 @@ final class PollThread implements Runner {
 
   /** Waits for the last poll even if the caller is interrupted, because that poll must finish. */
   private static void awaitEnd(Thread t) {
-    long end = MonotonicClock.nanoTime() + STOP_TIMEOUT_NANOS;
+    long end = System.nanoTime() + STOP_TIMEOUT_NANOS;
     boolean interrupted = false;
-    for (long left = STOP_TIMEOUT_NANOS;
-        left > 0 && t.isAlive();
-        left = end - MonotonicClock.nanoTime()) {
+    for (long left = STOP_TIMEOUT_NANOS; left > 0 && t.isAlive(); left = end - System.nanoTime()) {
       try {
         TimeUnit.NANOSECONDS.timedJoin(t, left);
       } catch (InterruptedException e) {

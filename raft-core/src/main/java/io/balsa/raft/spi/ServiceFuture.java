@@ -223,14 +223,14 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     if (!RECEIVER.compareAndSet(this, null, self)) {
       return;
     }
-    long start = MonotonicClock.nanoTime();
+    long start = System.nanoTime();
     long left = timeoutNanos;
     while (receiver == self && !isDone() && !self.isInterrupted() && left > 0) {
       if (timeoutNanos == Long.MAX_VALUE) {
         LockSupport.park(this); // Java loses a virtual thread if its timer thread cannot start
       } else {
         LockSupport.parkNanos(this, left);
-        left = timeoutNanos - (MonotonicClock.nanoTime() - start);
+        left = timeoutNanos - (System.nanoTime() - start);
       }
     }
     if (!RECEIVER.compareAndSet(this, self, null)) {
@@ -301,10 +301,9 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
     checkMayWait();
-    long start = MonotonicClock.nanoTime();
+    long start = System.nanoTime();
     receive(unit.toNanos(timeout));
-    return super.get(
-        unit.toNanos(timeout) - (MonotonicClock.nanoTime() - start), TimeUnit.NANOSECONDS);
+    return super.get(unit.toNanos(timeout) - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -28,7 +28,7 @@ enum SystemEnvironment implements Environment {
 
   @Override
   public long nanoTime() {
-    return MonotonicClock.nanoTime();
+    return System.nanoTime();
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -107,7 +106,7 @@ final class FileIo {
       Files.deleteIfExists(file);
       return true;
     } catch (IOException e) {
-      long minute = MonotonicClock.nanoTime() / 60_000_000_000L;
+      long minute = System.nanoTime() / 60_000_000_000L;
       Level level = WARNED_IN_MINUTE.getAndSet(minute) == minute ? Level.DEBUG : Level.WARN;
       LOG.log(
           level,

@@ -133,20 +133,6 @@ class ArchitectureTest {
         .check(LIBRARY);
   }
 
-  /** A deadline from a wrong reading would never come, and the node would not notice that. */
-  @Test
-  void onlyOneClassReadsTheMonotonicClock() {
-    noClasses()
-        .that()
-        .doNotHaveSimpleName("MonotonicClock")
-        .should()
-        .accessTargetWhere(
-            DescribedPredicate.describe(
-                "it is System.nanoTime",
-                access -> access.getTarget().getFullName().equals("java.lang.System.nanoTime()")))
-        .check(LIBRARY);
-  }
-
   @Test
   void algorithmIsPure() {
     noClasses()

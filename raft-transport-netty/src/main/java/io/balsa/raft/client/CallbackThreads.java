@@ -1,7 +1,6 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.time.Duration;
@@ -45,7 +44,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
 
   // The following fields are guarded by this object.
 
-  private long checkedAt = MonotonicClock.nanoTime();
+  private long checkedAt = System.nanoTime();
 
   /** The number of completed futures at the last check. */
   private long completedBefore;
@@ -84,7 +83,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
    * in quick succession would find no progress.
    */
   synchronized void check() {
-    long now = MonotonicClock.nanoTime();
+    long now = System.nanoTime();
     if (Math.abs(now - checkedAt) >= PERIOD.toNanos()) {
       checkedAt = now;
       replaceBlocked();

@@ -2,7 +2,6 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -38,7 +37,7 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   }
 
   NettyClientThread(Reactor reactor) {
-    this(reactor, new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "client"));
+    this(reactor, new RateLimitedLog(LOG, System::nanoTime, "client"));
   }
 
   private NettyClientThread(Reactor reactor, RateLimitedLog log) {

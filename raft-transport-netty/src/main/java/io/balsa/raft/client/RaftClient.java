@@ -12,7 +12,6 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
@@ -543,7 +542,7 @@ public final class RaftClient implements AutoCloseable {
       if (insecure == (tls != null)) {
         throw new IllegalStateException("call exactly one of tls(...) and insecure()");
       }
-      RequestClock clock = new RequestClock(MonotonicClock.SYSTEM, timeout);
+      RequestClock clock = new RequestClock(System::nanoTime, timeout);
       ClientGroups groups =
           new ClientGroups(
               addresses,

@@ -47,7 +47,6 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final long checkNanos;
   private final LogLimiter logLimiter;
   private volatile long checkedAt;
-  private volatile long wokenInSecond;
 
   /**
    * Starts the threads.
@@ -127,11 +126,6 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   private void checkIfDue() {
-    long second = machine.timeOfDay().getEpochSecond();
-    if (second != wokenInSecond) {
-      wokenInSecond = second;
-      loops.wakeThread(); // with a faulty monotonic clock, it would not wake and check that clock
-    }
     long now = machine.nanoTime();
     if (Math.abs(now - checkedAt) >= checkNanos) {
       checkedAt = now;

@@ -131,7 +131,7 @@ final class RunnerPool {
     }
   }
 
-  void wakeThread() {
+  private void wakeThread() {
     Worker free = idle.pollFirst();
     if (free != null) {
       free.runner.wake();

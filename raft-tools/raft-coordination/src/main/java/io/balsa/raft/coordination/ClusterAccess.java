@@ -1,7 +1,6 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.Session;
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -55,7 +54,7 @@ interface ClusterAccess {
 
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
-    return MonotonicClock.nanoTime();
+    return System.nanoTime();
   }
 
   /**

@@ -5,7 +5,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.spi.Interrupts;
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,10 +196,10 @@ public final class Coordination implements AutoCloseable {
   }
 
   private void awaitCandidates() {
-    long deadline = MonotonicClock.nanoTime() + CLOSE_NANOS;
+    long deadline = System.nanoTime() + CLOSE_NANOS;
     try {
       for (Thread candidate : candidates) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(deadline - MonotonicClock.nanoTime());
+        long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
         if (candidate != Thread.currentThread() && millis > 0) {
           candidate.join(millis);
         }

@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
@@ -10,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +27,6 @@ final class TimerThread {
 
   private final ThreadFactory factory;
   private final TreeSet<Timer> timers = new TreeSet<>();
-  private final LongSupplier nanoTime;
-  private long reading;
-  private long elapsed;
   private long lastNumber;
   private boolean isKept;
   private @Nullable Thread thread;
@@ -58,25 +53,8 @@ final class TimerThread {
     }
   }
 
-  TimerThread(ThreadFactory factory, LongSupplier nanoTime) {
+  TimerThread(ThreadFactory factory) {
     this.factory = factory;
-    this.nanoTime = nanoTime;
-    reading = nanoTime.getAsLong();
-  }
-
-  /**
-   * Returns nanoseconds that never decrease. A step back of the clock ends nodes and clients, but
-   * this thread also serves the next ones.
-   */
-  synchronized long now() {
-    long before = reading;
-    reading = nanoTime.getAsLong();
-    if (reading - before < 0) {
-      LockSupport.unpark(thread); // its pause would end late
-    } else {
-      elapsed += reading - before;
-    }
-    return elapsed;
   }
 
   /** Starts and keeps the thread, or lets it end whenever no timer is left. */
@@ -96,7 +74,7 @@ final class TimerThread {
    */
   synchronized Future<?> schedule(Duration delay, BooleanSupplier action) {
     long nanos = Math.max(0, Math.min(TimeUnit.NANOSECONDS.convert(delay), MAX_NANOS));
-    Timer timer = new Timer(now() + nanos, action);
+    Timer timer = new Timer(System.nanoTime() + nanos, action);
     Thread running = start();
     timers.add(timer);
     if (timers.first() == timer) {
@@ -120,11 +98,9 @@ final class TimerThread {
     }
   }
 
-  /** Needs no memory after its first line. */
   private void runUntilUnused() {
-    MonotonicClock.SYSTEM.addSleeper(Thread.currentThread());
     while (!endIfUnused()) {
-      long now = now();
+      long now = System.nanoTime();
       long pause = MAX_NANOS;
       Timer timer = after(null);
       for (; timer != null && timer.dueAt - now <= 0; timer = after(timer)) {
@@ -136,7 +112,8 @@ final class TimerThread {
         }
       }
       Thread.interrupted(); // the flag would end each pause
-      LockSupport.parkNanos(this, timer == null ? pause : Math.min(pause, timer.dueAt - now()));
+      LockSupport.parkNanos(
+          this, timer == null ? pause : Math.min(pause, timer.dueAt - System.nanoTime()));
     }
   }
 
@@ -146,7 +123,6 @@ final class TimerThread {
 
   private synchronized boolean endIfUnused() {
     if (timers.isEmpty() && !isKept) {
-      MonotonicClock.SYSTEM.removeSleeper(Thread.currentThread()); // first, as it needs memory
       thread = null;
     }
     return thread == null;

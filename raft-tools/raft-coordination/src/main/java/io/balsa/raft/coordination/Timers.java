@@ -2,7 +2,6 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.MetaspaceReserve;
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,13 +38,13 @@ final class Timers {
   private final Map<Object, Consumer<String>> users = new ConcurrentHashMap<>();
 
   /** The earliest time of the next warning. Confined to the timer thread. */
-  private long quietUntil;
+  private long quietUntil = System.nanoTime();
 
   /** The end of the pause after a failed start, for all tasks. Confined to the timer thread. */
-  private long pausedUntil;
+  private long pausedUntil = System.nanoTime();
 
   Timers(ThreadFactory threads) {
-    clock = new TimerThread(threads, MonotonicClock.SYSTEM);
+    clock = new TimerThread(threads);
     workers =
         new ThreadPoolExecutor(
             1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
@@ -93,7 +92,7 @@ final class Timers {
 
   /** Returns false if there is no thread or no memory for the task. */
   private boolean start(Runnable task) {
-    if (clock.now() - pausedUntil < 0) {
+    if (System.nanoTime() - pausedUntil < 0) {
       return false;
     }
     try {
@@ -101,16 +100,16 @@ final class Timers {
       return true;
     } catch (OutOfMemoryError e) {
       reportLate(e);
-      pausedUntil = clock.now() + PAUSE_NANOS;
+      pausedUntil = System.nanoTime() + PAUSE_NANOS;
       return false;
     }
   }
 
   private void reportLate(OutOfMemoryError cause) {
     try {
-      if (clock.now() - quietUntil >= 0) {
+      if (System.nanoTime() - quietUntil >= 0) {
         LOG.warn("{}: {}", LATE, cause.toString());
-        quietUntil = clock.now() + QUIET_NANOS;
+        quietUntil = System.nanoTime() + QUIET_NANOS;
       }
       for (Consumer<String> report : users.values()) {
         report.accept(LATE);

@@ -156,8 +156,7 @@ class DelayedTasksTest {
             task -> {
               threads.add(new Thread(task));
               return threads.get(0);
-            },
-            System::nanoTime);
+            });
     List<String> actions = new CopyOnWriteArrayList<>();
     Future<?> never =
         clock.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> actions.add("never"));

@@ -2,17 +2,14 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.spi.MonotonicClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
@@ -57,34 +54,6 @@ class TimerThreadTest {
     } finally {
       end.complete(null);
     }
-  }
-
-  @Test
-  void timersContinueAfterAStepBackOfTheClock() throws Exception {
-    AtomicLong clock = new AtomicLong();
-    TimerThread timers = new TimerThread(Thread::new, clock::get);
-    Future<?> earlier = timers.schedule(Duration.ofMillis(1), () -> true);
-    clock.addAndGet(-Duration.ofHours(1).toNanos());
-    timers.now();
-    clock.addAndGet(Duration.ofMillis(1).toNanos());
-    assertThat(earlier).succeedsWithin(Duration.ofMinutes(1));
-  }
-
-  /** For the timer thread, the step of its clock is like a pause that ends an hour late. */
-  @Test
-  void readersOfTheClockWakeATimerThreadThatOversleeps() {
-    AtomicLong clock = new AtomicLong();
-    List<Thread> threads = new CopyOnWriteArrayList<>();
-    TimerThread timers = new TimerThread(recording(threads), clock::get);
-    Future<?> timer = timers.schedule(Duration.ofHours(1), () -> true);
-    threads.get(0).interrupt();
-    awaitWake(threads.get(0));
-    clock.set(Duration.ofHours(1).toNanos());
-    long start = MonotonicClock.nanoTime();
-    while (!timer.isDone() && MonotonicClock.nanoTime() - start < TimeUnit.MINUTES.toNanos(1)) {
-      LockSupport.parkNanos(1_000_000);
-    }
-    assertThat(timer).isDone();
   }
 
   private static ThreadFactory recording(List<Thread> threads) {

@@ -4,7 +4,6 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,12 +118,12 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
 
   /** Returns null if another process has the lock, or if the cluster does not respond. */
   private @Nullable Grant acquire(String name) {
-    long start = MonotonicClock.nanoTime();
+    long start = System.nanoTime();
     String reason =
         "the request for its lock had no result within %d s".formatted(LIMIT.toSeconds());
     try {
       Grant grant = coordination.lock(name).tryAcquireIfFree(LIMIT);
-      if (grant != null || MonotonicClock.nanoTime() - start < LIMIT.toNanos()) {
+      if (grant != null || System.nanoTime() - start < LIMIT.toNanos()) {
         return grant;
       }
     } catch (RaftException e) {

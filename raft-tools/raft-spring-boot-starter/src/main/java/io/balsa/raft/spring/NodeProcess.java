@@ -4,7 +4,6 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.Tls;
@@ -159,10 +158,8 @@ final class NodeProcess implements DisposableBean {
    * up. A longer wait would only delay the end of a cluster whose nodes all stop.
    */
   private void awaitOtherNodes() throws InterruptedException {
-    long deadline = MonotonicClock.nanoTime() + LONGEST_WAIT.toNanos();
-    for (boolean isFirst = true;
-        isNeeded() && MonotonicClock.nanoTime() < deadline;
-        isFirst = false) {
+    long deadline = System.nanoTime() + LONGEST_WAIT.toNanos();
+    for (boolean isFirst = true; isNeeded() && System.nanoTime() < deadline; isFirst = false) {
       if (isFirst) {
         LOG.info(
             "waiting up to {} s until the other nodes can work without {}: {}",

@@ -2,7 +2,6 @@ package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
@@ -19,7 +18,7 @@ final class TaskLock extends AbstractSimpleLock {
    * The lock stays taken for some time from now on. Without a leader, all replicas get their turn
    * late, one after the other, and only the first one must run the task.
    */
-  private final long startedAt = MonotonicClock.nanoTime();
+  private final long startedAt = System.nanoTime();
 
   TaskLock(LockConfiguration task, Grant grant, TaskInterrupter interrupter, Runnable onEnd) {
     super(task);
@@ -33,7 +32,7 @@ final class TaskLock extends AbstractSimpleLock {
     try {
       interrupter.end();
       Duration rest =
-          lockConfiguration.getLockAtLeastFor().minusNanos(MonotonicClock.nanoTime() - startedAt);
+          lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
       if (rest.toMillis() > 0) {
         grant.closeAfter(rest);
       }

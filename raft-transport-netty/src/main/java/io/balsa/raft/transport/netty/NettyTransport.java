@@ -3,7 +3,6 @@ package io.balsa.raft.transport.netty;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -61,7 +60,7 @@ public final class NettyTransport implements Transport {
     this.reactor = reactor;
     this.groups =
         new GroupRegistry(
-            reactor, new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "transport " + requested));
+            reactor, new RateLimitedLog(LOG, System::nanoTime, "transport " + requested));
     ConnectionLimiter limiter = new ConnectionLimiter(groups, reactor);
     InetSocketAddress at = new InetSocketAddress(resolve(requested), requested.port());
     ChannelFuture bound = reactor.listen(at, limiter::accept).awaitUninterruptibly();

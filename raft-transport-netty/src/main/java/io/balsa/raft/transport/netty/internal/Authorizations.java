@@ -2,7 +2,6 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Interrupts;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
@@ -54,12 +53,12 @@ final class Authorizations {
 
     /** Returns false if there is a result already. */
     boolean decide(boolean permitted) {
-      decidedAt = isDone() ? decidedAt : MonotonicClock.nanoTime();
+      decidedAt = isDone() ? decidedAt : System.nanoTime();
       return complete(permitted);
     }
 
     boolean isObsolete() {
-      return isDone() && MonotonicClock.nanoTime() - decidedAt >= VALIDITY.toNanos();
+      return isDone() && System.nanoTime() - decidedAt >= VALIDITY.toNanos();
     }
   }
 
@@ -69,7 +68,7 @@ final class Authorizations {
   private final BlockingCalls threads;
   private final Map<Question, Permission> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
-  private final RateLimitedLog log = new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "transport");
+  private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final AtomicInteger slowCalls = new AtomicInteger();
   private volatile Long lateAt;
 
@@ -144,14 +143,13 @@ final class Authorizations {
 
   /** A decision was late for a handshake, or its call was slow. */
   void onLate() {
-    lateAt = MonotonicClock.nanoTime();
+    lateAt = System.nanoTime();
   }
 
   /** Returns a warning while a call is slow and after a late one, or an empty string. */
   String warning() {
     Long late = lateAt;
-    return slowCalls.get() > 0
-            || late != null && MonotonicClock.nanoTime() - late < MEMORY.toNanos()
+    return slowCalls.get() > 0 || late != null && System.nanoTime() - late < MEMORY.toNanos()
         ? "the Authorizer has not returned in time, so this node delays or refuses clients or peers"
         : "";
   }

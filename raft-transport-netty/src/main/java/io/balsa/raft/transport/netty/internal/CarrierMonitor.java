@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
@@ -73,7 +72,7 @@ final class CarrierMonitor {
     }
   }
 
-  private final RateLimitedLog log = new RateLimitedLog(LOG, MonotonicClock.SYSTEM, "transport");
+  private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
   private final Executor virtualThreads;
 
   /** Initially a probe that has ended, so that its class is loaded before memory can run out. */

@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.MonotonicClock;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +28,7 @@ final class DuplicateIdentity {
 
   /** Returns true if this is the first refusal, so that all connections must end. */
   boolean refusedBy(NodeId peer) {
-    refusals.put(peer, MonotonicClock.nanoTime());
+    refusals.put(peer, System.nanoTime());
     boolean isFirst = !refused;
     refused = true;
     return isFirst;
@@ -46,7 +45,7 @@ final class DuplicateIdentity {
    * that have refused this process.
    */
   boolean mayConnectTo(NodeId peer) {
-    long now = MonotonicClock.nanoTime();
+    long now = System.nanoTime();
     refusals.values().removeIf(time -> now - time > validNanos);
     refused = !refusals.isEmpty();
     return !refused || refusals.containsKey(peer);

@@ -10,7 +10,6 @@ import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.HandshakeIdentity;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.FrameDecoder;
@@ -87,7 +86,7 @@ public final class GroupLink implements Transport.Link {
     TransportLimits limits = reactor.limits();
     long aliveNanos = 2 * limits.keepAlive().toNanos();
     long exclusionNanos = 2 * limits.silence().toNanos();
-    var duplicates = new DuplicateProcesses(MonotonicClock.SYSTEM, aliveNanos, exclusionNanos);
+    var duplicates = new DuplicateProcesses(System::nanoTime, aliveNanos, exclusionNanos);
     this.admission = new PeerAdmission(this, duplicates);
     this.duplicateIdentity = new DuplicateIdentity(exclusionNanos);
   }
@@ -203,8 +202,6 @@ public final class GroupLink implements Transport.Link {
     warning = both(warning, reactor.carriers().warning());
     warning = both(warning, reactor.authorizations().warning());
     warning = both(warning, groups.warnings.text());
-    Peer fastPeer = groups.fastPeer;
-    warning = fastPeer == null ? warning : both(warning, fastPeer.clockWarning());
     return both(warning, reactor.security().warning());
   }
 
@@ -350,9 +347,7 @@ public final class GroupLink implements Transport.Link {
 
   /** Processes a frame of an open connection, whichever side has opened it. */
   void onFrame(NodeId from, ByteBuf frame) throws MalformedFrameException {
-    if (!frame.isReadable() && peers.containsKey(from)) {
-      peers.get(from).onKeepAlive();
-    } else if (frame.isReadable() && !duplicateIdentity.isRefused()) {
+    if (frame.isReadable() && !duplicateIdentity.isRefused()) {
       FrameDecoder.Frame decoded = FrameDecoder.decode(frame);
       Packet packet = decoded.packet();
       if (packet != null && decoded.channel() == 0) {

@@ -40,9 +40,6 @@ public final class GroupRegistry {
   /** Why the latest inbound connection was not accepted, or an empty string. */
   volatile String acceptFailure = "";
 
-  /** The latest peer with a much faster clock, or null. All groups have the same clock. */
-  volatile Peer fastPeer;
-
   private final Reactor reactor;
   private final RateLimitedLog rateLimitedLog;
   private final ClientAdmission clients;

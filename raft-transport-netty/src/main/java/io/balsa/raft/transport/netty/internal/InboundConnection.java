@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
@@ -21,7 +20,7 @@ import java.util.UUID;
 final class InboundConnection extends AcceptedConnection {
   private final Hello hello;
   private final PacketSender sender;
-  private long receivedAt = MonotonicClock.nanoTime();
+  private long receivedAt = System.nanoTime();
 
   InboundConnection(Channel channel, Hello hello, GroupLink link, Reactor reactor) {
     super(channel, link, reactor);
@@ -57,7 +56,7 @@ final class InboundConnection extends AcceptedConnection {
     return channel.remoteAddress();
   }
 
-  /** Returns the time of the last received frame, as {@link MonotonicClock#nanoTime}. */
+  /** Returns the time of the last received frame, as {@link System#nanoTime}. */
   long receivedAt() {
     return receivedAt;
   }
@@ -69,7 +68,7 @@ final class InboundConnection extends AcceptedConnection {
 
   @Override
   void onFrame(ByteBuf frame) throws MalformedFrameException {
-    receivedAt = MonotonicClock.nanoTime();
+    receivedAt = System.nanoTime();
     if (!closed) {
       link.onFrame(from(), frame);
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Lane;
@@ -136,7 +135,7 @@ final class OutboundLane implements NodeConnection.User {
   @Override
   public void onConnected(Welcome welcome) {
     incarnation = welcome.sender().identity().incarnation();
-    openedAt = MonotonicClock.nanoTime();
+    openedAt = System.nanoTime();
     sender = new PacketSender(connection.channel(), lane, reactor);
     peer.opened(this);
   }
@@ -158,7 +157,7 @@ final class OutboundLane implements NodeConnection.User {
     if (wasOpen) {
       sender.close();
       sender = null;
-      if (MonotonicClock.nanoTime() - openedAt > RESET_AFTER) {
+      if (System.nanoTime() - openedAt > RESET_AFTER) {
         backoff.reset();
       }
     }

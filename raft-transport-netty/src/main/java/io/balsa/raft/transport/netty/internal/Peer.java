@@ -3,7 +3,6 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.Welcome;
@@ -26,11 +25,10 @@ final class Peer {
   private final OutboundLane bulk;
   private final List<OutboundLane> lanes;
   private final ConnectionLog connectionLog;
-  private final KeepAliveRate keepAlives;
   private UUID pinned;
 
   /** The latest failure and the start of the time without a connection; null while connected. */
-  private volatile Outage outage = new Outage("not connected yet", MonotonicClock.nanoTime());
+  private volatile Outage outage = new Outage("not connected yet", System.nanoTime());
 
   private record Outage(String reason, long since) {}
 
@@ -41,9 +39,8 @@ final class Peer {
     this.consensus = new OutboundLane(this, Lane.CONSENSUS, reactor);
     this.bulk = new OutboundLane(this, Lane.BULK, reactor);
     this.lanes = List.of(consensus, bulk);
-    this.keepAlives = new KeepAliveRate(reactor.limits().keepAlive(), MonotonicClock.nanoTime());
     this.connectionLog =
-        new ConnectionLog(LOG, MonotonicClock.SYSTEM, link.name(), id + " at " + address);
+        new ConnectionLog(LOG, System::nanoTime, link.name(), id + " at " + address);
   }
 
   GroupLink link() {
@@ -105,21 +102,6 @@ final class Peer {
     connectionLog.warn("{}", problem);
   }
 
-  void onKeepAlive() {
-    if (keepAlives.add(MonotonicClock.nanoTime())) {
-      link.groups.fastPeer = this;
-      warn(clockWarning());
-    }
-  }
-
-  /** Returns that the clock of the peer is much faster, or an empty string. Thread-safe. */
-  String clockWarning() {
-    return keepAlives.isTooHigh(MonotonicClock.nanoTime())
-        ? ("the clock of this node is much slower than that of " + id)
-            + ", so timeouts are wrong, and leases and locks not safe. Check the clocks of both machines"
-        : "";
-  }
-
   // ---- connections
 
   /** Returns the sender on an open connection to the peer, or null without one. Thread-safe. */
@@ -150,8 +132,7 @@ final class Peer {
     Outage now = outage;
     return now == null
         ? null
-        : new UnreachablePeer(
-            id, now.reason, Duration.ofNanos(MonotonicClock.nanoTime() - now.since));
+        : new UnreachablePeer(id, now.reason, Duration.ofNanos(System.nanoTime() - now.since));
   }
 
   void connect() {
@@ -179,7 +160,7 @@ final class Peer {
   void closed(OutboundLane lane, boolean wasOpen, String reason) {
     LOG.debug("{}: {} lane to {} at {}: {}", link.name(), lane.lane(), id, address, reason);
     Outage before = outage;
-    outage = new Outage(reason, before == null ? MonotonicClock.nanoTime() : before.since);
+    outage = new Outage(reason, before == null ? System.nanoTime() : before.since);
     connectionLog.failed(reason, unreachable().duration());
     if (wasOpen) {
       link.disconnected(id);

@@ -1,7 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
@@ -66,7 +65,7 @@ public final class Reactor extends TransportThread {
       Security security,
       NameLookup.Resolver resolver,
       RandomGenerator random) {
-    super(name, MonotonicClock.SYSTEM);
+    super(name, System::nanoTime);
     this.limits = limits;
     this.security = security;
     this.random = random;

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -13,11 +12,11 @@ final class RecentWarnings {
   private static final long NANOS = Duration.ofSeconds(15).toNanos();
 
   private final Map<String, Long> addedAt = new ConcurrentSkipListMap<>();
-  private long failedAt = MonotonicClock.nanoTime() - NANOS;
+  private long failedAt = System.nanoTime() - NANOS;
 
   /** Adds a constant text. The log has the details. */
   void add(String warning) {
-    addedAt.put(warning, MonotonicClock.nanoTime());
+    addedAt.put(warning, System.nanoTime());
   }
 
   /** A client lacks a permission. */
@@ -27,7 +26,7 @@ final class RecentWarnings {
 
   /** An inbound connection was refused or has failed. A single one may come from a port scan. */
   void onFailedHandshake() {
-    long now = MonotonicClock.nanoTime();
+    long now = System.nanoTime();
     if (now - failedAt < NANOS) {
       add("new connections to this node fail; the log names their addresses and the cause");
     }
@@ -39,7 +38,7 @@ final class RecentWarnings {
     if (addedAt.isEmpty()) {
       return "";
     }
-    addedAt.values().removeIf(time -> MonotonicClock.nanoTime() - time >= NANOS);
+    addedAt.values().removeIf(time -> System.nanoTime() - time >= NANOS);
     return String.join("; ", addedAt.keySet());
   }
 }

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.MonotonicClock;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
@@ -44,7 +43,7 @@ final class TaskQueue extends ConcurrentLinkedQueue<Runnable> {
     if (hasEnded.getAsBoolean()) {
       return null; // Netty would discard the task
     }
-    long now = MonotonicClock.nanoTime();
+    long now = System.nanoTime();
     if (isNewTurn) {
       turnStart = now;
     }

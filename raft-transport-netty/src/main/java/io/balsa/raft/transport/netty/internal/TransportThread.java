@@ -3,13 +3,11 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.MetaspaceReserve;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SelectStrategy;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.util.IntSupplier;
 import io.netty.util.concurrent.DefaultEventExecutorChooserFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -67,7 +65,6 @@ class TransportThread {
 
   final EventLoopGroup group;
   private final EventLoop loop;
-  private final LoopTimers timers;
 
   /** The tasks of Netty. An error can leave some of them. */
   private final TaskQueue tasks = new TaskQueue(this::isEnding, this::hasEnded);
@@ -84,7 +81,6 @@ class TransportThread {
   private final Predicate<BooleanSupplier> runsToEnd = this::isDone;
 
   private final LongSupplier nanoTime;
-  private final ClockMonitor clock;
   private final Thread thread;
   private volatile boolean closed;
   private volatile boolean isRunning = true;
@@ -106,8 +102,6 @@ class TransportThread {
     MetaspaceReserve.take();
     HeapReserve.take();
     this.nanoTime = nanoTime;
-    this.clock =
-        new ClockMonitor(nanoTime, System::currentTimeMillis, MonotonicClock.SYSTEM::stepsBack);
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
@@ -131,7 +125,6 @@ class TransportThread {
       throw new IllegalStateException("cannot open connections: " + root, e);
     }
     this.loop = group.next();
-    this.timers = new LoopTimers(loop, this::run);
   }
 
   /** Works with Netty 4.1 and 4.2; the latter deprecates this class. */
@@ -142,21 +135,9 @@ class TransportThread {
         executor,
         DefaultEventExecutorChooserFactory.INSTANCE,
         SelectorProvider.provider(),
-        () -> this::beginRound,
+        DefaultSelectStrategyFactory.INSTANCE,
         RejectedExecutionHandlers.reject(),
         capacity -> tasks);
-  }
-
-  /** Checks the clock in each round of the event loop, because a timer would need that clock. */
-  @SuppressWarnings("deprecation") // a graceful shutdown would wait for the clock
-  private int beginRound(IntSupplier selectNow, boolean hasTasks) throws Exception {
-    String fault = isRunning ? clock.check() : "";
-    if (!fault.isEmpty()) {
-      failure = fault;
-      isRunning = false;
-      group.shutdown();
-    }
-    return hasTasks || !fault.isEmpty() ? selectNow.get() : SelectStrategy.SELECT;
   }
 
   private boolean isEnding() {
@@ -292,13 +273,13 @@ class TransportThread {
     return null;
   }
 
-  /** Returns a recent lack of memory or a wrong clock, or an empty string. */
+  /** Returns a recent lack of memory, or an empty string. */
   final String warning() {
     return lacksMemory()
         ? "connections fail, because the process has no memory left, or can start no thread. See the"
             + " OutOfMemoryError in the log, and check -Xmx, -XX:MaxDirectMemorySize and the limit"
             + " of threads"
-        : clock.warning();
+        : "";
   }
 
   private boolean lacksMemory() {
@@ -342,7 +323,7 @@ class TransportThread {
 
   /** Runs a task on this thread after a delay, unless the event loop ends before. */
   public final Future<?> schedule(Runnable task, Duration delay) {
-    return timers.schedule(task, delay.toNanos());
+    return loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -373,7 +354,8 @@ class TransportThread {
 
   /** Runs a task periodically on this thread. An exception or error ends only one round. */
   public final void repeat(Runnable task, Duration period) {
-    timers.repeat(task, period.toNanos());
+    long nanos = period.toNanos();
+    loop.scheduleWithFixedDelay(() -> run(task), nanos, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Runs a task after the event loop has ended, whether it was closed or an error has ended it. */

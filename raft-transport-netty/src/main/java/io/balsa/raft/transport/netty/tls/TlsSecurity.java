@@ -2,7 +2,6 @@ package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.MonotonicClock;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
@@ -60,7 +59,7 @@ final class TlsSecurity implements Security {
 
   private long checkBeganAt;
   private volatile boolean checkHangs;
-  private volatile long authorizerFailedAt = MonotonicClock.nanoTime() - PROBLEM_NANOS;
+  private volatile long authorizerFailedAt = System.nanoTime() - PROBLEM_NANOS;
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
@@ -97,9 +96,9 @@ final class TlsSecurity implements Security {
   private void beginCheck() {
     if (check.isDone()) {
       checkHangs = false;
-      checkBeganAt = MonotonicClock.nanoTime();
+      checkBeganAt = System.nanoTime();
       check = threads.submit(this::reloadOrLog);
-    } else if (!checkHangs && MonotonicClock.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
+    } else if (!checkHangs && System.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
       checkHangs = true;
       log.warn(HANGING_CHECK);
     }
@@ -162,7 +161,7 @@ final class TlsSecurity implements Security {
     try {
       return tls.authorizer().permits(principal, action, group);
     } catch (Throwable e) { // Kotlin and Scala code can throw checked exceptions
-      authorizerFailedAt = MonotonicClock.nanoTime();
+      authorizerFailedAt = System.nanoTime();
       log.error(
           "the Authorizer threw an exception, so the action {} of {} was refused",
           action,
@@ -189,7 +188,7 @@ final class TlsSecurity implements Security {
 
   @Override
   public String warning() {
-    if (Math.abs(MonotonicClock.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
+    if (Math.abs(System.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
       return "the Authorizer threw an exception, so this node refuses some clients or peers";
     }
     return checkHangs ? HANGING_CHECK : keys.warning();
