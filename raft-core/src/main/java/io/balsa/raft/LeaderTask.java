@@ -73,7 +73,6 @@ public final class LeaderTask implements TaskListener {
   public LeaderTask(Task task) {
     this.task = Objects.requireNonNull(task, "task");
     thread.allowCoreThreadTimeOut(true);
-    Interrupts.prepare();
   }
 
   /** The calls of two nodes would end each other's runs, and a closed node can call late. */
@@ -106,9 +105,7 @@ public final class LeaderTask implements TaskListener {
   @Override
   public void leadershipLost(long term) {
     latest.isLost = true;
-    if (!Interrupts.trySend(latest.runner, latest.cancel)) {
-      latest.cancel.run(); // the node reports a listener that blocks
-    }
+    Interrupts.send(latest.runner, latest.cancel);
   }
 
   @Override

@@ -56,7 +56,8 @@ class LeaderTaskTest {
         new LeaderTask(
             term -> {
               events.add("begin " + term);
-              while (released.getCount() > 0) {
+              while (released.getCount() > 0
+                  || term == 1 && !Thread.currentThread().isInterrupted()) {
                 Thread.onSpinWait(); // ignores the interrupt
               }
               events.add("end " + term + (Thread.interrupted() ? " interrupted" : ""));

@@ -222,8 +222,7 @@ final class Applier {
     }
   }
 
-  private void failWith(String problem, Throwable thrown) {
-    Throwable e = Throwables.readable(thrown);
+  private void failWith(String problem, Throwable e) {
     failure = new OutcomeUnknownException("the state machine " + problem + ": " + e);
     loop.put(new LoopEvent.Failed(failure.getMessage(), e));
   }
@@ -276,7 +275,7 @@ final class Applier {
     try {
       loop.put(new LoopEvent.Captured(log, appliedIndex(), state.capture(withImage)));
     } catch (Throwable e) {
-      loop.put(new LoopEvent.SnapshotFailed(log, Throwables.readable(e)));
+      loop.put(new LoopEvent.SnapshotFailed(log, e));
     } finally {
       userCode.end();
     }

@@ -64,8 +64,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       if (isAllowed) {
         result = query.apply(appliedIndex);
       }
-    } catch (Throwable thrown) {
-      Throwable e = Throwables.readable(thrown);
+    } catch (Throwable e) {
       context.readTokenIndex().accumulate(appliedIndex); // the exception can reveal the state
       release();
       measureFirstTurn();

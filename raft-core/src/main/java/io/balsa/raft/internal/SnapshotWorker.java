@@ -110,7 +110,7 @@ final class SnapshotWorker {
     } catch (Throwable e) {
       closeReceiver();
       return task instanceof Task.Take
-          ? new LoopEvent.SnapshotFailed(task.log(), Throwables.readable(e))
+          ? new LoopEvent.SnapshotFailed(task.log(), e)
           : new LoopEvent.ReceiveFailed(task.log(), e);
     }
   }

@@ -9,7 +9,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ThreadShortage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.FastEnvironment;
 import io.balsa.raft.testkit.MemoryNetwork;
@@ -177,38 +176,6 @@ class CoordinationFailuresTest {
     closed.close();
     file.interrupted.join();
     next.join();
-    file.repaired.complete(null);
-  }
-
-  @Test
-  void taskOnAHangingDiskDelaysNoOtherInterruptWhileNoThreadCanStart() {
-    HangingFileChannel file = new HangingFileChannel();
-    CompletableFuture<Void> computes = new CompletableFuture<>();
-    CompletableFuture<Void> stopped = new CompletableFuture<>();
-    Coordination closed = process(one, LONG);
-    closed.election("a").whenElected(grant -> file.read());
-    closed
-        .election("b")
-        .whenElected(
-            grant -> {
-              computes.complete(null);
-              while (!Thread.interrupted()) {
-                Thread.yield();
-              }
-              stopped.complete(null);
-            });
-    file.reading.join();
-    computes.join();
-    ThreadShortage shortage = new ThreadShortage();
-    try (shortage) {
-      closed.close();
-      stopped.join();
-      while (!nodes.get(one).status().health().problem().startsWith("a task still runs")) {
-        LockSupport.parkNanos(10_000_000);
-      }
-      assertThat(file.interrupted).isNotDone();
-    }
-    file.interrupted.join();
     file.repaired.complete(null);
   }
 

@@ -234,8 +234,6 @@ class ArchitectureTest {
         .and()
         .haveNameNotMatching(
             ".*\\.RecordCodec.*") // creates records of types that the program passes
-        .and()
-        .doNotHaveSimpleName("CarrierMonitor") // calls one fixed method that Java 17 lacks
         .should()
         .dependOnClassesThat()
         .resideInAPackage("java.lang.reflect..")

@@ -290,52 +290,6 @@ class ErrorsOfUsersTest {
     }
   }
 
-  /** Its message is built from a field that is null. */
-  private static final class UnreadableException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    @Override
-    public String getMessage() {
-      throw new NullPointerException();
-    }
-
-    @Override
-    public String toString() {
-      return "readable";
-    }
-  }
-
-  @Test
-  void exceptionWithoutAReadableMessageHasTheEffectOfAnyOther() throws Exception {
-    Counter counter =
-        new Counter() {
-          @Override
-          public byte[] apply(CommandContext context, byte[] command) {
-            throw new UnreadableException();
-          }
-
-          @Override
-          public SnapshotWriter snapshot() {
-            return out -> {
-              throw new UnreadableException();
-            };
-          }
-        };
-    try (RaftNode<?> node = alone(counter)) {
-      CompletableFuture<?> read =
-          node.read(
-              state -> {
-                throw new UnreadableException();
-              });
-      assertThatThrownBy(read::join).hasMessageContaining("UnreadableException");
-      assertThatThrownBy(node.snapshot()::join).hasMessageContaining("UnreadableException");
-      assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);
-
-      node.propose(TestCluster.bytes(1));
-      awaitFailure(node, "UnreadableException");
-    }
-  }
-
   /** For example, the jar was replaced before the first call. */
   @Test
   void nodeFailsIfACallerCannotLoadAClassOfItsRequest() throws Exception {

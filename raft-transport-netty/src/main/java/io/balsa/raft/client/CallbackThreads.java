@@ -40,12 +40,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
 
   private final Consumer<String> warn;
 
-  private volatile boolean lacksThreads;
-
-  // The following fields are guarded by this object.
-
-  private long checkedAt = System.nanoTime();
-
   /** The number of completed futures at the last check. */
   private long completedBefore;
 
@@ -75,19 +69,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
             factory,
             (task, ended) -> task.run());
     threads.prestartCoreThread(); // a later start may fail
-    reactor.repeat(this::check, PERIOD);
-  }
-
-  /**
-   * Called periodically by the reactor, and by the watchdog while the reactor is late. Two checks
-   * in quick succession would find no progress.
-   */
-  synchronized void check() {
-    long now = System.nanoTime();
-    if (Math.abs(now - checkedAt) >= PERIOD.toNanos()) {
-      checkedAt = now;
-      replaceBlocked();
-    }
+    reactor.repeat(this::replaceBlocked, PERIOD);
   }
 
   synchronized void replaceBlocked() {
@@ -101,7 +83,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
           "callbacks or listeners have blocked a thread balsa-client-callbacks for 10 s; run long tasks on another executor");
     }
     if (threads.getQueue().isEmpty()) {
-      lacksThreads = false;
       threads.setCorePoolSize(1);
       threads.setMaximumPoolSize(threads.getActiveCount() + 1);
     } else if (completed == completedBefore) {
@@ -130,9 +111,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
       threads.setMaximumPoolSize(MAX_THREADS);
       threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
       threads.prestartCoreThread(); // if an earlier start has failed
-      lacksThreads = false;
     } catch (OutOfMemoryError e) {
-      lacksThreads = true;
       warn.accept(
           "callbacks block all threads, and no other thread can start, so futures complete late: "
               + e);
@@ -164,13 +143,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
     Runnable task;
     while ((task = urgent.poll()) != null) {
       task.run();
-    }
-  }
-
-  /** Runs the urgent tasks on the calling thread if no other thread can start for them. */
-  void runUrgentIfLackingThreads() {
-    if (lacksThreads) {
-      runUrgent();
     }
   }
 

@@ -31,7 +31,6 @@ record ClientGroups(
 
   ClientGroups {
     thread.repeat(() -> groups.values().forEach(GroupClient::tick), IDLE_TICK);
-    thread.whileBlocked(() -> groups.values().forEach(group -> group.sessions().endUnconfirmed()));
   }
 
   GroupClient group(String name) {

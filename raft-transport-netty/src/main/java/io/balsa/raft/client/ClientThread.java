@@ -21,9 +21,6 @@ interface ClientThread {
   /** Runs a task when this thread has ended, for example after an error. */
   void whenEnded(Runnable task);
 
-  /** Runs a task periodically on another thread while this thread is blocked. */
-  default void whileBlocked(Runnable task) {}
-
   /** Logs a problem, and its repetitions rarely. */
   default void warn(String problem) {}
 

@@ -82,16 +82,6 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   }
 
   @Override
-  public void whileBlocked(Runnable task) {
-    try {
-      ClientWatchdog.start(reactor, callbacks, task);
-    } catch (Throwable e) { // no thread is left, so the client does not open
-      close();
-      throw e;
-    }
-  }
-
-  @Override
   public void warn(String problem) {
     log.warn("{}", problem);
   }

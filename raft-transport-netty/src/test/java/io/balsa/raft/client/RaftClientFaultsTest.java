@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
-import io.balsa.raft.Session;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -16,12 +15,9 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.RequestClock;
-import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.TestNode;
-import io.balsa.raft.transport.netty.internal.Reactor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,7 +27,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -279,47 +274,6 @@ class RaftClientFaultsTest {
     } finally {
       end.countDown();
     }
-  }
-
-  /** Otherwise, the task of a lock would continue beside the next holder. */
-  @Test
-  void sessionEndsWhileTheThreadOfTheClientIsBlocked() throws Exception {
-    FakeNode node = new FakeNode("n1");
-    node.script = (request, reply) -> reply.accept(new ClientResponse.Done());
-    RequestClock clock = new RequestClock(System::nanoTime, LONG);
-    ClientGroups client =
-        new ClientGroups(
-            List.of(node.transport.address()),
-            false,
-            LONG,
-            clock,
-            new RequestLimits(1 << 20, 1 << 10, 1 << 10),
-            new NettyClientThread(Reactor.ofClient(null)),
-            new ConcurrentHashMap<>());
-    toClose.add(client::close);
-    Session session =
-        client
-            .group(TestNode.GROUP)
-            .sessions()
-            .open(Duration.ofSeconds(1), clock.deadline())
-            .join();
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    session.onEnd(() -> ended.complete(null));
-    client.thread().execute(ended::join);
-    try {
-      assertThat(ended).succeedsWithin(LONG);
-    } finally {
-      ended.complete(null);
-    }
-  }
-
-  @Test
-  void closeEndsTheWatchdog() throws IOException {
-    List<Thread> others = threads("balsa-client-watchdog");
-    RaftClient client = client("127.0.0.1:1");
-    TestNode.until(() -> !others.containsAll(threads("balsa-client-watchdog")));
-    client.close();
-    TestNode.until(() -> others.containsAll(threads("balsa-client-watchdog")));
   }
 
   private static void awaitUninterruptibly(CountDownLatch latch) {

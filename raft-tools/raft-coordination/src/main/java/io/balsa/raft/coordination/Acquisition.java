@@ -55,7 +55,6 @@ final class Acquisition {
    * @param limit the time after which the caller will cancel the future
    */
   static CompletableFuture<Grant> start(RequestSender sender, Acquire command, Duration limit) {
-    StackReserve.check();
     Acquisition acquisition = new Acquisition(sender, command, limit);
     acquisition.guard.run(acquisition::start);
     return acquisition.result;

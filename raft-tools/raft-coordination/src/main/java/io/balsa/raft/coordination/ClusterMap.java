@@ -223,7 +223,6 @@ public final class ClusterMap {
    * @return the watch
    */
   public MapWatch watch(BiConsumer<String, @Nullable MapEntry> listener) {
-    StackReserve.check();
     MapWatch watch = new MapWatch(sender, name, listener);
     watch.start();
     return watch;

@@ -188,7 +188,7 @@ public final class Coordination implements AutoCloseable {
     synchronized (candidates) {
       sender.beginClosing();
     }
-    candidates.forEach(candidate -> Interrupts.trySend(candidate, candidate::interrupt));
+    candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
     awaitCandidates();
     sender.close(); // interrupts the remaining tasks
     idleGrants.close();

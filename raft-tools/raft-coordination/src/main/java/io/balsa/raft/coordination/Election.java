@@ -15,12 +15,6 @@ public final class Election {
   /** Lets another candidate win after the end of a task. */
   private static final long PAUSE_SECONDS = 1;
 
-  static { // no thread watches a winner that waits for a jar, and its grant blocks all others
-    TaskInterrupter.prepare();
-    Grant.class.getNestMembers();
-    RecentProblems.class.getNestMembers();
-  }
-
   private final Coordination coordination;
   private final ClusterLock lock;
   private final String name;

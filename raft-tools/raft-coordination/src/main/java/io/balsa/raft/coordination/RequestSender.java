@@ -189,7 +189,6 @@ final class RequestSender {
 
   /** Executes the changes of a map. */
   CompletableFuture<CoordinationResult> write(Write write) {
-    StackReserve.check();
     boolean endsWithProcess = write.changes().stream().anyMatch(c -> c.lifetime().isOfProcess());
     if (!endsWithProcess) {
       return map(execute(write), result -> record(write, result));

@@ -3,7 +3,6 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Interrupts;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * Interrupts a task when its grant is lost, but not the work of the thread after the task. For
@@ -19,20 +18,9 @@ public final class TaskInterrupter {
   /** The time that a task gets to return after its interrupt. */
   private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-  private static final Consumer<TaskInterrupter> SCHEDULE_REPORT =
-      task -> task.grant.access().schedule(STOP_TIME, task::reportIfRunning);
-
-  private static final Consumer<TaskInterrupter> SCHEDULE_RETRY =
-      task -> task.grant.access().schedule(Duration.ofMillis(10), task::sendInterrupt);
-
-  static {
-    Interrupts.prepare();
-  }
-
   /** Not the monitor of this object, because an interrupt can block, and the report must not. */
   private final Object interruption = new Object();
 
-  private final Runnable interrupt = this::interrupt;
   private final Grant grant;
   private final Thread thread = Thread.currentThread();
   private boolean isRunning = true;
@@ -48,9 +36,6 @@ public final class TaskInterrupter {
     this.grant = grant;
     grant.onLost(this::onLost);
   }
-
-  /** Loads this class, which may be impossible after a fault. */
-  static void prepare() {}
 
   void run(Grant.Task task) throws Exception {
     try {
@@ -75,14 +60,8 @@ public final class TaskInterrupter {
 
   private void onLost() {
     if (markInterrupted()) {
-      sendInterrupt();
-      CallbackGuard.untilDone(SCHEDULE_REPORT, this);
-    }
-  }
-
-  private void sendInterrupt() {
-    if (!Interrupts.trySend(thread, interrupt) && markInterrupted()) {
-      CallbackGuard.untilDone(SCHEDULE_RETRY, this);
+      Interrupts.send(thread, this::interrupt);
+      grant.access().schedule(STOP_TIME, this::reportIfRunning);
     }
   }
 

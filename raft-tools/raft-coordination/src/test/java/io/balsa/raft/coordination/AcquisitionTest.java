@@ -33,26 +33,6 @@ class AcquisitionTest {
     assertThat(second).isNotDone();
   }
 
-  /** A recursion of the service can ask for a lock in a finally block, at each depth. */
-  @Test
-  void requestAtTheEndOfTheStackHasNoEffect() {
-    access.majority = new CompletableFuture<>();
-    lock.acquireAsync(); // loads the classes, which takes an unknown part of the stack
-    Coordination process = new Coordination(access, Duration.ofSeconds(10));
-    CompletableFuture<Grant> first = requestAtEndOfStack(process.lock("b"));
-    assertThat(process.lockStatistics().waiting()).isEqualTo(1);
-    access.majority.complete(null);
-    assertThat(first).isCompleted();
-  }
-
-  private static CompletableFuture<Grant> requestAtEndOfStack(ClusterLock lock) {
-    try {
-      return requestAtEndOfStack(lock);
-    } catch (StackOverflowError e) {
-      return lock.acquireAsync();
-    }
-  }
-
   /** For example, the caller needs one of two locks. */
   @Test
   void callerLeavesTheQueueWithTheGrantOfAnotherLock() {

@@ -71,14 +71,9 @@ public final class NettyTransport implements Transport {
     listener.pipeline().addLast(limiter);
     int port = ((InetSocketAddress) listener.localAddress()).getPort();
     this.address = new HostPort(requested.host(), port);
-    reactor.repeat(() -> continueAfterErrors(limiter), reactor.limits().lastRetry());
+    reactor.repeat(
+        () -> groups.all().forEach(GroupLink::checkConnections), reactor.limits().lastRetry());
     reactor.whenEnded(this::stopped);
-  }
-
-  /** An error can end a pause of the listener, or interrupt the events of a connection. */
-  private void continueAfterErrors(ConnectionLimiter limiter) {
-    limiter.resume(listener);
-    groups.all().forEach(GroupLink::checkConnections);
   }
 
   /** Releases the port, so that clients try another node at once. */

@@ -23,7 +23,6 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.RecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +31,6 @@ import java.io.PrintStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -305,29 +303,6 @@ class LifecycleTest {
               });
       TestNode.connect(n1, n2);
       assertThat(isExhausted).isFalse();
-    }
-  }
-
-  /** Java ignores that Linux has no epoll watch left for the port. */
-  @Test
-  void tr12_acceptsConnectionsThatTheSelectorDoesNotReport() throws IOException {
-    try (TestNode n1 = TestNode.quick("n1")) {
-      addToListener(
-          n1,
-          new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void handlerAdded(ChannelHandlerContext ctx) {
-              ctx.channel().config().setAutoRead(false);
-            }
-
-            @Override
-            public void read(ChannelHandlerContext ctx) {}
-          });
-      try (RawConnection stranger =
-          RawConnection.with(
-              ((InetSocketAddress) n1.transport.listener.localAddress()).getPort())) {
-        assertThat(stranger.bytesUntilTheEnd()).as("accepted, and closed for its silence").isZero();
-      }
     }
   }
 

@@ -78,7 +78,6 @@ final class Authorizations {
     this.limit = limit;
     this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
     if (security.isTls()) {
-      Interrupts.prepare();
       reactor.repeat(this::removeObsolete, VALIDITY);
     }
   }
@@ -132,7 +131,7 @@ final class Authorizations {
   private void refuse(Question q, Permission decision, Future<?> call) {
     if (decision.decide(false)) {
       // Other questions need the thread. No interrupt frees a thread that waits for a disk.
-      Interrupts.trySend(decision.caller, () -> call.cancel(true));
+      Interrupts.send(decision.caller, () -> call.cancel(true));
       log.warn(
           "the Authorizer has not returned for {} ms, so the action {} of {} was refused",
           limit.toMillis(),

@@ -4,10 +4,8 @@ import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.nio.AbstractNioChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,20 +72,6 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
     String problem = "cannot accept connections: " + failure;
     groups.acceptFailure = problem;
     groups.rateLimitedLog().warn("{}; trying again in a second", problem);
-  }
-
-  /**
-   * Accepts the waiting connections, and lets the selector watch the port again. Called
-   * periodically, because Java ignores that Linux has no epoll watch left.
-   */
-  public void resume(Channel listener) {
-    if (listener.isActive() && listener.unsafe() instanceof AbstractNioChannel.NioUnsafe port) {
-      groups.acceptFailure = "";
-      listener.config().setAutoRead(true);
-      port.read();
-      reactor.schedule(() -> listener.config().setAutoRead(true), Duration.ofMillis(1));
-      listener.config().setAutoRead(false); // the selector reacts to changes only
-    }
   }
 
   private boolean hasRoom(InetAddress address) {

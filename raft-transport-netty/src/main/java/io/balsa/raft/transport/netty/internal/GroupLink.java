@@ -199,7 +199,6 @@ public final class GroupLink implements Transport.Link {
       return failure(); // the node may lack the memory to handle the end
     }
     String warning = both(groups.acceptFailure, reactor.warning());
-    warning = both(warning, reactor.carriers().warning());
     warning = both(warning, reactor.authorizations().warning());
     warning = both(warning, groups.warnings.text());
     return both(warning, reactor.security().warning());

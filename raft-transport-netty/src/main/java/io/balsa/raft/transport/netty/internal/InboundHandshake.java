@@ -10,13 +10,10 @@ import io.balsa.raft.transport.netty.codec.Wire;
 import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.ReferenceCountUtil;
 import java.security.cert.CertificateException;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -38,7 +35,6 @@ final class InboundHandshake extends FrameHandler {
   private final Consumer<InboundHandshake> onProgress;
   private Future<?> timeout;
   private boolean hasData;
-  private boolean isOverdue;
   private boolean deciding;
   private boolean done;
 
@@ -58,34 +54,18 @@ final class InboundHandshake extends FrameHandler {
    * byte: connections without data cost little.
    */
   void start() {
-    timeout = reactor.schedule(this::onTimeout, reactor.limits().handshakeTimeout());
+    timeout =
+        reactor.schedule(
+            () -> fail("the handshake was not complete in time"),
+            reactor.limits().handshakeTimeout());
     channel.closeFuture().addListener(closed -> end());
     channel.pipeline().addLast(new FirstData());
-  }
-
-  /** Java ignores a failure to watch a socket, so only a read tells this fault from a probe. */
-  private void onTimeout() {
-    isOverdue = true;
-    try {
-      if (!hasData && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
-        socket.read();
-      }
-    } finally {
-      fail("the handshake was not complete in time");
-    }
   }
 
   private final class FirstData extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       hasData = true;
-      if (isOverdue) {
-        ReferenceCountUtil.release(message);
-        fail(
-            "the operating system has not reported its data in time. On Linux, check the limit"
-                + " fs.epoll.max_user_watches");
-        return;
-      }
       reactor.security().protect(channel, false);
       Wire.prepare(ctx.pipeline(), InboundHandshake.this);
       ctx.fireChannelRead(message);
@@ -162,26 +142,13 @@ final class InboundHandshake extends FrameHandler {
       Wire.sendHandshake(channel, welcome).addListener(ChannelFutureListener.CLOSE);
       return;
     }
-    warnIfUnsent(Wire.sendHandshake(channel, welcome));
+    Wire.sendHandshake(channel, welcome);
     AcceptedConnection connection = decision.connection();
     channel.pipeline().replace(this, null, connection);
     end();
     channel.config().setAutoRead(true);
     Wire.open(channel.pipeline(), reactor.limits(), connection.decoder());
     connection.onOpen();
-  }
-
-  /** A new socket accepts the short response at once, unless the kernel has no memory. */
-  private void warnIfUnsent(ChannelFuture response) {
-    response.addListener(
-        sent -> {
-          if (!sent.isSuccess()) {
-            warn(
-                "could not send the response: "
-                    + Wire.describe(sent.cause())
-                    + ". This node was late, or the operating system has no memory for sockets");
-          }
-        });
   }
 
   private void warn(String reason) {

@@ -57,7 +57,6 @@ public final class Reactor extends TransportThread {
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Authorizations authorizations;
   private final long process = newProcess();
-  private final CarrierMonitor carriers = new CarrierMonitor(CarrierMonitor::startVirtualThread);
 
   public Reactor(
       String name,
@@ -73,8 +72,6 @@ public final class Reactor extends TransportThread {
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
     try {
-      checkCarriers(); // loads its classes while there is memory for them
-      repeat(this::checkCarriers, Duration.ofSeconds(1));
       security.start(this::execute, check -> repeat(check, limits.keyCheck()));
     } catch (Throwable e) { // for example, the machine has no thread left
       close(limits.connectTimeout());
@@ -124,16 +121,6 @@ public final class Reactor extends TransportThread {
   /** Returns the size of all send queues together, beyond their reserved parts, in bytes. */
   AtomicLong queuedBytes() {
     return queuedBytes;
-  }
-
-  private void checkCarriers() {
-    if (CarrierMonitor.isNeeded()) {
-      carriers.check();
-    }
-  }
-
-  CarrierMonitor carriers() {
-    return carriers;
   }
 
   Authorizations authorizations() {

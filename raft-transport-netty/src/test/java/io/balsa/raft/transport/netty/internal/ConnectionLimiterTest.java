@@ -186,25 +186,6 @@ class ConnectionLimiterTest {
     }
   }
 
-  /** Java ignores that Linux has no epoll watch left for a connection. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void warnsOfDataThatTheSelectorDoesNotReport(boolean tls) throws IOException {
-    try (Port port = new Port(tls)) {
-      port.fault = channel -> channel.config().setAutoRead(false);
-      TestNode.until(
-          () -> {
-            try (RawConnection client = RawConnection.with(port.address.getPort())) {
-              assertThat(client.say(new byte[1]).bytesUntilTheEnd()).isZero();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            return port.groups.warnings.text().contains("new connections to this node fail");
-          });
-      assertThat(port.lines).first().asString().contains("fs.epoll.max_user_watches");
-    }
-  }
-
   /** A socket for which the kernel has no memory. */
   private static final class WithoutMemory extends ChannelDuplexHandler {
     private final String error;
@@ -236,34 +217,6 @@ class ConnectionLimiterTest {
     @Override
     public void flush(ChannelHandlerContext ctx) {
       ctx.executor().execute(ctx::close);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ENOMEM", "ENOBUFS", "EAGAIN"})
-  void warnsOfSocketsWithoutMemory(String error) throws IOException {
-    try (Port port = new Port(false)) {
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      port.groups.add(
-          new GroupLink(
-              TestNode.GROUP,
-              identity,
-              "127.0.0.1:1",
-              true,
-              new RecordingReceiver(),
-              port.groups,
-              port.reactor));
-      port.fault = channel -> channel.pipeline().addFirst(new WithoutMemory(error));
-      TestNode.until(
-          () -> {
-            try (RawConnection node = RawConnection.with(port.address.getPort())) {
-              node.say(RawConnection.greeting(BadInput.hello("n2", "n1"))).bytesUntilTheEnd();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            return port.groups.warnings.text().contains("new connections to this node fail");
-          });
-      assertThat(port.lines).anyMatch(line -> line.contains("memory"));
     }
   }
 
