@@ -36,13 +36,6 @@ public final class LeaderTask implements TaskListener {
   private static final BackgroundLogger LOG = new BackgroundLogger(LeaderTask.class);
   private static final long LONGEST_PAUSE_MILLIS = 30_000;
 
-  /** A constant, because the first use of a class needs memory. */
-  private static final Class<?> INTERRUPT = InterruptedException.class;
-
-  /** Loaded in advance: after one failure to load a class, the JVM never tries again. */
-  @SuppressWarnings("unused")
-  private static final Class<?> RUN = Run.class;
-
   /** The task that the leader runs. */
   @FunctionalInterface
   public interface Task {
@@ -157,7 +150,7 @@ public final class LeaderTask implements TaskListener {
         return true;
       } catch (Throwable e) {
         isPausing = !isLost;
-        if (!isLost || !INTERRUPT.isInstance(e)) {
+        if (!isLost || !(e instanceof InterruptedException)) {
           LOG.error(failure, e);
         }
         return false;

@@ -60,18 +60,14 @@ final class ClosedLog extends LogState {
 
   @Override
   boolean propose(List<Proposal> waiting) {
-    for (Proposal proposal : waiting) { // a lambda would need metaspace
-      proposal.failed(refusal);
-    }
+    waiting.forEach(proposal -> proposal.failed(refusal));
     waiting.clear();
     return true;
   }
 
   @Override
   void read(List<ReadRequest<?>> requests, boolean byLease) {
-    for (ReadRequest<?> read : requests) {
-      read.failed(refusal);
-    }
+    requests.forEach(read -> read.failed(refusal));
   }
 
   @Override

@@ -35,9 +35,6 @@ public final class ListenerNotifier {
       Configuration configuration,
       NodeStatus.Health health) {}
 
-  /** A constant, because the first use of a class needs memory. */
-  private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
-
   private static final String FAILED =
       "a listener has failed, for example without memory or threads, so it has missed a change, or"
           + " a LeaderTask does not run; the node calls the listener again until it succeeds";
@@ -156,9 +153,6 @@ public final class ListenerNotifier {
     /** The same listener if it runs a task, otherwise null. */
     private final TaskListener task;
 
-    /** Created in advance, because the first use of a lambda needs memory for a class. */
-    private final Runnable reportLoss;
-
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** The latest state that the listener knows completely. */
@@ -180,7 +174,6 @@ public final class ListenerNotifier {
     Recipient(RaftListener listener) {
       this.listener = listener;
       task = listener instanceof TaskListener runner ? runner : null;
-      reportLoss = () -> listener.leadershipLost(leadershipTerm);
     }
 
     boolean isStopping() {
@@ -229,7 +222,7 @@ public final class ListenerNotifier {
     private boolean reportNextChange(State state) {
       long term = leadershipTerm;
       if (term != state.leadershipTerm && term != 0) {
-        call(reportLoss);
+        call(() -> listener.leadershipLost(term));
         leadershipTerm = 0;
         hasMissedLeadership = false;
       } else if (!state.leader.equals(leader)) {
@@ -256,7 +249,7 @@ public final class ListenerNotifier {
         method.run();
         return true;
       } catch (Throwable e) {
-        if (task != null || NO_MEMORY.isInstance(e)) {
+        if (task != null || e instanceof OutOfMemoryError) {
           throw e;
         }
         warn(e);

@@ -26,11 +26,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
@@ -54,7 +51,6 @@ import java.util.concurrent.RejectedExecutionException;
  * </ul>
  */
 public final class NodeLoop {
-  /** A constant, because its first use follows a fault, in which a class may not load. */
   private static final LoopEvent WAKE = new LoopEvent.Wake();
 
   private static final Event TICK = new Event.Tick();
@@ -135,9 +131,6 @@ public final class NodeLoop {
   /** An unexpected error, until the node has failed because of it. */
   private volatile Throwable error;
 
-  /** The status if the heap has no room for a new one. Its numbers are those of the start. */
-  private final NodeStatus withoutMemory;
-
   private boolean hasFailedAgain;
 
   private volatile LogStore openStore;
@@ -197,9 +190,6 @@ public final class NodeLoop {
       health.onSuspended(diverged);
     }
     publish();
-    MetaspaceReserve.take();
-    HeapReserve.take();
-    withoutMemory = failedStatus(new OutOfMemoryError()); // also loads the classes for later calls
   }
 
   /**
@@ -207,18 +197,9 @@ public final class NodeLoop {
    * caller determines the health, because the event loop may be unable to. Thread-safe.
    */
   public NodeStatus status() {
-    try {
-      return checkedStatus();
-    } catch (OutOfMemoryError e) {
-      failWith(e);
-      return withoutMemory;
-    }
-  }
-
-  private NodeStatus checkedStatus() {
     Throwable thrown = error;
     if (thrown != null && status.role() != Role.STOPPED) {
-      return failedStatus(thrown);
+      return statusWith(new NodeStatus.Health(NodeStatus.State.FAILED, describe(thrown)));
     }
     if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
       mailbox.put(WAKE); // the periodic check needs a clock and a free thread
@@ -240,10 +221,6 @@ public final class NodeLoop {
 
   private String warning() {
     return HealthMonitor.both(context.link().warning(), listeners.warning());
-  }
-
-  private NodeStatus failedStatus(Throwable thrown) {
-    return statusWith(new NodeStatus.Health(NodeStatus.State.FAILED, describe(thrown)));
   }
 
   private NodeStatus statusWith(NodeStatus.Health now) {
@@ -289,7 +266,6 @@ public final class NodeLoop {
     if (rest.isResting()) {
       checkAtRest();
     }
-    BackgroundLogger.startWriter();
     if (!isSilent) {
       isSilenceLogged = false;
     }
@@ -527,7 +503,6 @@ public final class NodeLoop {
     if (now >= options.electionTicks()) { // before, the process still loads classes
       measurements.pauses.resumed(passed);
     }
-    HeapReserve.take(); // another group or a client may have used it
     clock.tick();
     check(nanoTime, ticks, callbackProblem);
     requests.retry(log);
@@ -756,13 +731,7 @@ public final class NodeLoop {
    * Thread-safe, and needs no memory. Each poll tries again until the requests have ended.
    */
   void failWith(Throwable thrown) {
-    Throwable first = error;
-    error = first == null ? thrown : first;
-    HeapReserve.releaseAfter(thrown);
-    MetaspaceReserve.releaseAfter(thrown);
-    if (first != null) {
-      events.errorWithoutMemory(first); // the event loop may never get to its own line
-    }
+    error = error == null ? thrown : error;
   }
 
   /** Ends the requests that are left. Called after the end of the event loop and the applier. */
@@ -774,7 +743,6 @@ public final class NodeLoop {
 
   /** Closes the link even if another error follows, because followers at rest wait for that. */
   private void fail(String problem, Throwable cause) {
-    HeapReserve.releaseAfter(cause);
     try {
       endByFailure(problem, cause);
     } finally {

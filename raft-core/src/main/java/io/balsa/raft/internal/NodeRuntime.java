@@ -23,7 +23,6 @@ import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
@@ -53,9 +52,6 @@ public final class NodeRuntime {
 
   /** The timeout of the session that all calls of {@code proposeOnce} share. */
   private static final Duration SHARED_SESSION = Duration.ofMinutes(1);
-
-  /** A constant, because the first use of a class needs memory. */
-  private static final Class<?> FATAL = LinkageError.class;
 
   private final NodeSettings settings;
   public final Limits limits;
@@ -284,7 +280,7 @@ public final class NodeRuntime {
    * further requests would fail, too. Counts a lack of memory. Returns the error.
    */
   public Error onErrorOfCaller(Error error) {
-    boolean isFatal = MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error);
+    boolean isFatal = error instanceof LinkageError;
     if (isFatal && loop.status().role() != Role.STOPPED) { // otherwise, each request would log it
       loop.failWith(error);
     } else if (error instanceof OutOfMemoryError) {

@@ -15,8 +15,6 @@ import java.util.function.Consumer;
  * wait longer. The request itself may continue, and releases its memory when it ends.
  */
 class RequestFuture<T> extends ServiceFuture<T> {
-  /** A constant, because the first use of a class needs memory. */
-  private static final Class<?> TIMEOUT = TimeoutException.class;
 
   private final long deadline;
   private final boolean mayBeExecuted;
@@ -59,7 +57,7 @@ class RequestFuture<T> extends ServiceFuture<T> {
 
   @Override
   public boolean completeExceptionally(Throwable failure) {
-    if (!isDone() && TIMEOUT.isInstance(failure)) {
+    if (!isDone() && failure instanceof TimeoutException) {
       hasTimedOutEarly = true; // first, because a tick can come during the callbacks
     }
     return super.completeExceptionally(failure);

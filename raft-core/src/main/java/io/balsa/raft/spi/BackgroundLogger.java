@@ -1,20 +1,15 @@
 package io.balsa.raft.spi;
 
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * A logger that never blocks its caller and never throws, even if memory is exhausted. The threads
@@ -23,38 +18,24 @@ import org.slf4j.helpers.NOPLogger;
  *
  * <p>The calling thread formats each message, and one daemon thread for the whole process writes
  * all messages. If 1,000 lines are waiting to be written, the logger drops further lines. A later
- * line reports the number of dropped lines. If the backend cannot write that line either, {@link
- * System#err} gets a fixed text, which needs no memory.
+ * line reports the number of dropped lines.
  */
 public class BackgroundLogger {
   static final int CAPACITY = 1_000;
   private static final AtomicLong DROPPED = new AtomicLong();
-  private static final Runnable REPORT_DROPPED =
-      new BackgroundLogger(BackgroundLogger.class)::reportDropped;
 
-  private static final byte[] NO_MEMORY =
-      lastResort("the process has no memory left (OutOfMemoryError). Restart the process");
-  private static final byte[] NO_BACKEND = lastResort("the logging backend throws exceptions");
-
-  /** Whether {@link System#err} has a line about the lines that are lost now. */
-  private static volatile boolean hasUsedLastResort;
-
-  /** The number of callers that retain the thread. */
-  private static volatile int users;
-
-  /** Unless it is retained, the thread ends after an idle second, so it holds no class loader. */
+  /** The thread ends after an idle second, so it holds no class loader. */
   static final ThreadPoolExecutor WRITER =
-      new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new Lines(), BackgroundLogger::newThread);
+      new ThreadPoolExecutor(
+          1,
+          1,
+          1,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(CAPACITY),
+          BackgroundLogger::newThread);
 
   static {
     WRITER.allowCoreThreadTimeOut(true);
-    // The first calls need memory and readable jars, and may come with the first fault.
-    BackgroundLogger silent = new BackgroundLogger(NOPLogger.NOP_LOGGER);
-    silent.isEnabled(Level.ERROR);
-    silent.line(Level.ERROR, "{}", 1, new Error()).run();
-    LockSupport.parkNanos(0);
-    new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.US_ASCII)
-        .write(NO_MEMORY, 0, 0);
   }
 
   private final Logger target;
@@ -70,32 +51,6 @@ public class BackgroundLogger {
 
   BackgroundLogger(Logger target) {
     this.target = target;
-  }
-
-  /** Keeps a retained thread alive without memory, because no new thread could start then. */
-  private static final class Lines extends ArrayBlockingQueue<Runnable> {
-    private static final long serialVersionUID = 1L;
-    private static final long PAUSE_NANOS = 1_000_000_000;
-
-    Lines() {
-      super(CAPACITY);
-    }
-
-    @Override
-    public Runnable take() throws InterruptedException {
-      Runnable line = null;
-      try {
-        line = poll(PAUSE_NANOS, TimeUnit.NANOSECONDS);
-      } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-      return line == null ? REPORT_DROPPED : line;
-    }
-  }
-
-  private static byte[] lastResort(String cause) {
-    String line = "ERROR Balsa cannot write its log, and nodes or clients may have failed: ";
-    return (line + cause + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII);
   }
 
   private static Thread newThread(Runnable run) {
@@ -192,47 +147,11 @@ public class BackgroundLogger {
     try {
       if (isEnabled(level)) {
         DROPPED.addAndGet(WRITER.getQueue().offer(line(level, text, values)) ? 0 : 1);
-        startThread();
+        WRITER.prestartCoreThread();
       }
     } catch (Throwable e) { // for example, there is no memory for the line
       DROPPED.incrementAndGet();
     }
-  }
-
-  /**
-   * Starts the thread that writes the lines, if it is needed, and reports dropped lines. Nodes and
-   * clients call this periodically, because a lack of memory can end the thread.
-   */
-  public static void startWriter() {
-    if (DROPPED.get() > 0 && WRITER.getQueue().isEmpty()) {
-      WRITER.getQueue().offer(REPORT_DROPPED); // a quiet node may not write another line
-    }
-    startThread();
-  }
-
-  private static void startThread() {
-    try {
-      if (users > 0 || !WRITER.getQueue().isEmpty()) {
-        WRITER.prestartCoreThread();
-      }
-    } catch (OutOfMemoryError e) {
-      // the lines wait for the next attempt
-    }
-  }
-
-  /**
-   * Starts the thread that writes the lines, and keeps it until {@link #releaseThread}. A later
-   * start may fail, and the lines would then name the cause.
-   */
-  public static synchronized void retainThread() {
-    users++;
-    WRITER.allowCoreThreadTimeOut(false);
-    startThread();
-  }
-
-  /** Ends the effect of one call of {@link #retainThread}. */
-  public static synchronized void releaseThread() {
-    WRITER.allowCoreThreadTimeOut(--users == 0);
   }
 
   /** Calls only methods that SLF4J 1.7 has, too. */
@@ -251,10 +170,11 @@ public class BackgroundLogger {
   }
 
   private void write(Level level, String text, Throwable cause) {
-    reportDropped();
     try {
-      if (cause != null) {
-        MetaspaceReserve.releaseAfter(cause); // the backend may need classes for its first line
+      long dropped = DROPPED.get();
+      if (dropped > 0) {
+        target.warn("{} log lines were lost: the logging backend failed or blocked", dropped);
+        DROPPED.addAndGet(-dropped);
       }
       switch (level) {
         case ERROR -> target.error(text, cause);
@@ -263,35 +183,7 @@ public class BackgroundLogger {
         default -> target.debug(text, cause);
       }
     } catch (Throwable e) {
-      if (cause == null) {
-        DROPPED.incrementAndGet();
-      } else {
-        write(level, text, null); // the message of the cause may be unreadable
-      }
-    }
-  }
-
-  private void reportDropped() {
-    long dropped = DROPPED.getAndSet(0);
-    try {
-      if (dropped > 0) {
-        target.warn(
-            "{} log lines were lost: memory was exhausted, or the logging backend failed or blocked",
-            dropped);
-        hasUsedLastResort = false;
-      }
-    } catch (OutOfMemoryError e) {
-      useLastResort(dropped, NO_MEMORY);
-    } catch (Throwable e) {
-      useLastResort(dropped, NO_BACKEND);
-    }
-  }
-
-  private static void useLastResort(long dropped, byte[] line) {
-    DROPPED.addAndGet(dropped); // the next attempt tells it
-    if (!hasUsedLastResort) {
-      hasUsedLastResort = true;
-      System.err.write(line, 0, line.length);
+      DROPPED.incrementAndGet();
     }
   }
 }

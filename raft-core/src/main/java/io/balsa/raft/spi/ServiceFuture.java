@@ -42,21 +42,11 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
 
   private static final long PAUSE_NANOS = 1_000_000;
 
-  // Constants, because the first use of a class needs memory.
-  private static final Class<?> WRAPPER = CompletionException.class;
-
-  @SuppressWarnings("unused")
-  private static final Class<?> CALLBACKS = Callbacks.class;
-
   private static final ThreadLocal<Boolean> IS_NODE_THREAD = ThreadLocal.withInitial(() -> false);
 
   @SuppressWarnings("rawtypes")
   private static final AtomicReferenceFieldUpdater<ServiceFuture, Object> RECEIVER =
       AtomicReferenceFieldUpdater.newUpdater(ServiceFuture.class, Object.class, "receiver");
-
-  static {
-    LockSupport.parkNanos(0); // loads the class while there is memory for that
-  }
 
   private final Executor callbacks;
 
@@ -170,7 +160,6 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
         finish(() -> finishNow(value, failure)); // one lambda, whose class exists before a failure
         return;
       } catch (OutOfMemoryError e) {
-        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
@@ -226,12 +215,8 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     long start = System.nanoTime();
     long left = timeoutNanos;
     while (receiver == self && !isDone() && !self.isInterrupted() && left > 0) {
-      if (timeoutNanos == Long.MAX_VALUE) {
-        LockSupport.park(this); // Java loses a virtual thread if its timer thread cannot start
-      } else {
-        LockSupport.parkNanos(this, left);
-        left = timeoutNanos - (System.nanoTime() - start);
-      }
+      LockSupport.parkNanos(this, left);
+      left = timeoutNanos - (System.nanoTime() - start);
     }
     if (!RECEIVER.compareAndSet(this, self, null)) {
       ((Runnable) receiver).run();
@@ -260,7 +245,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
           if (failure == null) {
             future.succeed(value);
           } else {
-            future.fail(WRAPPER.isInstance(failure) ? failure.getCause() : failure);
+            future.fail(failure instanceof CompletionException ? failure.getCause() : failure);
           }
         });
     return future;

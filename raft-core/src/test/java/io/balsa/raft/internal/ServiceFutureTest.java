@@ -54,15 +54,6 @@ class ServiceFutureTest {
     }
   }
 
-  /** Java can lose a virtual thread in a wait with a timeout. */
-  @Test
-  void joinWaitsWithoutATimeout() throws Exception {
-    Caller<Integer> caller = new Caller<>(future::join).awaitBlocked();
-    assertThat(caller.thread.getState()).isNotEqualTo(Thread.State.TIMED_WAITING);
-    future.complete(1);
-    assertThat(caller.result()).isEqualTo(1);
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void prioritizedFuturePrecedesWaitingCallbacks(boolean hasResult) {

@@ -1,25 +1,15 @@
 package io.balsa.raft.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
@@ -141,21 +131,6 @@ class BackgroundLoggerTest {
   }
 
   @Test
-  void reportsALostLineWithoutAnotherLine() {
-    Runnable fail =
-        () -> {
-          throw new OutOfMemoryError("on purpose");
-        };
-    new BackgroundLogger(new Target(fail)).error("lost");
-    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    BackgroundLogger.startWriter();
-    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    new BackgroundLogger(new Target(() -> {})).info("later");
-    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    assertThat(lines).as("the report came before").containsExactly("INFO later");
-  }
-
-  @Test
   void survivesLoggerThatThrows() {
     boolean[] fails = {true};
     BackgroundLogger log =
@@ -173,48 +148,6 @@ class BackgroundLoggerTest {
     assertThat(lines).hasSize(2).first().asString().startsWith("WARN 1 log lines were lost");
   }
 
-  /** For example, the method {@code getMessage} of an exception of the service throws. */
-  @Test
-  void writesLineWithoutACauseThatTheBackendCannotWrite() {
-    AtomicBoolean hasFailed = new AtomicBoolean();
-    Runnable failOnce =
-        () -> {
-          if (!hasFailed.getAndSet(true)) {
-            throw new IllegalStateException("on purpose");
-          }
-        };
-    new BackgroundLogger(new Target(failOnce)).error("the task has failed", new Error());
-    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    assertThat(lines).singleElement().asString().startsWith("ERROR the task has failed");
-  }
-
-  /** The lines name the cause of the lack, for example a service with too many threads. */
-  @Test
-  void retainedThreadWritesTheLinesWhileNoOtherIsFree() {
-    ThreadPoolExecutor writer = BackgroundLogger.WRITER;
-    ThreadFactory threads = writer.getThreadFactory();
-    BackgroundLogger log = new BackgroundLogger(new Target(() -> {}));
-    BackgroundLogger.retainThread();
-    BackgroundLogger.retainThread();
-    BackgroundLogger.releaseThread();
-    try {
-      writer.setKeepAliveTime(1, TimeUnit.MICROSECONDS);
-      writer.setThreadFactory(
-          task -> {
-            throw new OutOfMemoryError("unable to create native thread");
-          });
-      assertThat(writer.allowsCoreThreadTimeOut()).isFalse();
-      log.warn("no thread is free");
-      assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-    } finally {
-      writer.setThreadFactory(threads);
-      writer.setKeepAliveTime(1, TimeUnit.SECONDS);
-      BackgroundLogger.releaseThread();
-    }
-    assertThat(lines).containsExactly("WARN no thread is free");
-    assertThat(writer.allowsCoreThreadTimeOut()).isTrue();
-  }
-
   /** The thread that writes the lines ends when it is idle, here between two calls. */
   @Test
   void flushesWhileWriterEnds() {
@@ -226,49 +159,5 @@ class BackgroundLoggerTest {
     } finally {
       BackgroundLogger.WRITER.setKeepAliveTime(1, TimeUnit.SECONDS);
     }
-  }
-
-  @Test
-  void namesTheCauseOnceInStandardErrorIfNoLineCanBeWritten() {
-    PrintStream original = System.err;
-    try {
-      for (Error error : List.of(new OutOfMemoryError(), new AssertionError())) {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(text, true, StandardCharsets.UTF_8));
-        BackgroundLogger log =
-            new BackgroundLogger(
-                new Target(
-                    () -> {
-                      throw error;
-                    }));
-        for (int i = 0; i < 4; i++) {
-          log.error("lost");
-        }
-        new BackgroundLogger(new Target(() -> {})).info("later");
-        assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
-        assertThat(text.toString(StandardCharsets.UTF_8))
-            .containsOnlyOnce("cannot write its log")
-            .contains(error instanceof OutOfMemoryError ? "no memory left" : "backend throws");
-      }
-    } finally {
-      System.setErr(original);
-    }
-  }
-
-  /** A healthy client logs nothing, so its first line may be about a jar that it cannot read. */
-  @Test
-  void firstLineNeedsNoJar() throws Exception {
-    URL[] jars = {jarOf(BackgroundLogger.class), jarOf(Level.class)};
-    Object logger;
-    try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
-      Class<?> type = loader.loadClass(BackgroundLogger.class.getName());
-      logger = type.getConstructor(Class.class).newInstance(getClass());
-    }
-    Method error = logger.getClass().getMethod("error", String.class, Throwable.class);
-    assertThatCode(() -> error.invoke(logger, "fault", new Error())).doesNotThrowAnyException();
-  }
-
-  private static URL jarOf(Class<?> type) {
-    return type.getProtectionDomain().getCodeSource().getLocation();
   }
 }

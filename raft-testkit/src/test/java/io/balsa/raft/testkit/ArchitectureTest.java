@@ -258,8 +258,6 @@ class ArchitectureTest {
         .that(
             DescribedPredicate.describe(
                 "are no programs", c -> c.tryGetMethod("main", String[].class).isEmpty()))
-        .and()
-        .doNotHaveSimpleName("BackgroundLogger") // one line if the logging backend cannot write
         .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
         .check(LIBRARY);
   }

@@ -2,14 +2,12 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
-import io.balsa.raft.spi.HeapReserve;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -83,69 +81,6 @@ class FullHeapTest {
               && (starts.tryAcquire(30, TimeUnit.SECONDS) || !client.isOpen());
       Runtime.getRuntime().halt(works ? 0 : 1);
     }
-  }
-
-  @RepeatedTest(3)
-  void nodeSaysThatItsStateHasFilledTheHeap(@TempDir Path directory) throws Exception {
-    runProcess(Growing.class, directory.toString());
-  }
-
-  /** Fills the heap for ever. */
-  static final class Growing extends Counter {
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      while (true) {
-        ballast = new Object[] {ballast, new byte[100]};
-      }
-    }
-
-    public static void main(String[] args) throws Exception {
-      RaftNode<?> node = startSingle(new Growing(), args[0]);
-      CountDownLatch ended = new CountDownLatch(1);
-      Runtime runtime = Runtime.getRuntime();
-      node.propose(TestCluster.bytes(1)).whenComplete((result, failure) -> ended.countDown());
-      boolean isNamed = false;
-      try {
-        isNamed =
-            ended.await(30, TimeUnit.SECONDS)
-                && node.status().health().problem().contains("OutOfMemoryError");
-      } finally {
-        runtime.halt(isNamed ? 0 : 1);
-      }
-    }
-  }
-
-  @RepeatedTest(5)
-  void outputNamesAHeapThatAnotherThreadKeepsFull(@TempDir Path directory) throws Exception {
-    assertThat(runProcess(Leaking.class, directory.toString()))
-        .containsPattern("ERROR.*(\\R.*)?OutOfMemoryError|memory was exhausted");
-  }
-
-  /** Also takes the reserve of the heap. */
-  static final class Leaking {
-    public static void main(String[] args) throws Exception {
-      startSingle(new Counter(), args[0]);
-      Runtime runtime = Runtime.getRuntime();
-      for (long i = 0; i < runtime.maxMemory() * 3 / 4; i += 1024) { // prevents a new reserve
-        ballast = new Object[] {ballast, new byte[984]};
-      }
-      HeapReserve.releaseAfter(new OutOfMemoryError());
-      fillHeap(Duration.ofSeconds(12).toNanos());
-      runtime.halt(0);
-    }
-  }
-
-  private static RaftNode<?> startSingle(Counter counter, String directory) throws Exception {
-    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-    RaftNode<?> node =
-        RaftNode.builder("n1", counter)
-            .members("n1=" + transport.address())
-            .storage(FileStorage.open(Path.of(directory)))
-            .transport(transport)
-            .start();
-    node.ready().join();
-    Class.forName("java.lang.Shutdown"); // for a halt without memory
-    return node;
   }
 
   /** Starts a JVM with the class path of this test. */

@@ -73,7 +73,6 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   }
 
   synchronized void replaceBlocked() {
-    BackgroundLogger.startWriter();
     long completed = threads.getCompletedTaskCount();
     boolean isBlocked =
         threads.getActiveCount() > 0 && (completed == completedBefore || threads.getPoolSize() > 1);

@@ -30,14 +30,12 @@ public final class EventRecorder {
   public static final int CAPACITY = 1_000;
 
   private final String node;
-  private final String failureLine;
   private final Supplier<Instant> clock;
   private final Predicate<String> permitsLine;
   private final Deque<NodeEvent> events = new ArrayDeque<>();
   private final Map<Kind, NodeEvent> latest = new EnumMap<>(Kind.class);
   private long term;
   private NodeId leader;
-  private volatile boolean hasFailureLine;
 
   /**
    * Creates an empty history.
@@ -49,7 +47,6 @@ public final class EventRecorder {
   public EventRecorder(String node, Supplier<Instant> clock, Predicate<String> permitsLine) {
     this.permitsLine = permitsLine;
     this.node = node;
-    failureLine = node + ": the node fails because of this error. Restart the process";
     this.clock = clock;
   }
 
@@ -98,14 +95,6 @@ public final class EventRecorder {
 
   public void error(Kind kind, String text, Throwable cause) {
     record(Level.ERROR, kind, 0, 0, text, cause);
-  }
-
-  /** Logs the cause of a failure once, without an event. Needs no memory. */
-  public void errorWithoutMemory(Throwable cause) {
-    if (!hasFailureLine) {
-      hasFailureLine = true;
-      LOG.error(failureLine, cause);
-    }
   }
 
   /** Records an event about a range of log indexes. */

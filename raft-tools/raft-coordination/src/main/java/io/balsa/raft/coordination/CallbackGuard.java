@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.spi.MetaspaceReserve;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -20,15 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 record CallbackGuard(Consumer<Throwable> handler) {
   private static final long PAUSE_NANOS = 10_000_000;
-
-  // Constants, because the first use of a class needs memory.
-  private static final Class<?> WRAPPER = CompletionException.class;
-  private static final Class<?> NO_MEMORY = OutOfMemoryError.class;
-
-  static {
-    LockSupport.parkNanos(0); // loads the class while there is memory for that
-    MetaspaceReserve.take();
-  }
 
   /** Runs a callback now. */
   void run(Runnable callback) {
@@ -58,7 +48,8 @@ record CallbackGuard(Consumer<Throwable> handler) {
     future.handle(
         (value, failure) -> {
           try {
-            boolean isWrapped = WRAPPER.isInstance(failure) && failure.getCause() != null;
+            boolean isWrapped =
+                failure instanceof CompletionException && failure.getCause() != null;
             callback.accept(value, isWrapped ? failure.getCause() : failure);
           } catch (Throwable e) {
             fail(e);
@@ -101,10 +92,9 @@ record CallbackGuard(Consumer<Throwable> handler) {
         action.accept(argument);
         return;
       } catch (Error e) { // the first use of a lambda can wrap the error
-        if (!NO_MEMORY.isInstance(e) && !NO_MEMORY.isInstance(e.getCause())) {
+        if (!(e instanceof OutOfMemoryError || e.getCause() instanceof OutOfMemoryError)) {
           throw e;
         }
-        MetaspaceReserve.releaseAfter(e);
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }

@@ -81,7 +81,7 @@ public final class Coordination implements AutoCloseable {
 
   private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
     Coordination opened = new Coordination(access, sessionTimeout);
-    Timers.SHARED.addUser(opened, access::report);
+    Timers.SHARED.addUser(opened);
     opened.idleGrants.start();
     return opened;
   }

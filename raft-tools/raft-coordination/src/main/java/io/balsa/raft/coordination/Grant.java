@@ -43,9 +43,6 @@ public final class Grant implements AutoCloseable {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(Grant.class);
 
-  /** Not a constant of the compiler, whose first use would need memory. */
-  private static final String ACTION_FAILED = String.valueOf("an action of Grant.onLost failed");
-
   private enum State {
     HELD,
     LOST,
@@ -56,9 +53,6 @@ public final class Grant implements AutoCloseable {
   private final String lock;
   private final long claim;
   private final long token;
-
-  /** Calls {@link #lose}. Created in advance, because memory may be exhausted at the loss. */
-  final Runnable loss = this::lose;
 
   /** The service may hold the monitor of the grant itself while it works. */
   private final Object monitor = new Object();
@@ -171,7 +165,7 @@ public final class Grant implements AutoCloseable {
     run(action);
   }
 
-  private void lose() {
+  void lose() {
     if (end(State.LOST)) {
       runLossActions();
     }
@@ -189,7 +183,7 @@ public final class Grant implements AutoCloseable {
     try {
       action.run();
     } catch (Throwable e) {
-      LOG.error(ACTION_FAILED, e);
+      LOG.error("an action of Grant.onLost failed", e);
     }
   }
 

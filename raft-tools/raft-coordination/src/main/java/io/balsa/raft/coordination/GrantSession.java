@@ -72,8 +72,8 @@ final class GrantSession {
       hasEnded = true;
       lost = List.copyOf(grants);
     }
-    for (Grant grant : lost) { // first, because it needs no new class
-      session.onEnd(grant.loss); // a blocked action delays no other
+    for (Grant grant : lost) {
+      session.onEnd(grant::lose); // a blocked action delays no other
     }
     session.close(); // the cluster may still have it
     synchronized (this) {

@@ -154,7 +154,6 @@ public final class MapWatch implements AutoCloseable {
     if (!isRepeating) {
       LOG.error(problem, error);
     }
-    // A listener that leaks memory must not use up the reserves with which a failed node stops.
     Duration pause = isRepeating ? ClusterAccess.REPORT_PERIOD : RequestSender.RETRY_DELAY;
     isRepeating = true;
     sender.access().report(problem);

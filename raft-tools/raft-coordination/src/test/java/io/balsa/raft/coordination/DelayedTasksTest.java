@@ -86,44 +86,6 @@ class DelayedTasksTest {
     }
   }
 
-  /** Otherwise, a lock would stay taken if the first attempt to release it has failed. */
-  @Test
-  void tasksRunWhileNoThreadCanStart() throws InterruptedException {
-    List<Thread> threads = new CopyOnWriteArrayList<>();
-    AtomicBoolean hasThreads = new AtomicBoolean(true);
-    Timers timers =
-        new Timers(
-            task -> {
-              if (!hasThreads.get()) {
-                throw new OutOfMemoryError("unable to create native thread");
-              }
-              Thread thread = new Thread(task);
-              threads.add(thread);
-              return thread;
-            });
-    timers.addUser(this, problem -> {});
-    hasThreads.set(false);
-    CountDownLatch done = new CountDownLatch(20);
-    for (int i = 0; i < 20; i++) { // some find the only thread busy
-      timers.schedule(SHORT, done::countDown);
-    }
-    assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
-    CompletableFuture<String> reported = new CompletableFuture<>();
-    timers.addUser(reported, reported::complete); // has no task itself
-    timers.schedule(SHORT, reported::join); // blocks the only thread
-    timers.schedule(SHORT, reported::join);
-    assertThat(reported)
-        .succeedsWithin(Duration.ofMinutes(2))
-        .asString()
-        .contains("wait for a thread");
-    timers.removeUser(this);
-    timers.removeUser(reported);
-    for (Thread thread : threads) {
-      thread.join(Duration.ofMinutes(2).toMillis());
-    }
-    assertThat(threads).noneMatch(Thread::isAlive);
-  }
-
   @Test
   void taskWithoutAThreadDelaysNoTimeLimit() throws InterruptedException {
     AtomicBoolean hasThreads = new AtomicBoolean(true);
@@ -135,7 +97,7 @@ class DelayedTasksTest {
               }
               return new Thread(task);
             });
-    timers.addUser(this, problem -> {});
+    timers.addUser(this);
     hasThreads.set(false);
     CountDownLatch released = new CountDownLatch(1);
     timers.schedule(SHORT, () -> await(released)); // blocks the only thread

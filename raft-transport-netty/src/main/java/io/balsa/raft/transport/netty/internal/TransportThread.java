@@ -1,8 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.HeapReserve;
-import io.balsa.raft.spi.MetaspaceReserve;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
@@ -61,8 +59,6 @@ class TransportThread {
   private final String missingClass =
       "a jar is missing or was replaced, or the process had no file descriptors left (see the log)";
 
-  private final String fullMetaspace = "java.lang.OutOfMemoryError: Metaspace";
-
   final EventLoopGroup group;
   private final EventLoop loop;
 
@@ -74,11 +70,6 @@ class TransportThread {
 
   /** The tasks that wait for the end of the event loop. Each is repeated until it returns true. */
   private final Queue<BooleanSupplier> lastTasks = new ConcurrentLinkedQueue<>();
-
-  // Created in advance, because the first use of a lambda needs metaspace.
-  private final Supplier<Runnable> nextLeft = tasks::pollLeft;
-  private final Supplier<Runnable> nextLate = lateTasks::poll;
-  private final Predicate<BooleanSupplier> runsToEnd = this::isDone;
 
   private final LongSupplier nanoTime;
   private final Thread thread;
@@ -99,20 +90,12 @@ class TransportThread {
   private final Map<Class<?>, Long> loggedAt = new ConcurrentHashMap<>();
 
   TransportThread(String name, LongSupplier nanoTime) {
-    MetaspaceReserve.take();
-    HeapReserve.take();
     this.nanoTime = nanoTime;
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
         DaemonThreads.ofEventLoop("balsa-transport-" + name, () -> runThread(eventLoop.join()));
-    try {
-      BackgroundLogger.retainThread(); // first, so that no other thread takes the last place
-      thread.start(); // before Netty, which would not close its files if no thread could start
-    } catch (Throwable e) {
-      BackgroundLogger.releaseThread();
-      throw e;
-    }
+    thread.start(); // before Netty, which would not close its files if no thread could start
     try {
       this.group = newGroup(eventLoop::complete);
     } catch (Throwable e) {
@@ -153,8 +136,6 @@ class TransportThread {
       eventLoop.run();
     } catch (Throwable e) {
       failure = FATAL.isInstance(e) ? missingClass : failure;
-      failure = MetaspaceReserve.releaseAfter(e) ? fullMetaspace : failure;
-      HeapReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
     isRunning = false;
@@ -164,19 +145,16 @@ class TransportThread {
     }
     isOver = true;
     runLastTasks(0);
-    BackgroundLogger.releaseThread();
   }
 
   /** Memory may be exhausted, so any step can fail. The next round repeats it. */
   private void runLastTasks(long pauseNanos) {
     try {
       LockSupport.parkNanos(pauseNanos);
-      run(tasks.size(), nextLeft);
-      lastTasks.removeIf(runsToEnd);
-      run(lateTasks.size(), nextLate);
+      run(tasks.size(), tasks::pollLeft);
+      lastTasks.removeIf(this::isDone);
+      run(lateTasks.size(), lateTasks::poll);
     } catch (Throwable e) {
-      HeapReserve.releaseAfter(e);
-      MetaspaceReserve.releaseAfter(e);
       LOG.error(problem, e);
     }
   }
@@ -195,8 +173,7 @@ class TransportThread {
     try {
       return task.getAsBoolean();
     } catch (Throwable e) {
-      HeapReserve.releaseAfter(e);
-      if (MetaspaceReserve.releaseAfter(e) || SHORTAGE.isInstance(e)) {
+      if (SHORTAGE.isInstance(e)) {
         return false;
       }
       logAndEndIfFatal(e);
@@ -230,7 +207,7 @@ class TransportThread {
     } else {
       isRepeated = isRepeated(error, now);
     }
-    boolean isFatal = MetaspaceReserve.releaseAfter(error) || FATAL.isInstance(error);
+    boolean isFatal = FATAL.isInstance(error);
     if (!isRepeated || isFatal && isRunning) {
       logError(error);
     }
@@ -242,15 +219,11 @@ class TransportThread {
   }
 
   private boolean isRepeated(Throwable error, long now) {
-    try {
-      Long before = loggedAt.get(error.getClass());
-      if (before != null && now - before < QUIET_NANOS) {
-        return true;
-      }
-      loggedAt.put(error.getClass(), now);
-    } catch (OutOfMemoryError e) {
-      HeapReserve.releaseAfter(e); // the caller still logs the error
+    Long before = loggedAt.get(error.getClass());
+    if (before != null && now - before < QUIET_NANOS) {
+      return true;
     }
+    loggedAt.put(error.getClass(), now);
     return false;
   }
 

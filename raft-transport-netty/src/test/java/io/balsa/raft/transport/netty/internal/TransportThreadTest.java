@@ -27,22 +27,6 @@ class TransportThreadTest {
     thread.close(LIMIT);
   }
 
-  /** A thread for the log may not start any more when there is a problem to report. */
-  @Test
-  void keepsAThreadForTheLog() {
-    thread.call(() -> {}, LIMIT);
-    assertThat(Thread.getAllStackTraces().keySet()).anyMatch(t -> t.getName().equals("balsa-log"));
-  }
-
-  @Test
-  void fatalErrorIsLoggedOnceAlsoAfterAnotherLackOfMemory() {
-    thread.logAndEndIfFatal(new OutOfMemoryError("Java heap space"));
-    for (int i = 0; i < 3; i++) {
-      thread.logAndEndIfFatal(new OutOfMemoryError("Metaspace"));
-    }
-    assertThat(logged).containsExactly("Java heap space", "Metaspace");
-  }
-
   /** A periodic task can fail a hundred times in each second. */
   @Test
   void logsARepeatedErrorOnceAMinute() {
