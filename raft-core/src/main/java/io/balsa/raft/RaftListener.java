@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *       exception, the node logs it and continues. After an exception in {@link #leadershipGained},
  *       the status names a problem until the leadership ends.
  *   <li>After an {@link OutOfMemoryError}, for example because no thread can be started, the node
- *       repeats the call.
+ *       fails.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.
  * </ul>
  */

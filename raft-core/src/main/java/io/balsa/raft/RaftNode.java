@@ -153,12 +153,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         > Math.min(runtime.limits.commandBytes(), runtime.limits.proposedBytes() / 2)) {
       return proposeOnce(command);
     }
-    try {
-      long deadline = deadline();
-      return runtime.propose(command.clone(), deadline);
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    long deadline = deadline();
+    return runtime.propose(command.clone(), deadline);
   }
 
   /**
@@ -174,11 +170,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the command is too large
    */
   public CompletableFuture<byte[]> proposeOnce(byte[] command) {
-    try {
-      return runtime.sessions.propose(command, deadline());
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.sessions.propose(command, deadline());
   }
 
   /**
@@ -194,11 +186,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {
-    try {
-      return forService(runtime.sessions.open(sessionTimeout, deadline()));
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return forService(runtime.sessions.open(sessionTimeout, deadline()));
   }
 
   /**
@@ -220,12 +208,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> read(
       Function<? super M, ? extends T> query) {
-    try {
-      return runtime.submit(
-          new ReadRequest.Linearizable<>(bind(query), runtime.serviceRequests, deadline()));
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.submit(
+        new ReadRequest.Linearizable<>(bind(query), runtime.serviceRequests, deadline()));
   }
 
   /**
@@ -249,12 +233,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> leaseRead(
       Function<? super M, ? extends T> query) {
-    try {
-      return runtime.submit(
-          new ReadRequest.ByLease<>(bind(query), runtime.serviceRequests, deadline()));
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.submit(
+        new ReadRequest.ByLease<>(bind(query), runtime.serviceRequests, deadline()));
   }
 
   /**
@@ -269,17 +249,13 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   public <T extends @Nullable Object> CompletableFuture<StaleRead<T>> staleRead(
       Staleness bound, Function<? super M, ? extends T> query) {
     Objects.requireNonNull(bound, "bound");
-    try {
-      return runtime.submit(
-          new ReadRequest.Stale<>(
-              bound,
-              bind(query),
-              runtime.loop.stalenessTracker,
-              runtime.serviceRequests,
-              deadline()));
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.submit(
+        new ReadRequest.Stale<>(
+            bound,
+            bind(query),
+            runtime.loop.stalenessTracker,
+            runtime.serviceRequests,
+            deadline()));
   }
 
   /**
@@ -316,11 +292,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    */
   public <T extends @Nullable Object> CompletableFuture<T> readAfter(
       ReadToken token, Function<? super M, ? extends T> query) {
-    try {
-      return runtime.readAfter(token, bind(query), runtime.serviceRequests, deadline());
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.readAfter(token, bind(query), runtime.serviceRequests, deadline());
   }
 
   /**
@@ -344,12 +316,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   public <T> CompletableFuture<T> readWhen(
       String topic, Function<? super M, ? extends @Nullable T> query) {
     Objects.requireNonNull(topic, "topic");
-    try {
-      return runtime.submit(
-          new ReadRequest.When<>(topic, bind(query), runtime.serviceRequests, deadline()));
-    } catch (Error e) {
-      throw runtime.onErrorOfCaller(e);
-    }
+    return runtime.submit(
+        new ReadRequest.When<>(topic, bind(query), runtime.serviceRequests, deadline()));
   }
 
   private <T> CompletableFuture<T> forService(CompletableFuture<T> own) {

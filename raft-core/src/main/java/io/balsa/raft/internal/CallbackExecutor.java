@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -38,8 +37,6 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
   private static final int MAX_REPLACEMENTS = 64;
 
   private static final int MAX_UNBEGUN = 1 << 16;
-  private static final long PAUSE_NANOS = 10_000_000;
-  private static final Runnable NOTHING = () -> {};
 
   private static final String BACKLOG =
       "callbacks take more time than one thread has, so futures of this node complete more than two"
@@ -57,7 +54,7 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
   /** Tasks that must not wait for other callbacks, such as the end of a leadership. */
   private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
 
-  private Runnable check = NOTHING;
+  private Runnable check;
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
   private volatile Worker current;
   private volatile boolean stopped;
@@ -89,14 +86,14 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
   private final Delay serviceDelay = new Delay();
 
   private int workersStarted;
-  private boolean lacksThreads;
 
   /**
    * Creates the executor.
    *
    * @param settings the settings of the node
    * @param events logs and keeps the events of the node
-   * @param asOwn runs a task on a thread that the node waits for when it is closed
+   * @param asOwn runs a task on a thread that the node waits for when it is closed, and fails the
+   *     node if the task throws
    */
   CallbackExecutor(NodeSettings settings, EventRecorder events, Consumer<Runnable> asOwn) {
     this.settings = settings;
@@ -122,7 +119,6 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
     worker.runner.start(worker::poll);
     workers.add(worker);
     workersStarted++;
-    lacksThreads = false;
     return worker;
   }
 
@@ -164,7 +160,7 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
     ThreadState before = ThreadState.ofCurrentThread();
     Runnable completion;
     while ((completion = nextTask()) != null) {
-      complete(completion);
+      asOwn.accept(completion);
       before.restore();
     }
   }
@@ -254,17 +250,10 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
   private void replaceCurrent(int count) {
     List<Worker> next = new ArrayList<>();
     workers.stream().filter(Worker::isIdle).limit(count).forEach(next::add);
-    try {
-      while (next.size() < count) {
-        next.add(newWorker());
-      }
-    } catch (OutOfMemoryError e) {
-      if (!lacksThreads) {
-        events.warn(Kind.NODE, "could not start a thread for callbacks; trying again: " + e);
-      }
-      lacksThreads = true; // each tick tries again
+    while (next.size() < count) {
+      next.add(newWorker());
     }
-    current = next.isEmpty() ? current : next.get(0);
+    current = next.get(0);
     next.forEach(worker -> worker.runner.wake());
   }
 
@@ -300,41 +289,17 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
       }
       chosen.execute(
           () -> {
-            ThreadState before = begin(number);
-            complete(completion);
+            unbegun.remove(number);
+            ThreadState before = ThreadState.ofCurrentThread();
+            asOwn.accept(completion);
             before.restore();
           });
     } catch (RuntimeException | Error e) {
-      try {
-        unbegun.remove(number);
-        // Under load, this concerns each callback.
-        events.debug(
-            Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
-      } finally {
-        completion.run();
-      }
-    }
-  }
-
-  /** Waits while memory is exhausted, because the executor of the service would drop the task. */
-  private ThreadState begin(long number) {
-    while (true) {
-      try {
-        asOwn.accept(NOTHING);
-        ThreadState before = ThreadState.ofCurrentThread();
-        unbegun.remove(number); // last, so that the status names a long wait
-        return before;
-      } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
-  }
-
-  private void complete(Runnable completion) {
-    try {
-      asOwn.accept(completion);
-    } catch (Throwable e) {
-      events.error(Kind.NODE, "an error has ended a callback of a future or listener", e);
+      unbegun.remove(number);
+      // Under load, this concerns each callback.
+      events.debug(
+          Kind.STATE_MACHINE, "this node runs a callback, because its executor threw " + e);
+      completion.run();
     }
   }
 
@@ -358,17 +323,16 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
         if (current == this) {
           check.run();
         }
-        asOwn.accept(NOTHING); // a thread needs memory for its first call, which must lose no task
         while (hasTasks()) {
           if (isCheckDue && current == this) {
             isCheckDue = false;
             check.run();
           }
-          calls.begin("callback", 0); // may have no memory, and then the task is still there
+          calls.begin("callback", 0);
           try {
             Runnable completion = nextTask();
             if (completion != null) {
-              complete(completion);
+              asOwn.accept(completion);
             }
           } finally {
             calls.end();

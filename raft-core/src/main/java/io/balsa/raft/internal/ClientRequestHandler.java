@@ -94,24 +94,13 @@ final class ClientRequestHandler {
             (response, failure) -> {
               try {
                 limits.release(client, request);
-                respond(request, failure == null ? response : explain(request, failure), reply);
-              } catch (LinkageError e) {
+                reply.accept(failure == null ? response : explain(request, failure));
+              } catch (Error e) {
                 failNode.accept(e);
-              } catch (Throwable e) { // the future would hide it
+              } catch (RuntimeException e) { // the future would hide it
                 refusals.accept("this node could not respond to a client: " + e.getClass());
               }
             });
-  }
-
-  /** The transport copies the response, which can be large. */
-  private void respond(
-      ClientRequest request, ClientResponse response, Consumer<ClientResponse> reply) {
-    try {
-      reply.accept(response);
-    } catch (OutOfMemoryError e) {
-      refusals.accept("this node has no memory for the response to a client: " + e);
-      reply.accept(explain(request, e));
-    }
   }
 
   /** Returns the response if the request needs no execution, otherwise null. */
@@ -146,8 +135,8 @@ final class ClientRequestHandler {
       return request instanceof ClientRequest.SessionRequest r
           ? sessions.execute(client, r)
           : others.apply(client, request);
-    } catch (LinkageError e) {
-      failNode.accept(e); // Java does not try to load the class again
+    } catch (Error e) {
+      failNode.accept(e);
       return CompletableFuture.failedFuture(new OutcomeUnknownException(e.toString()));
     }
   }
@@ -187,8 +176,7 @@ final class ClientRequestHandler {
     if (cause instanceof RaftException why) {
       return new ClientResponse.Failed(Failure.of(why), reason);
     }
-    boolean mayBeExecuted =
-        cause instanceof OutOfMemoryError && !(request instanceof ClientRequest.Read);
+    boolean mayBeExecuted = cause instanceof Error && !(request instanceof ClientRequest.Read);
     return mayBeExecuted
         ? new ClientResponse.Failed(Failure.UNKNOWN, reason)
         : refused(cause instanceof IllegalArgumentException ? reason : Throwables.brief(cause));

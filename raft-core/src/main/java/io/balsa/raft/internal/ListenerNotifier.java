@@ -35,10 +35,6 @@ public final class ListenerNotifier {
       Configuration configuration,
       NodeStatus.Health health) {}
 
-  private static final String FAILED =
-      "a listener has failed, for example without memory or threads, so it has missed a change, or"
-          + " a LeaderTask does not run; the node calls the listener again until it succeeds";
-
   private static final String NOT_STARTED =
       "a listener threw an exception in leadershipGained, so its work may not run on this leader."
           + " See the log, and transfer the leadership, or use a LeaderTask";
@@ -165,9 +161,6 @@ public final class ListenerNotifier {
     private Configuration configuration;
     private NodeStatus.Health health;
 
-    /** Whether the latest call has failed, and is repeated. */
-    private volatile boolean hasFailed;
-
     /** Whether the listener threw an exception at the start of the present leadership. */
     private volatile boolean hasMissedLeadership;
 
@@ -181,9 +174,6 @@ public final class ListenerNotifier {
     }
 
     String problem() {
-      if (hasFailed) {
-        return FAILED;
-      }
       return task != null ? task.problem() : hasMissedLeadership ? NOT_STARTED : "";
     }
 
@@ -205,13 +195,6 @@ public final class ListenerNotifier {
           state = latest;
         }
         known = state;
-        hasFailed = false;
-      } catch (Throwable e) { // the listener may have had no thread
-        if (!hasFailed) {
-          warn(e);
-        }
-        hasFailed = true;
-        return; // repeat() calls it again
       } finally {
         isScheduled.set(false);
       }
@@ -243,7 +226,10 @@ public final class ListenerNotifier {
       return true;
     }
 
-    /** Returns whether the call has succeeded. Throws if the call must be repeated. */
+    /**
+     * Returns whether the call has succeeded. If it throws, the node fails, and the call is
+     * repeated.
+     */
     private boolean call(Runnable method) {
       try {
         method.run();

@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * The event loop of a node, and the only caller of the algorithm. It has no thread of its own and
@@ -62,7 +61,7 @@ public final class NodeLoop {
       new NodeStatus.Health(
           NodeStatus.State.BLOCKED,
           "the event loop of the node does not run: its thread is blocked, or the process has no"
-              + " memory, processor time or free carrier of virtual threads left. Restart the"
+              + " memory or processor time left. Restart the"
               + " process if this continues");
 
   private static final NodeStatus.Health UNKNOWN_ROLES =
@@ -120,7 +119,6 @@ public final class NodeLoop {
   private long leaderKnownAt;
   private CompletableFuture<Void> drained;
   private RequestFuture.OfOperation handover;
-  private long closesAt = Long.MAX_VALUE;
   private long leaveLeadershipAt;
 
   /** The events that were taken from the mailbox. An error can interrupt them. */
@@ -228,17 +226,8 @@ public final class NodeLoop {
   }
 
   private static String describe(Throwable unexpected) {
-    boolean isShortage =
-        unexpected instanceof OutOfMemoryError
-            || unexpected.getCause() instanceof OutOfMemoryError // at the first use of a lambda
-            || unexpected instanceof LinkageError
-            || unexpected instanceof RejectedExecutionException; // an error has ended the transport
-    String cause =
-        unexpected instanceof LinkageError
-            ? "a jar is missing or was replaced, or the process had no file descriptors left: "
-            : "the process had no memory, threads or file descriptors left: ";
-    return isShortage
-        ? cause + unexpected + ". Restart the process"
+    return unexpected instanceof Error
+        ? "an error has ended the node: " + unexpected + ". Restart the process"
         : "internal error, please report: " + unexpected;
   }
 
@@ -413,7 +402,6 @@ public final class NodeLoop {
       health.onSuspended(m.health());
     } else if (event instanceof LoopEvent.Drain m) {
       drained = m.drained();
-      closesAt = now + 2L * options.electionTicks(); // the caller waits for one election timeout
       rest.forbid();
       if (log.leads()) {
         handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
@@ -492,9 +480,6 @@ public final class NodeLoop {
             .callbacks()
             .tick(ticks, Math.min(blockedTicks, RequestMonitor.LONG_WAIT_NANOS / tickNanos + 1));
     reminder.check(nanoTime, status.health());
-    if (now >= closesAt) {
-      close(); // an error has interrupted the caller, and the node refuses all requests
-    }
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       context.sessions().tick();

@@ -13,7 +13,6 @@ import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
-import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -36,7 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAccumulator;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -248,52 +246,33 @@ public final class NodeRuntime {
     }
   }
 
-  /**
-   * Returns a task for a thread of this node. An error that no part of the node expects ends one
-   * round of the thread, and the node fails at the next tick. An earlier poll of the event loop
-   * would probably fail, too.
-   */
+  /** Returns a task for a thread that must not wait for requests. */
   private Runnable ownTask(Runnable poll) {
     Runnable task = () -> ServiceFuture.runOnNodeThread(poll);
-    return () -> {
-      try {
-        runAsOwn(task);
-      } catch (Throwable e) {
-        loop.failWith(e);
-      }
-    };
-  }
-
-  /** Marks the thread as one for which {@link #close} waits. */
-  private void runAsOwn(Runnable task) {
-    NodeRuntime before = SERVED.get();
-    SERVED.set(this);
-    try {
-      task.run();
-    } finally {
-      SERVED.set(before);
-    }
+    return () -> runAsOwn(task);
   }
 
   /**
-   * Fails the node if a thread of the service could not load a class of its request, because all
-   * further requests would fail, too. Counts a lack of memory. Returns the error.
+   * Runs a task of this node, on a thread for which {@link #close} waits. Whatever the task throws
+   * fails the node.
    */
-  public Error onErrorOfCaller(Error error) {
-    boolean isFatal = error instanceof LinkageError;
-    if (isFatal && loop.status().role() != Role.STOPPED) { // otherwise, each request would log it
-      loop.failWith(error);
-    } else if (error instanceof OutOfMemoryError) {
-      measurements.requests.failed("the process has no memory for a request");
+  private void runAsOwn(Runnable task) {
+    try {
+      NodeRuntime before = SERVED.get();
+      SERVED.set(this);
+      try {
+        task.run();
+      } finally {
+        SERVED.set(before);
+      }
+    } catch (Throwable e) {
+      loop.failWith(e);
     }
-    return error;
   }
 
   /** Counts the failures that a shortage of this node causes. */
   private void onSessionRequestFailed(Throwable failure) {
-    if (failure instanceof Error error) {
-      onErrorOfCaller(error);
-    } else if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
+    if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
       measurements.refused(refusal.getMessage());
     } else if (failure instanceof ResponseLostException) {
       measurements.requests.failed(Throwables.message(failure));
@@ -386,23 +365,10 @@ public final class NodeRuntime {
     if (!budget.take(ReadRequest.BYTES)) {
       return CompletableFuture.failedFuture(overloaded(measurements::refusedRead));
     }
-    if (!accepts(() -> mailbox.put(request), ReadRequest.BYTES)) {
+    if (isClosing || !mailbox.put(request)) {
       request.failed(closedException());
     }
     return request.future;
-  }
-
-  /**
-   * Puts a request into the mailbox, after its bytes were taken from the budget. Without memory,
-   * the caller gets the error, and the budget its bytes.
-   */
-  private boolean accepts(BooleanSupplier put, long bytes) {
-    try {
-      return !isClosing && put.getAsBoolean();
-    } catch (OutOfMemoryError e) {
-      budget.release(bytes);
-      throw e;
-    }
   }
 
   private NotExecutedException overloaded(Consumer<String> report) {
@@ -427,7 +393,7 @@ public final class NodeRuntime {
     Proposal proposal = new Proposal(type, data, requests, deadline);
     if (!Proposal.fits(type, data, budget)) {
       proposal.future.completeExceptionally(overloaded(measurements::refused));
-    } else if (!accepts(() -> mailbox.putGathered(proposal), Proposal.bytes(data))) {
+    } else if (isClosing || !mailbox.putGathered(proposal)) {
       proposal.failed(closedException());
     }
     return proposal.future;
@@ -569,12 +535,7 @@ public final class NodeRuntime {
   /** The event loop must learn the reason, or the status would stay OK. False if it has ended. */
   private boolean refuseRequests(LoopEvent reason) {
     isClosing = true;
-    try {
-      return mailbox.put(reason);
-    } catch (Error e) {
-      loop.failWith(e);
-      throw e;
-    }
+    return mailbox.put(reason);
   }
 
   /** A step of {@link #close}. */

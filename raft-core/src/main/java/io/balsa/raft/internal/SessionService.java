@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.internal.session.SessionEntry;
@@ -80,21 +79,15 @@ public final class SessionService implements ProcessSessions.Access {
     return execute(client, request, clock.deadline());
   }
 
-  /** Throws nothing, because a command that no caller retries would fill its session for ever. */
   private CompletableFuture<ClientResponse> execute(
       String client, ClientRequest.SessionRequest request, long deadline) {
     CompletableFuture<ClientResponse> future = new CompletableFuture<>();
-    RequestFuture.OfCommand proposed;
-    try {
-      ClientRequest.SessionRequest owned =
-          request instanceof ClientRequest.OpenSession open
-              ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
-              : request;
-      proposed = proposer.propose(SessionEntry.of(owned, maxCommandBytes), deadline);
-    } catch (OutOfMemoryError e) {
-      fail(future, NotExecutedException.overload("this node had no memory for the request: " + e));
-      return future;
-    }
+    ClientRequest.SessionRequest owned =
+        request instanceof ClientRequest.OpenSession open
+            ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
+            : request;
+    RequestFuture.OfCommand proposed =
+        proposer.propose(SessionEntry.of(owned, maxCommandBytes), deadline);
     proposed.whenComplete(
         (response, failure) -> {
           if (failure != null) {

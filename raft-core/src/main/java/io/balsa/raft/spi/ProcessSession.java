@@ -239,8 +239,7 @@ final class ProcessSession implements Session {
   @Override
   public void onEnd(Runnable action) {
     Objects.requireNonNull(action, "action");
-    ServiceFuture<Void> notice =
-        new ServiceFuture<>(process.callbacks); // outlasts a lack of memory
+    ServiceFuture<Void> notice = new ServiceFuture<>(process.callbacks);
     notice.prioritize();
     notice.thenRun(() -> run(action));
     notices.add(notice);
@@ -249,7 +248,6 @@ final class ProcessSession implements Session {
     }
   }
 
-  /** A thread of the service can overflow its stack here. Then the next tick continues. */
   private void announceEnd() {
     mayHaveEnded = true;
     ServiceFuture<Void> notice;
@@ -288,25 +286,15 @@ final class ProcessSession implements Session {
     } catch (NotExecutedException refusal) {
       process.access.onFailed(refusal);
       return CompletableFuture.failedFuture(refusal);
-    } catch (Error e) {
-      process.access.onFailed(e);
-      throw e;
     }
-    Command command;
-    boolean isAdded = false;
-    try {
-      command =
-          new Command(copy, process.clock.now(), deadline, new ServiceFuture<>(process.callbacks));
-      synchronized (monitor) {
-        if (closedBy != null) {
-          return CompletableFuture.failedFuture(closedBy);
-        }
-        isAdded = unsent.add(command);
-      }
-    } finally {
-      if (!isAdded) {
+    Command command =
+        new Command(copy, process.clock.now(), deadline, new ServiceFuture<>(process.callbacks));
+    synchronized (monitor) {
+      if (closedBy != null) {
         process.limits.release(copy);
+        return CompletableFuture.failedFuture(closedBy);
       }
+      unsent.add(command);
     }
     sendUnsent();
     return command.result;
@@ -333,14 +321,9 @@ final class ProcessSession implements Session {
       isFirst = isIdle && !isFinished;
       isFinished = isIdle;
     }
-    try {
-      announceEnd(); // before the cluster frees the locks of the session
-      if (isFirst && !hasEnded) {
-        closeInCluster();
-      }
-    } catch (Error e) {
-      isFinished = false;
-      throw e;
+    announceEnd(); // before the cluster frees the locks of the session
+    if (isFirst && !hasEnded) {
+      closeInCluster();
     }
     if (isIdle) {
       process.remove(this); // last, so that a tick continues after an error
@@ -393,17 +376,9 @@ final class ProcessSession implements Session {
 
   private void send(Command command) {
     long sentAt = process.clock.now();
-    ClientRequest.Propose request;
-    try {
-      request = next(command);
-    } catch (Throwable e) { // for example, there is no memory for the copy of a part
-      settle(command, null, NotExecutedException.overload("could not create the request: " + e));
-      process.access.onFailed(e);
-      return;
-    }
     process
         .access
-        .execute(request, command.deadline)
+        .execute(next(command), command.deadline)
         .whenComplete(
             (response, failure) -> {
               if (failure == null) {
@@ -469,7 +444,7 @@ final class ProcessSession implements Session {
     closeIfIdle();
   }
 
-  /** Passes the outcome to the caller. Waits while memory is exhausted. */
+  /** Passes the outcome to the caller. */
   private void complete(Command command, byte[] value, Throwable why) {
     process.limits.release(command.bytes);
     if (why == null) {
@@ -546,16 +521,14 @@ final class ProcessSession implements Session {
     }
   }
 
-  /** Fails some unsent commands, and returns whether there were any. Then needs no memory. */
+  /** Fails some unsent commands, and returns whether there were any. */
   private boolean failUnsent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
     synchronized (monitor) {
       over = new ArrayList<>(unsent.size());
       unsent.removeIf(command -> isOver.test(command) && over.add(command));
     }
-    for (int i = 0; i < over.size(); i++) {
-      complete(over.get(i), null, why);
-    }
+    over.forEach(command -> complete(command, null, why));
     closeIfIdle();
     return !over.isEmpty();
   }

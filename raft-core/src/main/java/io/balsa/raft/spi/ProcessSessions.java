@@ -35,7 +35,7 @@ public final class ProcessSessions {
      * Receives a failure of a request before {@link #execute}, for the status or the log. Must not
      * block.
      *
-     * @param failure a refusal, or an error such as a lack of memory
+     * @param failure a refusal
      */
     default void onFailed(Throwable failure) {}
   }

@@ -76,13 +76,8 @@ public class RequestLimits {
     boolean usesMuch = usedByGroup.getAndAdd(payload.length + OVERHEAD) > limit / 256;
     long reserved =
         usesMuch && groups.get() > 1 ? limit / 4 : payload.length > partBytes ? limit / 16 : 0;
-    try {
-      if (used.addAndGet(payload.length + OVERHEAD) <= limit - reserved) {
-        return payload.clone();
-      }
-    } catch (OutOfMemoryError e) {
-      release(payload);
-      throw e;
+    if (used.addAndGet(payload.length + OVERHEAD) <= limit - reserved) {
+      return payload.clone();
     }
     release(payload);
     throw NotExecutedException.overload(

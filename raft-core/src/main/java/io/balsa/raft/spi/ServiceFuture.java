@@ -40,8 +40,6 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
     void executeFirst(Runnable task);
   }
 
-  private static final long PAUSE_NANOS = 1_000_000;
-
   private static final ThreadLocal<Boolean> IS_NODE_THREAD = ThreadLocal.withInitial(() -> false);
 
   @SuppressWarnings("rawtypes")
@@ -151,32 +149,10 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
    */
   protected void onOutcome(boolean isSuccess) {}
 
-  /** Waits while memory is exhausted, because nothing else would complete the future. */
   private void finish(T value, Throwable failure) {
     hasResult = failure == null;
-    onOutcome(failure == null);
-    while (true) {
-      try {
-        finish(() -> finishNow(value, failure)); // one lambda, whose class exists before a failure
-        return;
-      } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
-  }
-
-  private void finishNow(T value, Throwable failure) {
-    if (failure == null) {
-      complete(value);
-      return;
-    }
-    while (!isDone()) {
-      try {
-        completeExceptionally(failure);
-      } catch (OutOfMemoryError e) {
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
+    onOutcome(hasResult);
+    finish(failure == null ? () -> complete(value) : () -> completeExceptionally(failure));
   }
 
   private void finish(Runnable completion) {

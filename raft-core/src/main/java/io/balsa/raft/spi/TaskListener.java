@@ -4,7 +4,7 @@ import io.balsa.raft.RaftListener;
 
 /**
  * A listener with a task for a leadership or lock. The node reports a task that fails or does not
- * end. It repeats each call of this listener that throws.
+ * end. The node fails if a call of this listener throws.
  */
 public interface TaskListener extends RaftListener {
 

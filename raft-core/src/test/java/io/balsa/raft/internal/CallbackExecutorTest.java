@@ -8,9 +8,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -54,31 +52,6 @@ class CallbackExecutorTest {
     callbacks.stop();
   }
 
-  @Test
-  void taskOnTheExecutorOfTheServiceOutlastsALackOfMemory() {
-    CompletableFuture<Runnable> offered = new CompletableFuture<>();
-    Thread ofService = Thread.currentThread();
-    AtomicInteger errors = new AtomicInteger(2);
-    CallbackExecutor executor =
-        new CallbackExecutor(
-            TestSettings.withExecutor(TestSettings.of(this::newRunner), offered::complete),
-            events,
-            task -> {
-              if (Thread.currentThread() == ofService && errors.getAndDecrement() > 0) {
-                throw new OutOfMemoryError("on purpose");
-              }
-              task.run();
-            });
-    AtomicInteger completions = new AtomicInteger();
-    executor.start(() -> {});
-    executor.execute(completions::incrementAndGet);
-
-    offered.join().run();
-
-    assertThat(completions).hasValue(1);
-    executor.stop();
-  }
-
   /** The service may need the threads for something else. */
   @Test
   void threadsEndAfterManyBlockedCallbacks() throws InterruptedException {
@@ -111,50 +84,6 @@ class CallbackExecutorTest {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith("callbacks-"))
         .count();
-  }
-
-  /** The blocked callbacks may wait for the next one. */
-  @Test
-  void idleThreadRunsCallbacksWhenNoOtherCanBeStarted() throws InterruptedException {
-    CountDownLatch released = new CountDownLatch(1);
-    CountDownLatch executed = new CountDownLatch(1);
-    callbacks.start(() -> {});
-    callbacks.execute(() -> await(released));
-    callbacks.execute(() -> await(released));
-    callbacks.execute(executed::countDown);
-    while (executed.getCount() > 0) {
-      callbacks.tick(1, Long.MAX_VALUE); // up to four threads
-    }
-    callbacks.execute(() -> await(released));
-    while (callbacks.busyThreads() < 3) {
-      Thread.yield();
-    }
-    hasThreads = false;
-    callbacks.execute(released::countDown);
-    for (int i = 0; i < 10; i++) {
-      callbacks.tick(1, Long.MAX_VALUE);
-    }
-    assertThat(released.await(2, TimeUnit.MINUTES)).isTrue();
-    callbacks.stop();
-  }
-
-  @Test
-  void shortageOfThreadsIsLoggedOnce() {
-    CountDownLatch released = new CountDownLatch(1);
-    callbacks.start(() -> {});
-    callbacks.execute(() -> await(released));
-    callbacks.execute(() -> {});
-    while (callbacks.busyThreads() < 1) {
-      Thread.yield();
-    }
-    hasThreads = false;
-    for (int i = 0; i < 10; i++) {
-      callbacks.tick(1, Long.MAX_VALUE);
-    }
-    assertThat(events.latest().toString()).containsOnlyOnce("could not start a thread");
-    hasThreads = true;
-    released.countDown();
-    callbacks.stop();
   }
 
   /** In the normal case, callbacks run in the order of the results. */

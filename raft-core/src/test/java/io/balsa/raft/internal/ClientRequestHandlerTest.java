@@ -109,7 +109,7 @@ class ClientRequestHandlerTest {
   }
 
   @Test
-  void responseWithoutMemoryBecomesAReportedFailure() {
+  void responseWithoutMemoryFailsTheNode() {
     handler.handle(
         client,
         new ClientRequest.Read(new byte[1]),
@@ -120,8 +120,7 @@ class ClientRequestHandlerTest {
           responses.add(response);
         });
     reads.get(0).complete(new ClientResponse.Value(new byte[1], 1));
-    assertThat(responses).singleElement().asString().contains("OutOfMemoryError");
-    assertThat(refusals).singleElement().asString().contains("no memory");
+    assertThat(nodeFailures).singleElement().isInstanceOf(OutOfMemoryError.class);
   }
 
   @Test

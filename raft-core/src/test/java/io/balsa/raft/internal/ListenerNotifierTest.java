@@ -3,7 +3,6 @@ package io.balsa.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -11,7 +10,6 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.TaskListener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,11 +175,7 @@ class ListenerNotifierTest {
     newCalls();
     error = new OutOfMemoryError("unable to create native thread");
     update(5, null, NodeStatus.State.WAITING);
-    newCalls();
-    notifier.repeat();
-    events.info(NodeEvent.Kind.STATE_MACHINE, "another event");
-    newCalls();
-    assertThat(events.latest().toString()).containsOnlyOnce("threw an exception");
+    assertThatThrownBy(this::newCalls).as("fails the node").isSameAs(error);
     error = null;
     notifier.repeat();
     assertThat(newCalls()).containsExactly("gained 5");
@@ -229,32 +223,6 @@ class ListenerNotifierTest {
         });
     assertThat(direct.tick(1, 10)).contains("leadershipGained");
     direct.update(0, status(null, NodeStatus.State.OK));
-    assertThat(direct.tick(1, 10)).isEmpty();
-  }
-
-  /** For example, a class could not be loaded because there was no file descriptor. */
-  @Test
-  void taskThatCannotStartIsAProblemUntilItStarts() {
-    AtomicLong attempts = new AtomicLong();
-    ListenerNotifier direct = new ListenerNotifier(events, Runnable::run);
-    direct.update(1, status(N1, NodeStatus.State.OK));
-    direct.add(
-        new TaskListener() {
-          @Override
-          public void leadershipGained(long term) {
-            if (attempts.incrementAndGet() == 1) {
-              throw new NoClassDefFoundError("test");
-            }
-          }
-
-          @Override
-          public boolean isStopping() {
-            return false;
-          }
-        });
-    assertThat(direct.tick(1, 10)).contains("LeaderTask does not run");
-    direct.repeat();
-    assertThat(attempts).hasValue(2);
     assertThat(direct.tick(1, 10)).isEmpty();
   }
 }

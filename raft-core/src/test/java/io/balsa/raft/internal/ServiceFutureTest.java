@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,23 +93,6 @@ class ServiceFutureTest {
     assertThatThrownBy(awaited::join).isInstanceOf(OutOfMemoryError.class);
     awaited.succeed(1);
     assertThat(awaited.getNow(0)).isOne();
-  }
-
-  /** Otherwise, the caller would wait for ever, although the node works. */
-  @Test
-  void futureCompletesAfterShortageOfMemory() {
-    AtomicInteger attempts = new AtomicInteger();
-    ServiceFuture<Integer> delayed =
-        new ServiceFuture<>(
-            completion -> {
-              if (attempts.incrementAndGet() < 3) {
-                throw new OutOfMemoryError("test");
-              }
-              completion.run();
-            });
-    delayed.succeed(1);
-    assertThat(delayed).isCompletedWithValue(1);
-    assertThat(attempts).hasValue(3);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
@@ -98,24 +97,6 @@ class SessionServiceTest {
     last().failed(new OutcomeUnknownException("the leader was lost"));
     proposals.clear();
     return future;
-  }
-
-  /** Otherwise, a task would continue after the loss of its lock. */
-  @Test
-  void tickRunsTheActionsIfTheStackHasOverflowedAtTheEnd() {
-    AtomicInteger runs = new AtomicInteger();
-    session.onEnd(runs::incrementAndGet);
-    callbacks =
-        task -> {
-          throw new StackOverflowError("test");
-        };
-    catchThrowable(session::close);
-    assertThat(runs).hasValue(0);
-    callbacks = Runnable::run;
-    service.tick();
-    assertThat(runs).hasValue(1);
-    assertThat(service.isEmpty()).isTrue();
-    assertThat(proposals).as("the request that ends the session").hasSize(1);
   }
 
   @Test
@@ -221,18 +202,6 @@ class SessionServiceTest {
     assertThat(future.join()).containsExactly(5);
   }
 
-  /** In practice, there is no memory for the copy of the next part. */
-  @Test
-  void cl05_completesCommandWhoseNextPartCannotBeCreated() {
-    CompletableFuture<byte[]> future = session.propose(large(150));
-    last().executed(8, received(151)); // an invalid position
-    assertThat(failures).hasSize(1);
-    assertThat(future).isNotDone();
-    nanos = TestSettings.REQUEST_TIMEOUT.toNanos();
-    service.tick();
-    assertThat(future).isCompletedExceptionally();
-  }
-
   /** For example, the process had no memory for the result. */
   @Test
   void cl05_commandEndsAlthoughAnErrorHasLostItsResult() {
@@ -262,28 +231,6 @@ class SessionServiceTest {
     assertThat(first).isCompleted();
     assertThat(session.propose(new byte[600])).isNotDone();
     assertThat(failures).singleElement().asString().contains("overloaded");
-  }
-
-  @Test
-  void sessionHasRoomAfterCommandsWithoutMemory() {
-    hasMemory = false;
-    for (int i = 0; i < 2 * ClientRequest.Propose.MAX_PENDING; i++) {
-      assertThatThrownBy(session.propose(new byte[] {1})::join)
-          .hasCauseInstanceOf(NotExecutedException.class)
-          .hasMessageContaining("OutOfMemoryError");
-      assertThat(failures).hasSize(i + 1);
-    }
-  }
-
-  @Test
-  void cl05_errorDuringRetryEndsCommand() {
-    CompletableFuture<byte[]> future = retriedCommand();
-    hasMemory = false;
-    service.tick();
-    assertThat(future).isNotDone();
-    nanos = TestSettings.REQUEST_TIMEOUT.toNanos();
-    service.tick();
-    assertUnknown(future);
   }
 
   /** Otherwise, the session would expire during the retries. */

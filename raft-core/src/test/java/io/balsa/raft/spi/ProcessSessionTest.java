@@ -102,17 +102,6 @@ class ProcessSessionTest {
     assertThat(closedBy).isSameAs(Thread.currentThread());
   }
 
-  /** Otherwise, the task of a lost lock would never be interrupted. */
-  @Test
-  void reportsItsEndAfterALackOfMemory() {
-    Session session = sessions.open(Duration.ofMinutes(1), clock.deadline()).join();
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    session.onEnd(() -> ended.complete(null));
-    failingCallbacks = 2;
-    session.close();
-    assertThat(ended).isCompleted();
-  }
-
   /** Otherwise, all later requests of this process for locks would wait for this session. */
   @Test
   void callerGetsAResultAfterALostResponseToTheOpening() {

@@ -290,33 +290,6 @@ class ErrorsOfUsersTest {
     }
   }
 
-  /** For example, the jar was replaced before the first call. */
-  @Test
-  void nodeFailsIfACallerCannotLoadAClassOfItsRequest() throws Exception {
-    AtomicReference<Thread> broken = new AtomicReference<>();
-    AtomicReference<Error> error = new AtomicReference<>(new OutOfMemoryError("test"));
-    Environment environment =
-        new ForwardingEnvironment(FastEnvironment.INSTANCE) {
-          @Override
-          public long nanoTime() {
-            if (broken.compareAndSet(Thread.currentThread(), null)) {
-              throw error.getAndSet(new NoClassDefFoundError("test"));
-            }
-            return super.nanoTime();
-          }
-        };
-    try (RaftNode<?> node = alone(new Counter(), environment)) {
-      broken.set(Thread.currentThread());
-      assertThatThrownBy(() -> node.proposeOnce(new byte[1])).isInstanceOf(OutOfMemoryError.class);
-      assertThat(node.events()).anyMatch(e -> e.text().contains("no memory for a request"));
-      assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);
-
-      broken.set(Thread.currentThread());
-      assertThatThrownBy(() -> node.proposeOnce(new byte[1])).hasMessage("test");
-      awaitFailure(node, "a jar is missing or was replaced");
-    }
-  }
-
   /** For example, a class of the transport cannot be loaded. */
   @Test
   void nodeThatCannotEndItsRequestsHasFailedForAllCallers() throws Exception {
@@ -356,7 +329,7 @@ class ErrorsOfUsersTest {
         all.add(node.openSession(Duration.ofSeconds(60)));
       }
       goOn(node, breaking, all);
-      awaitFailure(node, "file descriptors left: java.lang.NoClassDefFoundError: test");
+      awaitFailure(node, "ended the node: java.lang.NoClassDefFoundError: test");
       isBroken.set(false);
       Await.until("it has ended", () -> node.status().role() == Role.STOPPED);
       assertThat(node.status().live().ok()).isFalse();

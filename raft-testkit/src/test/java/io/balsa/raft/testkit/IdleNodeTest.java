@@ -2,9 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.model.Configuration;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -35,38 +33,6 @@ class IdleNodeTest {
       tasks.set(0);
       runFor(10);
       assertThat(tasks).hasValue(0);
-    }
-  }
-
-  /** For example, a listener cannot start its thread. */
-  @Test
-  void callsAListenerWithoutMemoryPeriodically() throws IOException {
-    AtomicInteger calls = new AtomicInteger();
-    RaftListener listener =
-        new RaftListener() {
-          @Override
-          public void configurationChanged(Configuration configuration) {
-            if (calls.incrementAndGet() < 10_000) {
-              throw new OutOfMemoryError("unable to create native thread");
-            }
-          }
-        };
-    try (RaftNode<?> node =
-        RaftNode.builder("n1", new TestCluster.Counter())
-            .members("n1=memory:1")
-            .storage(TestStorage.inMemory())
-            .transport(new MemoryNetwork().transport())
-            .listener(listener)
-            .environment(environment)
-            .start()) {
-      environment.runUntil(() -> node.ready().isDone());
-      calls.set(0);
-      runFor(10);
-      assertThat(calls.get()).as("once in each step of the clock").isBetween(900, 1100);
-      assertThat(node.status().health().problem()).contains("without memory or threads");
-      calls.set(10_000);
-      runFor(1);
-      assertThat(node.status().health().problem()).isEmpty();
     }
   }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
@@ -282,7 +281,7 @@ class RestingGroupTest {
   }
 
   @Test
-  void namesAListenerThatHasNoThread() {
+  void failsIfAListenerHasNoThread() {
     turns.runUntil(node::isResting);
     node.addListener(
         new RaftListener() {
@@ -292,7 +291,7 @@ class RestingGroupTest {
           }
         });
     runFor(3);
-    assertThat(node.status().health().problem()).contains("LeaderTask does not run");
+    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.FAILED);
   }
 
   @Test
@@ -361,26 +360,6 @@ class RestingGroupTest {
     node.read(state -> 1);
     runFor(1);
     assertThat(node.status().health().problem()).isEmpty();
-  }
-
-  @Test
-  void warnsWhileAnotherGroupBlocksTheLastThread() throws IOException {
-    RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();
-    runFor(10);
-    assertThat(node.isResting()).isTrue();
-    hasThreads = false;
-    CompletableFuture<String> warning =
-        other.read(
-            state -> {
-              runFor(3);
-              return node.status().health().warning();
-            });
-    turns.runUntil(warning::isDone);
-    hasThreads = true;
-    assertThat(warning.join()).contains("all threads", "blocked");
-
-    runFor(3);
-    assertThat(node.status().health().warning()).isEmpty();
   }
 
   @Test
@@ -573,19 +552,5 @@ class RestingGroupTest {
         .hasSize(2);
     runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
-  }
-
-  /** Otherwise, the node would be ready, and refuse all requests. */
-  @Test
-  void closesItselfIfAnErrorInterruptsTheCloseOfItsHost() {
-    turns.runUntil(node::isResting);
-    onWait =
-        () -> {
-          throw new InternalError("no metaspace");
-        };
-    assertThatThrownBy(host::close).hasMessage("no metaspace");
-    onWait = () -> {};
-    runFor(3);
-    assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.CLOSED);
   }
 }

@@ -38,6 +38,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
   private final Runnable runUrgent = this::runUrgent;
 
+  private final Reactor reactor;
   private final Consumer<String> warn;
 
   /** The number of completed futures at the last check. */
@@ -58,6 +59,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
    * @param warn logs a problem, and does so rarely if the problem repeats
    */
   CallbackThreads(Reactor reactor, ThreadFactory factory, Consumer<String> warn) {
+    this.reactor = reactor;
     this.warn = warn;
     threads =
         new ThreadPoolExecutor(
@@ -68,7 +70,7 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
             waiting,
             factory,
             (task, ended) -> task.run());
-    threads.prestartCoreThread(); // a later start may fail
+    threads.prestartCoreThread(); // urgent tasks start none
     reactor.repeat(this::replaceBlocked, PERIOD);
   }
 
@@ -106,31 +108,19 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
   }
 
   private void addThreads() {
-    try {
-      threads.setMaximumPoolSize(MAX_THREADS);
-      threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
-      threads.prestartCoreThread(); // if an earlier start has failed
-    } catch (OutOfMemoryError e) {
-      warn.accept(
-          "callbacks block all threads, and no other thread can start, so futures complete late: "
-              + e);
-    }
+    threads.setMaximumPoolSize(MAX_THREADS);
+    threads.setCorePoolSize(Math.min(2 * Math.max(1, threads.getPoolSize()), MAX_THREADS));
   }
 
   /** Runs a task that completes a future. */
   @Override
   public void execute(Runnable completion) {
-    Runnable task = logged(completion);
-    try {
-      threads.execute(task);
-    } catch (OutOfMemoryError e) { // the pool could not start another thread
-      waiting.add(task);
-    }
+    threads.execute(guarded(completion));
   }
 
   @Override
   public void executeFirst(Runnable action) {
-    urgent.add(logged(action));
+    urgent.add(guarded(action));
     waiting.addFirst(runUrgent);
     if (threads.isShutdown() && waiting.remove(runUrgent)) {
       runUrgent();
@@ -145,12 +135,12 @@ final class CallbackThreads implements ServiceFuture.Callbacks {
     }
   }
 
-  private static Runnable logged(Runnable completion) {
+  private Runnable guarded(Runnable completion) {
     return () -> {
       try {
         completion.run();
       } catch (Throwable e) {
-        LOG.error("client: could not complete a future", e);
+        reactor.fail(e);
       }
     };
   }

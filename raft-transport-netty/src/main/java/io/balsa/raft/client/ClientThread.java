@@ -15,7 +15,7 @@ interface ClientThread {
   /** Runs a task once on this thread, after a delay. */
   void schedule(Runnable task, Duration delay);
 
-  /** Runs a task periodically on this thread, also after an error of an earlier run. */
+  /** Runs a task periodically on this thread. */
   void repeat(Runnable task, Duration period);
 
   /** Runs a task when this thread has ended, for example after an error. */

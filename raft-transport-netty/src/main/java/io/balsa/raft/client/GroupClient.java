@@ -1,8 +1,6 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -82,26 +80,15 @@ final class GroupClient implements ProcessSessions.Access {
   /** Returns a future that completes on the client's thread. */
   CompletableFuture<ClientResponse> execute(ClientRequest request, long deadline) {
     PendingRequest pending = new PendingRequest(request, deadline);
-    try {
-      if (!thread.execute(() -> submit(pending))) {
-        pending.response.completeExceptionally(closedException());
-      }
-    } catch (OutOfMemoryError e) { // the thread may have the task
-      String reason = "could not send the request: " + e;
-      pending.response.completeExceptionally(
-          request instanceof ClientRequest.Propose
-              ? new OutcomeUnknownException(reason)
-              : NotExecutedException.overload(reason));
+    if (!thread.execute(() -> submit(pending))) {
+      pending.response.completeExceptionally(closedException());
     }
     return pending.response;
   }
 
   private void submit(PendingRequest request) {
-    try {
-      dispatcher.submit(request);
-    } finally {
-      scheduleTick();
-    }
+    dispatcher.submit(request);
+    scheduleTick();
   }
 
   private ClosedException closedException() {
@@ -117,20 +104,17 @@ final class GroupClient implements ProcessSessions.Access {
     if (dispatcher.isUnused() && sessions.isEmpty()) {
       return; // a client may know thousands of groups that it no longer uses
     }
-    try {
-      String outage = dispatcher.outage(); // watches and locks retry without telling their callers
-      dispatcher.onTick();
-      sessions.tick();
-      if (groups.size() > 1) { // the connections of a host are limited, and idle groups should rest
-        sessions.closeSharedIfIdle();
-        dispatcher.disconnectIfIdle();
-      }
-      if (outage != null) {
-        thread.warn(outage);
-      }
-    } finally {
-      scheduleTick();
+    String outage = dispatcher.outage(); // watches and locks retry without telling their callers
+    dispatcher.onTick();
+    sessions.tick();
+    if (groups.size() > 1) { // the connections of a host are limited, and idle groups should rest
+      sessions.closeSharedIfIdle();
+      dispatcher.disconnectIfIdle();
     }
+    if (outage != null) {
+      thread.warn(outage);
+    }
+    scheduleTick();
   }
 
   private void scheduleTick() {

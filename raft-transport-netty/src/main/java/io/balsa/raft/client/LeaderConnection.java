@@ -200,7 +200,7 @@ final class LeaderConnection {
     }
     probeId = 0;
     if (response instanceof ClientResponse.Status status) {
-      dispatcher.onStatus(status, probedAt);
+      dispatcher.onStatus(status);
       onStatus(status);
     } else {
       disconnect(address + ": unexpected response: " + response);

@@ -20,9 +20,6 @@ final class PendingRequest {
    */
   private static final long MAX_WAIT_MILLIS = 10_000;
 
-  /** A waiting query without a response after this time is lost. */
-  private static final long LOST_NANOS = (MAX_WAIT_MILLIS + 5_000) * 1_000_000;
-
   final ClientRequest request;
   final long deadline;
   final ServiceFuture<ClientResponse> response = new ServiceFuture<>(ServiceFuture.IN_PLACE);
@@ -31,7 +28,6 @@ final class PendingRequest {
   long number;
 
   long submittedAt;
-  long sentAt;
 
   /** Id of the message that carries the request on the current connection, or 0. */
   long messageId;
@@ -66,11 +62,6 @@ final class PendingRequest {
   boolean waits() {
     return request instanceof ClientRequest.Read read
         && read.consistency() instanceof ClientRequest.Awaited;
-  }
-
-  /** Returns whether a node should have responded to this waiting query by the given time. */
-  boolean isLost(long time) {
-    return waits() && time - sentAt > LOST_NANOS;
   }
 
   /** Returns whether the request precedes all others, because a session depends on it. */

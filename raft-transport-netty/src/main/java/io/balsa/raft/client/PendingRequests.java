@@ -132,13 +132,6 @@ final class PendingRequests {
     return request;
   }
 
-  /** Queues the waiting queries again that were lost by the given time. Returns true if any was. */
-  boolean queueLost(long time) {
-    List<PendingRequest> lost = inFlight.values().stream().filter(r -> r.isLost(time)).toList();
-    lost.forEach(request -> enqueue(responded(request.messageId)));
-    return !lost.isEmpty();
-  }
-
   /**
    * Queues the requests in flight again; nodes may have executed them.
    *
@@ -153,22 +146,6 @@ final class PendingRequests {
       lost = Math.max(lost, ++request.lostConnections);
     }
     return lost;
-  }
-
-  /**
-   * Queues the requests that an error has left outside the queue; nodes may have executed them.
-   * Called for a new connection, on which no request is in flight.
-   */
-  void queueAll() {
-    for (PendingRequest request : all) {
-      if (!queue.contains(request) && !request.response.isDone()) {
-        request.setMaybeExecuted();
-        request.messageId = 0;
-        enqueue(request);
-      }
-    }
-    inFlight.clear();
-    waitingInFlight = 0;
   }
 
   void remove(PendingRequest request) {

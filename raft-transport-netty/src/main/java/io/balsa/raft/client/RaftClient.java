@@ -357,15 +357,10 @@ public final class RaftClient implements AutoCloseable {
       group.onFailed(refusal);
       return CompletableFuture.failedFuture(refusal);
     }
-    try {
-      return execute(
-          new ClientRequest.Read(copy, consistency),
-          response -> result.apply((ClientResponse.Value) response),
-          () -> group.limits().release(copy));
-    } catch (OutOfMemoryError e) {
-      group.limits().release(copy);
-      throw e;
-    }
+    return execute(
+        new ClientRequest.Read(copy, consistency),
+        response -> result.apply((ClientResponse.Value) response),
+        () -> group.limits().release(copy));
   }
 
   /** Uses no chain of futures, which would lose a failure while memory is exhausted. */
@@ -396,8 +391,7 @@ public final class RaftClient implements AutoCloseable {
    * not depend on the cluster. Thread-safe, and does not block.
    *
    * @return false after {@link #close}, or after an error such as an {@link OutOfMemoryError} has
-   *     ended the client. Then restart the process. Another client works only after a lack of heap,
-   *     but not after a fault of the clock or a class that could not be loaded.
+   *     ended the client. Then restart the process.
    */
   public boolean isOpen() {
     return groups.thread().isRunning();

@@ -55,9 +55,6 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The next warning of {@link #outage}, or null. */
   private String unreported;
 
-  /** Whether an error may have lost a request or its response, so that no response will come. */
-  private boolean needsNewConnection;
-
   private long submittedAt;
   private UUID clusterId;
 
@@ -199,9 +196,6 @@ final class RequestDispatcher implements ResponseReceiver {
   void onTick() {
     long now = nanoTime.getAsLong();
     requests.expired(now).forEach(this::failAtDeadline);
-    if (needsNewConnection && leader.isReady()) {
-      leader.disconnect("an error in the client has interrupted a request; see its log");
-    }
     leader.onTick(now);
     advance();
   }
@@ -216,7 +210,6 @@ final class RequestDispatcher implements ResponseReceiver {
         onResponse(request, response);
       }
     } catch (Error e) {
-      needsNewConnection = true;
       if (request != null) {
         request.setMaybeExecuted(); // its response is lost
       }
@@ -227,18 +220,9 @@ final class RequestDispatcher implements ResponseReceiver {
 
   // ---- events of the leader's connection
 
-  /**
-   * A node has reported its view of the cluster. All responses that it had sent before the probe
-   * have arrived, however slow the connection is. A lack of memory can lose a response on the node.
-   */
-  void onStatus(ClientResponse.Status status, long probedAt) {
+  /** A node has reported its view of the cluster. */
+  void onStatus(ClientResponse.Status status) {
     requests.statusRequests().forEach(request -> complete(request, status));
-    if (requests.queueLost(probedAt)) {
-      unreported =
-          "a waiting query had no response from node %s for 15 s, so the client repeats it"
-              .formatted(status.node());
-      leader.report(unreported);
-    }
   }
 
   /** Requests can be sent to the leader of this cluster, until {@link #onLeaderLost}. */
@@ -258,8 +242,6 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.all().stream().filter(PendingRequest::waits).forEach(query -> fail(query, obsolete));
     }
     clusterId = id;
-    requests.queueAll();
-    needsNewConnection = false;
   }
 
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
@@ -370,15 +352,8 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void send(PendingRequest request, long now) {
-    try {
-      request.sentAt = now;
-      requests.sent(request, leader.nextMessageId()); // first, because an error may follow
-      leader.send(request.messageId, request.message(now));
-    } catch (Error e) {
-      // A request that is too large for the heap must not end the connections of all others.
-      needsNewConnection |= request.waits() || request.lostConnections < LOST_CONNECTIONS;
-      throw e;
-    }
+    requests.sent(request, leader.nextMessageId()); // first, because an error may follow
+    leader.send(request.messageId, request.message(now));
   }
 
   // ---- results

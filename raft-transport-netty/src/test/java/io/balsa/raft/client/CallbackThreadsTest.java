@@ -1,7 +1,6 @@
 package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.transport.netty.codec.TransportLimits;
@@ -116,51 +115,6 @@ class CallbackThreadsTest {
           callbacks.executeFirst(result::join);
         });
     assertThat(result).succeedsWithin(LONG);
-    callbacks.close(LONG);
-    reactor.close(LONG);
-  }
-
-  /** The blocked callback waits for another one, which needs a thread. */
-  @Test
-  void blockedThreadIsReplacedAfterALongLackOfThreads() {
-    CompletableFuture<Void> isBlocked = new CompletableFuture<>();
-    CompletableFuture<Void> next = new CompletableFuture<>();
-    callbacks.execute(
-        () -> {
-          isBlocked.complete(null);
-          next.join();
-        });
-    assertThat(isBlocked).succeedsWithin(LONG);
-    hasThreads.set(false);
-    callbacks.execute(() -> next.complete(null));
-    for (int i = 0; i < 20; i++) {
-      reactor.call(callbacks::replaceBlocked, LONG);
-    }
-    hasThreads.set(true);
-    assertThat(next).succeedsWithin(LONG);
-    callbacks.close(LONG);
-    reactor.close(LONG);
-  }
-
-  /** Otherwise, the thread of the connections would wait for another thread for ever. */
-  @Test
-  void continuesWithOneThreadAfterASlowCallback() {
-    CompletableFuture<Void> released = new CompletableFuture<>();
-    CompletableFuture<Void> isBlocked = new CompletableFuture<>();
-    callbacks.execute(
-        () -> {
-          isBlocked.complete(null);
-          released.join();
-        });
-    assertThat(isBlocked).succeedsWithin(LONG);
-    hasThreads.set(false);
-    callbacks.execute(() -> {});
-    reactor.call(callbacks::replaceBlocked, LONG);
-    reactor.call(callbacks::replaceBlocked, LONG);
-    CompletableFuture<Void> next = new CompletableFuture<>();
-    assertThatCode(() -> callbacks.execute(() -> next.complete(null))).doesNotThrowAnyException();
-    released.complete(null);
-    assertThat(next).succeedsWithin(LONG);
     callbacks.close(LONG);
     reactor.close(LONG);
   }

@@ -340,18 +340,6 @@ class RequestDispatcherTest {
     assertThat(warnings).singleElement().asString().contains("no room");
   }
 
-  @Test
-  void queryWithoutMemoryReturnsItsBytes() {
-    byte[] large = new byte[600_000];
-    thread.onCallbacks =
-        () -> {
-          throw new OutOfMemoryError("test");
-        };
-    assertThatThrownBy(() -> client.read(large)).isInstanceOf(OutOfMemoryError.class);
-    thread.onCallbacks = () -> {};
-    assertThat(client.read(large)).isNotDone();
-  }
-
   /** A lock repeats its requests without telling its caller. */
   @Test
   void logsThatARequestOfAConnectedClientTimesOut() {
@@ -709,24 +697,6 @@ class RequestDispatcherTest {
     advance(LeaderConnection.PROBE_INTERVAL);
     advance(LeaderConnection.MAX_SILENCE);
     assertThat(connector.disconnects).isEqualTo(1);
-  }
-
-  /** A lack of memory on the node has lost the response, and the node responds to probes. */
-  @Test
-  void repeatsAndReportsAWaitingQueryThatTheNodeHasLost() {
-    readWhen();
-    connect("a");
-    assertThat(millisToWait()).isEqualTo(10_000);
-    assertThat(idleForSeconds(15)).allMatch(ClientRequest.Status.class::isInstance);
-    advance(Duration.ofSeconds(1));
-    respond(status("a", "a"));
-    assertThat(((ClientRequest.Status) connector.sent.peek().request()).problem())
-        .contains("for 15 s");
-    respond(status("a", "a"));
-    respond(new ClientResponse.Value(new byte[] {3}, 1));
-    assertThat(results).containsExactly(new byte[] {3});
-    advance(Duration.ofMillis(1));
-    assertThat(warnings).singleElement().asString().contains("no response from node a for 15 s");
   }
 
   @Test
@@ -1231,58 +1201,6 @@ class RequestDispatcherTest {
     assertThat(results).last().isInstanceOf(ClosedException.class);
   }
 
-  private void assertQueryOnNextConnection() {
-    connector.sent.clear();
-    advance(Duration.ofMillis(200));
-    advance(Duration.ofMillis(200));
-    assertThat(errors).isEqualTo(1);
-    assertThat(connector.connects).hasSize(2);
-    connect(connector.last().substring(0, 1));
-    assertThat(connector.sent).anyMatch(sent -> sent.request() instanceof ClientRequest.Read);
-  }
-
-  /** Otherwise, a watch or a waiting lock would get no response for a minute. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void requestIsSentAgainAfterAnErrorInItsTransmission(boolean waits) {
-    read(TIMEOUT);
-    connect("a");
-    respond(new ClientResponse.Value(new byte[1], 7));
-    connector.hasMemory = false;
-    add(waits ? client.readWhen("topic", new byte[1]) : client.read(new byte[1]));
-    connector.hasMemory = true;
-    assertQueryOnNextConnection();
-  }
-
-  @Test
-  void requestThatIsTooLargeForTheHeapEndsOnlyThreeConnections() {
-    connector.maxQueryBytes = 1;
-    add(client.withTimeout(Duration.ofMinutes(1)).read(new byte[2]));
-    int connected = 0;
-    for (int second = 0; second < 61; second++) {
-      if (connected < connector.connects.size()) {
-        connected++;
-        thread.execute(() -> connect("a"));
-      }
-      while (!connector.sent.isEmpty()) {
-        respond(status("a", "a"));
-      }
-      advance(Duration.ofSeconds(1));
-    }
-    assertThat(connector.disconnects).isEqualTo(3);
-    assertThat(results).singleElement().isInstanceOf(NotExecutedException.class);
-  }
-
-  @Test
-  void waitingQueryIsSentAgainAfterAnErrorAtTheEndOfItsConnection() {
-    readWhen();
-    connect("a");
-    hasMemoryInThread = false;
-    thread.execute(() -> connector.client.onDisconnected("no memory"));
-    hasMemoryInThread = true;
-    assertQueryOnNextConnection();
-  }
-
   @Test
   void commandWhoseResponseIsLostByAnErrorMayBeExecuted() {
     openSessionAndPropose();
@@ -1291,25 +1209,6 @@ class RequestDispatcherTest {
     hasMemoryInThread = true;
     advance(TIMEOUT);
     assertThat(results).singleElement().isInstanceOf(OutcomeUnknownException.class);
-  }
-
-  /** Otherwise, the session would send no further command. */
-  @Test
-  void cl05_sessionContinuesAfterErrorBeforeTransmission() {
-    openSessionAndPropose();
-    respond(new ClientResponse.Executed(3, new byte[0]));
-    results.clear();
-    thread.hasMemory = false;
-    propose();
-    read(TIMEOUT);
-    assertThat(results).singleElement().isInstanceOf(NotExecutedException.class);
-    thread.hasMemory = true;
-    advance(Duration.ofMillis(10));
-    respond(new ClientResponse.Executed(4, new byte[0]));
-    propose();
-    respond(new ClientResponse.Executed(5, new byte[0]));
-    assertThat(results).hasSize(3);
-    assertThat(results.subList(1, 3)).allMatch(r -> r instanceof byte[]);
   }
 
   /** No deadline would end a request that the thread could not store. */

@@ -29,12 +29,6 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** The log of a group between two snapshots. So 64 busy groups need the space of one node. */
   private static final long SNAPSHOT_BYTES = 4 << 20;
 
-  private static final String NO_SNAPSHOTS =
-      "all threads of the host for snapshots are blocked, and no other one can start";
-  private static final String NO_THREADS =
-      "all threads of the host for state machines and callbacks are blocked, and the process cannot"
-          + " start another one, so requests of all groups wait. Find the calls in a thread dump";
-
   private final Environment machine;
   private final Limits limits;
   private final long tickNanos;
@@ -55,7 +49,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param host the id of the host, for the names of the threads
    * @param transport runs the event loops
    * @param electionTimeout the time between two checks
-   * @param link gets the ticks and warnings, on the thread of the event loops
+   * @param link gets the ticks, on the thread of the event loops
    * @param check looks after the groups, on a thread for code of the service
    */
   public HostEnvironment(
@@ -116,12 +110,6 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       service.tick(now);
       snapshots.tick(now);
       link.tick(now);
-      String warning =
-          service.lacksThreads() ? NO_THREADS : snapshots.lacksThreads() ? NO_SNAPSHOTS : "";
-      if (!warning.equals(link.warning)) {
-        link.warning = warning;
-        loops.periodic.forEach(Runner::wake); // groups at rest also publish their status
-      }
     }
   }
 

@@ -109,9 +109,6 @@ public final class HostLink implements Transport.Receiver {
   /** Carries the packets of all groups. Null until the first group has joined. */
   volatile Transport.Link link;
 
-  /** A warning that concerns all groups, or an empty string. */
-  volatile String warning = "";
-
   /**
    * Creates the link. The first group opens the connections.
    *

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
@@ -29,7 +28,6 @@ import java.util.function.IntFunction;
  * </ul>
  */
 final class RunnerPool {
-  private static final BackgroundLogger LOG = new BackgroundLogger(RunnerPool.class);
 
   /** The number of polls after which a thread can do something else, for example read sockets. */
   private static final int MAX_POLLS = 256;
@@ -78,7 +76,6 @@ final class RunnerPool {
   private long ticksSinceGrowth;
   private long pollsAtLastTick;
   private int ticksBlocked;
-  private volatile boolean lacksThreads;
 
   /**
    * Creates a pool without threads.
@@ -154,9 +151,8 @@ final class RunnerPool {
     long polls = polls();
     boolean areBlocked = idle.isEmpty() && polls == pollsAtLastTick;
     ticksBlocked = areBlocked ? ticksBlocked + 1 : 0;
-    lacksThreads &= areBlocked;
     if (ticksBlocked >= BLOCKED_TICKS) {
-      replaceBlocked();
+      addThreads(workers.size());
     } else if (++ticksSinceGrowth >= SURPLUS_TICKS && idle.size() > minThreads) {
       endIdleThread();
     }
@@ -172,26 +168,9 @@ final class RunnerPool {
     }
   }
 
-  /** Without a thread, the host must still send signs of life, so the next tick tries again. */
-  private void replaceBlocked() {
-    try {
-      addThreads(workers.size());
-    } catch (OutOfMemoryError e) {
-      if (!lacksThreads) {
-        LOG.warn("all threads are blocked, and no other one could be started: {}", e.toString());
-      }
-      lacksThreads = true;
-    }
-  }
-
-  /** Returns whether all threads are blocked, and no other one can start. */
-  boolean lacksThreads() {
-    return lacksThreads;
-  }
-
   /** Returns whether a runner that is due can expect a thread. */
   boolean canPoll() {
-    return !lacksThreads && !closed;
+    return !closed;
   }
 
   private long polls() {

@@ -163,9 +163,7 @@ final class SharedLink implements Transport.Link {
 
   @Override
   public String warning() {
-    String ofHost = host.warning;
-    String own = clients.warning();
-    return ofHost.isEmpty() ? own : own.isEmpty() ? ofHost : ofHost + "; " + own;
+    return clients.warning();
   }
 
   @Override

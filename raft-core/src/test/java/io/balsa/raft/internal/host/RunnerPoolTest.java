@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
@@ -317,22 +316,6 @@ class RunnerPoolTest {
     new PooledRunner(pair, 0).start(() -> calls.add("poll"));
     polls.get(0).run();
     assertThat(calls).containsExactly("clock", "clock", "poll");
-  }
-
-  /** The other groups need the next thread, and the host its ticks. */
-  @Test
-  void triesAgainAfterALackOfThreads() {
-    RunnerPool pair = new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> {});
-    pair.start(1); // blocked, because the test does not poll
-    new PooledRunner(pair, 0).start(() -> {});
-    hasThreads = false;
-    for (int tick = 0; tick < 10; tick++) {
-      assertThatCode(() -> pair.tick(0)).doesNotThrowAnyException();
-    }
-    assertThat(polls).hasSize(1);
-    hasThreads = true;
-    pair.tick(0);
-    assertThat(polls).hasSize(2);
   }
 
   /** On the thread of the caller, code of the service could block without a time limit. */

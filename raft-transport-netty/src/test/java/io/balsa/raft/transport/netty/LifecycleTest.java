@@ -18,13 +18,11 @@ import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.RecvByteBufAllocator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -46,8 +44,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** RT-04, RT-05: opening and closing, at any time and from anywhere. */
 class LifecycleTest {
@@ -279,33 +275,6 @@ class LifecycleTest {
     }
   }
 
-  /** By default, Netty closes the port after such an error, or never accepts a connection again. */
-  @Test
-  @SuppressWarnings("deprecation") // Netty has no other type for the handle
-  void tr12_acceptsConnectionsAgainAfterALackOfMemory() throws IOException {
-    try (TestNode n1 = TestNode.named("n1");
-        TestNode n2 = TestNode.named("n2")) {
-      ChannelConfig config = n1.transport.listener.config();
-      RecvByteBufAllocator original = config.getRecvByteBufAllocator();
-      AtomicBoolean isExhausted = new AtomicBoolean(true);
-      config.setRecvByteBufAllocator(
-          () ->
-              new RecvByteBufAllocator.DelegatingHandle(original.newHandle()) {
-                @Override
-                public boolean continueReading() {
-                  if (isExhausted.getAndSet(false)) {
-                    config.setAutoRead(
-                        false); // as if Netty could not schedule the end of its pause
-                    throw new OutOfMemoryError("test");
-                  }
-                  return super.continueReading();
-                }
-              });
-      TestNode.connect(n1, n2);
-      assertThat(isExhausted).isFalse();
-    }
-  }
-
   /** Otherwise, the node would refuse the next process of its peer for ever. */
   @Test
   void tr12_forgetsConnectionsWhoseEndAnErrorHasHidden() throws IOException {
@@ -415,7 +384,6 @@ class LifecycleTest {
             a.link.send(b.id(), TestNode.heartbeat(1));
             return !reasons.isEmpty();
           });
-      assertThat(link.warning()).as("the call may have no memory").isEqualTo(reasons.peek());
       assertThat(reasons.remove()).contains("io/balsa/Missing", "Restart");
     }
   }
@@ -444,15 +412,13 @@ class LifecycleTest {
     transport.close();
   }
 
-  /** The thread for keys starts early, and that of the authorizer just before the bind. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void startWithoutThreadsLeavesNoThread(boolean failsEarly) {
+  @Test
+  void startWithoutThreadsLeavesNoThread() {
     List<String> calls = new ArrayList<>();
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           calls.add(method.getName());
-          if (calls.contains("start") && method.getName().equals(failsEarly ? "start" : "isTls")) {
+          if (method.getName().equals("start")) {
             throw new OutOfMemoryError("unable to create native thread");
           }
           return false;

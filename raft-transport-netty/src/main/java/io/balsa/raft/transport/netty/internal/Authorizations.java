@@ -87,13 +87,6 @@ final class Authorizations {
     calls.values().removeIf(Calls::removeCancelled);
   }
 
-  /** Starts a thread in advance, because a later start may fail. */
-  void start() {
-    if (security.isTls()) {
-      threads.start();
-    }
-  }
-
   /** Returns the decision, in a future that completes on the loop's thread. */
   CompletableFuture<Boolean> permits(Principal principal, Action action, String group) {
     if (!security.isTls()) {

@@ -195,11 +195,7 @@ public final class GroupLink implements Transport.Link {
 
   @Override
   public String warning() {
-    if (!reactor.isRunning() && !reactor.isClosed()) {
-      return failure(); // the node may lack the memory to handle the end
-    }
-    String warning = both(groups.acceptFailure, reactor.warning());
-    warning = both(warning, reactor.authorizations().warning());
+    String warning = both(groups.acceptFailure, reactor.authorizations().warning());
     warning = both(warning, groups.warnings.text());
     return both(warning, reactor.security().warning());
   }

@@ -102,7 +102,6 @@ public final class NodeConnection {
       return;
     }
     if (failure != null) {
-      reactor.endIfFatal(failure); // also reports a lack of threads
       disconnect(Wire.describe(failure));
       return;
     }
@@ -121,10 +120,7 @@ public final class NodeConnection {
 
   private void onDialed(ChannelFuture attempt, InetAddress chosen) {
     if (!attempt.isSuccess()) {
-      Throwable error = TransportThread.errorOfJvm(attempt.cause());
-      if (error != null) { // the first socket of a process loads classes and a native library
-        reactor.logAndEndIfFatal(error);
-      }
+      reactor.endIfFatal(attempt.cause());
       disconnect(reason(attempt.cause(), chosen.getHostAddress()));
     }
   }

@@ -61,8 +61,6 @@ final class PacketSender {
       isDraining = true;
       try {
         writeBatch();
-      } catch (OutOfMemoryError e) {
-        channel.pipeline().fireExceptionCaught(e); // only its end shows that packets are lost
       } finally {
         isDraining = false;
       }

@@ -20,10 +20,8 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -50,6 +48,8 @@ public final class Reactor extends TransportThread {
   /** The random bits of a process number. The bits above them are its start time. */
   static final int RANDOM_BITS = 20;
 
+  private static final int MAX_CAUSES = 8;
+
   private final TransportLimits limits;
   private final Security security;
   private final NameLookup names;
@@ -57,6 +57,7 @@ public final class Reactor extends TransportThread {
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Authorizations authorizations;
   private final long process = newProcess();
+  private boolean hasLoggedBug;
 
   public Reactor(
       String name,
@@ -64,7 +65,7 @@ public final class Reactor extends TransportThread {
       Security security,
       NameLookup.Resolver resolver,
       RandomGenerator random) {
-    super(name, System::nanoTime);
+    super(name);
     this.limits = limits;
     this.security = security;
     this.random = random;
@@ -92,13 +93,21 @@ public final class Reactor extends TransportThread {
         "client", TransportLimits.DEFAULT, security, InetAddress::getAllByName, random);
   }
 
-  /** Logs the failure of a connection if it is an internal error. Ends the event loop if fatal. */
+  /**
+   * Ends the event loop if the JVM has caused the failure of a connection. Any other failure ends
+   * only the connection, because a stranger may have caused it.
+   */
   void endIfFatal(Throwable failure) {
-    Throwable error = errorOfJvm(failure);
-    if (error != null) {
-      logAndEndIfFatal(error);
-    } else if (!(failure instanceof IOException || failure instanceof DecoderException)) {
-      logAndEndIfFatal(failure);
+    Throwable cause = failure; // Netty and TLS wrap errors in the same exceptions as bad input
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError || cause instanceof LinkageError) {
+        fail(cause);
+        return;
+      }
+    }
+    if (!(failure instanceof IOException || failure instanceof DecoderException) && !hasLoggedBug) {
+      hasLoggedBug = true;
+      LOG.error("unexpected error of a connection", failure);
     }
   }
 
@@ -146,39 +155,14 @@ public final class Reactor extends TransportThread {
    * @param initializer adds the handlers of an accepted connection
    */
   public ChannelFuture listen(InetSocketAddress address, Consumer<Channel> initializer) {
-    authorizations.start();
     return new ServerBootstrap()
         .group(group)
-        .channelFactory(Listener::new)
+        .channel(NioServerSocketChannel.class)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.SO_KEEPALIVE, true)
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         .childHandler(new Initializer(initializer))
         .bind(address);
-  }
-
-  /** Stays open after an error, such as a lack of memory. By default, Netty closes the port. */
-  private static final class Listener extends NioServerSocketChannel {
-    /** Netty would only log an error after the accept. */
-    @Override
-    protected int doReadMessages(List<Object> accepted) throws IOException {
-      SocketChannel socket = javaChannel().accept();
-      if (socket == null) {
-        return 0;
-      }
-      try {
-        accepted.add(new NioSocketChannel(this, socket));
-        return 1;
-      } catch (RuntimeException | Error e) {
-        socket.close();
-        throw e;
-      }
-    }
-
-    @Override
-    protected boolean closeOnReadError(Throwable failure) {
-      return !isActive();
-    }
   }
 
   /**
@@ -216,7 +200,7 @@ public final class Reactor extends TransportThread {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-      logAndEndIfFatal(failure);
+      endIfFatal(failure);
       ctx.close();
     }
   }

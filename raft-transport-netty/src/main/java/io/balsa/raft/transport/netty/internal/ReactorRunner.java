@@ -8,11 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the event loop of a node on the thread of the transport. A packet therefore passes from the
  * socket to the algorithm, and back, without a change of the thread.
  *
- * <ul>
- *   <li>If the transport ends before the node, the thread continues, so that the requests of the
- *       node still end.
- *   <li>The periodic polls continue after an error, and replace a wake that had no memory.
- * </ul>
+ * <p>If the transport ends before the node, the thread continues, so that the requests of the node
+ * still end.
  */
 public final class ReactorRunner implements Runner {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -56,11 +53,7 @@ public final class ReactorRunner implements Runner {
 
   @Override
   public void wake() {
-    try {
-      task.request();
-    } catch (OutOfMemoryError e) {
-      // the next periodic poll handles the event
-    }
+    task.request();
   }
 
   @Override

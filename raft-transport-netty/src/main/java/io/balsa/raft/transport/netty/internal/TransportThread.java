@@ -2,27 +2,25 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
-import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SelectStrategy;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.IntSupplier;
 import io.netty.util.concurrent.DefaultEventExecutorChooserFactory;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The thread of a transport or client. It runs the event loop of Netty.
  *
- * <p>An error can end the event loop, for example if the process has no memory. The thread then
- * continues without connections, because the nodes and clients must still end their requests.
+ * <p>Whatever a task throws ends the event loop. The thread then continues without connections,
+ * because the nodes and clients must still end their requests.
  */
 class TransportThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(TransportThread.class);
@@ -39,25 +37,8 @@ class TransportThread {
   /** The pause between two rounds after the end of the event loop. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** The time for which a lack of memory is a warning. */
-  private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(15);
-
-  /** The time for which an error of the same class is not logged again. */
-  private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-  /** A constant, because the first use of a class needs memory. */
-  private static final Class<?> FATAL = LinkageError.class;
-
-  private static final Class<?> SHORTAGE = OutOfMemoryError.class;
-
-  /** The causes of an exception can be a cycle. */
-  private static final int MAX_CAUSES = 8;
-
   /** The text for unexpected errors. Even a literal can need memory when it is first used. */
   private final String problem;
-
-  private final String missingClass =
-      "a jar is missing or was replaced, or the process had no file descriptors left (see the log)";
 
   final EventLoopGroup group;
   private final EventLoop loop;
@@ -71,7 +52,6 @@ class TransportThread {
   /** The tasks that wait for the end of the event loop. Each is repeated until it returns true. */
   private final Queue<BooleanSupplier> lastTasks = new ConcurrentLinkedQueue<>();
 
-  private final LongSupplier nanoTime;
   private final Thread thread;
   private volatile boolean closed;
   private volatile boolean isRunning = true;
@@ -79,18 +59,10 @@ class TransportThread {
   /** Whether the thread runs no more tasks. */
   private volatile boolean isOver;
 
-  private volatile String failure = "probably, the process had no memory left (see the log)";
+  /** The first error. */
+  private volatile @Nullable Throwable failure;
 
-  /** Whether the event loop has survived a lack of memory, and the time of the latest one. */
-  private volatile boolean hadShortage;
-
-  private volatile long shortageAt;
-
-  /** The time of the latest line for each class of errors, except for a lack of memory. */
-  private final Map<Class<?>, Long> loggedAt = new ConcurrentHashMap<>();
-
-  TransportThread(String name, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  TransportThread(String name) {
     this.problem = "unexpected error in the event loop of " + name;
     CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
     this.thread =
@@ -118,7 +90,7 @@ class TransportThread {
         executor,
         DefaultEventExecutorChooserFactory.INSTANCE,
         SelectorProvider.provider(),
-        DefaultSelectStrategyFactory.INSTANCE,
+        () -> this::beginRound,
         RejectedExecutionHandlers.reject(),
         capacity -> tasks);
   }
@@ -135,8 +107,7 @@ class TransportThread {
     try {
       eventLoop.run();
     } catch (Throwable e) {
-      failure = FATAL.isInstance(e) ? missingClass : failure;
-      LOG.error(problem, e);
+      fail(e);
     }
     isRunning = false;
     runLastTasks(0);
@@ -155,7 +126,7 @@ class TransportThread {
       lastTasks.removeIf(this::isDone);
       run(lateTasks.size(), lateTasks::poll);
     } catch (Throwable e) {
-      LOG.error(problem, e);
+      fail(e);
     }
   }
 
@@ -173,11 +144,8 @@ class TransportThread {
     try {
       return task.getAsBoolean();
     } catch (Throwable e) {
-      if (SHORTAGE.isInstance(e)) {
-        return false;
-      }
-      logAndEndIfFatal(e);
-      return true;
+      fail(e);
+      return !(e instanceof VirtualMachineError); // only then can a repetition help
     }
   }
 
@@ -185,78 +153,28 @@ class TransportThread {
     try {
       task.run();
     } catch (Throwable e) {
-      logAndEndIfFatal(e);
+      fail(e);
     }
   }
 
   /**
-   * Logs an error that no code expects. A class that could not be loaded, for example without file
-   * descriptors, is never loaded again. So the event loop ends after such an error, and also if the
-   * JVM has no room for more classes.
+   * Ends the event loop, and with it its nodes or its client. Throws nothing, because this thread
+   * must still end their requests.
    */
-  final void logAndEndIfFatal(Throwable error) {
-    if (error instanceof RejectedExecutionException && isEnding()) {
-      return; // follows from the end, for each connection and group
+  public final void fail(Throwable error) {
+    if (failure == null && !closed) {
+      failure = error;
+      LOG.error(problem, error);
     }
-    long now = nanoTime.getAsLong();
-    boolean isRepeated;
-    if (SHORTAGE.isInstance(error)) {
-      isRepeated = lacksMemory();
-      shortageAt = now;
-      hadShortage = true;
-    } else {
-      isRepeated = isRepeated(error, now);
-    }
-    boolean isFatal = FATAL.isInstance(error);
-    if (!isRepeated || isFatal && isRunning) {
-      logError(error);
-    }
-    if (isFatal) {
-      isRunning = false; // first, because the next steps may need classes
-      failure = error.toString();
+    isRunning = false;
+  }
+
+  /** Ends the event loop after a failure. If this call fails, too, Netty ends the loop itself. */
+  private int beginRound(IntSupplier selectNow, boolean hasTasks) throws Exception {
+    if (!isRunning) {
       group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
-  }
-
-  private boolean isRepeated(Throwable error, long now) {
-    Long before = loggedAt.get(error.getClass());
-    if (before != null && now - before < QUIET_NANOS) {
-      return true;
-    }
-    loggedAt.put(error.getClass(), now);
-    return false;
-  }
-
-  void logError(Throwable error) {
-    LOG.error(problem, error);
-  }
-
-  /**
-   * Returns the missing class or memory that has caused a failure, or null. Netty and TLS wrap such
-   * errors in the same exceptions as bad input.
-   */
-  static @Nullable Throwable errorOfJvm(Throwable failure) {
-    Throwable cause = failure;
-    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
-      if (FATAL.isInstance(cause) || SHORTAGE.isInstance(cause)) {
-        return cause;
-      }
-      cause = cause.getCause();
-    }
-    return null;
-  }
-
-  /** Returns a recent lack of memory, or an empty string. */
-  final String warning() {
-    return lacksMemory()
-        ? "connections fail, because the process has no memory left, or can start no thread. See the"
-            + " OutOfMemoryError in the log, and check -Xmx, -XX:MaxDirectMemorySize and the limit"
-            + " of threads"
-        : "";
-  }
-
-  private boolean lacksMemory() {
-    return hadShortage && nanoTime.getAsLong() - shortageAt < SHORTAGE_NANOS;
+    return hasTasks || !isRunning ? selectNow.get() : SelectStrategy.SELECT;
   }
 
   /** Returns whether {@link #close} was called. Otherwise, an error can end the event loop. */
@@ -271,7 +189,7 @@ class TransportThread {
 
   /** Returns the error that has ended the event loop. */
   public final String failure() {
-    return failure;
+    return failure == null ? "its event loop has ended (see the log)" : failure.toString();
   }
 
   final boolean inLoop() {
@@ -325,7 +243,7 @@ class TransportThread {
     return !isAccepted || done.awaitUninterruptibly(timeout.toMillis());
   }
 
-  /** Runs a task periodically on this thread. An exception or error ends only one round. */
+  /** Runs a task periodically on this thread. */
   public final void repeat(Runnable task, Duration period) {
     long nanos = period.toNanos();
     loop.scheduleWithFixedDelay(() -> run(task), nanos, nanos, TimeUnit.NANOSECONDS);

@@ -104,7 +104,7 @@ final class ReloadingCredentials {
       lastError = "";
       log.info("{}: now uses the new keys from {}", next.self(), now.chain().path());
       return true;
-    } catch (IOException | RuntimeException | VirtualMachineError e) {
+    } catch (IOException | RuntimeException e) {
       String error = e instanceof IOException ? e.getMessage() : e.toString();
       if (!error.equals(lastError)) {
         lastError = error;

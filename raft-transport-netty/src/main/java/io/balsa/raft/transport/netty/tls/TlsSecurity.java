@@ -89,7 +89,6 @@ final class TlsSecurity implements Security {
   @Override
   public void start(Executor channelLoop, Executor periodically) {
     loop = channelLoop;
-    threads.start(); // a later start may fail
     periodically.execute(this::beginCheck);
   }
 

@@ -32,7 +32,7 @@ class OutboundHandshakeTest implements NodeConnection.User {
       connection = new NodeConnection(this, this::helloWithoutMemory, address, reactor);
       reactor.execute(connection::open);
       assertThat(disconnected).succeedsWithin(LIMIT).asString().contains("direct buffer memory");
-      assertThat(reactor.warning()).contains("no memory left");
+      assertThat(reactor.isRunning()).isFalse();
     } finally {
       reactor.close(LIMIT);
     }

@@ -76,9 +76,6 @@ class ReactorRunnerTest {
   @Test
   void errorOfTheJvmCountsAlsoIfNettyHasWrappedIt() {
     reactor.endIfFatal(new DecoderException(new SSLException(new IllegalStateException())));
-    assertThat(reactor.warning()).isEmpty();
-    reactor.endIfFatal(new DecoderException(new SSLException(new OutOfMemoryError("test"))));
-    assertThat(reactor.warning()).contains("no memory left");
     assertThat(reactor.isRunning()).isTrue();
     reactor.endIfFatal(
         new DecoderException(
@@ -238,7 +235,7 @@ class ReactorRunnerTest {
           }
           ended.complete(attempts.get());
         });
-    reactor.endIfFatal(full);
+    reactor.execute(() -> reactor.endIfFatal(full));
     assertThat(ended).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(3);
   }
 

@@ -3,47 +3,28 @@ package io.balsa.raft.transport.netty.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransportThreadTest {
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whateverATaskThrowsEndsTheEventLoop(boolean isError) {
+    TransportThread thread = new TransportThread("test");
+    CompletableFuture<String> failure = new CompletableFuture<>();
+    thread.whenEnded(() -> failure.complete(thread.failure()));
 
-  private final AtomicLong nanos = new AtomicLong();
-  private final List<String> logged = new ArrayList<>();
-  private final TransportThread thread =
-      new TransportThread("test", nanos::get) {
-        @Override
-        void logError(Throwable error) {
-          logged.add(error.getMessage());
-        }
-      };
+    thread.execute(
+        () -> {
+          if (isError) {
+            throw new OutOfMemoryError("injected");
+          }
+          throw new IllegalStateException("injected");
+        });
 
-  @AfterEach
-  void close() {
-    thread.close(LIMIT);
-  }
-
-  /** A periodic task can fail a hundred times in each second. */
-  @Test
-  void logsARepeatedErrorOnceAMinute() {
-    for (int second = 0; second < 100; second += 25) {
-      thread.logAndEndIfFatal(new IllegalStateException("at " + second));
-      thread.logAndEndIfFatal(new ArithmeticException("other"));
-      nanos.addAndGet(Duration.ofSeconds(25).toNanos());
-    }
-    assertThat(logged).containsExactly("at 0", "other", "at 75", "other");
-  }
-
-  @Test
-  void lackOfMemoryIsAWarningForSomeTime() {
-    assertThat(thread.warning()).isEmpty();
-    thread.logAndEndIfFatal(new OutOfMemoryError("Cannot reserve direct buffer memory"));
-    assertThat(thread.warning()).contains("no memory");
-    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    assertThat(thread.warning()).isEmpty();
+    assertThat(failure.join()).endsWith("injected");
+    assertThat(thread.isRunning()).isFalse();
+    thread.close(Duration.ofMinutes(2));
   }
 }
