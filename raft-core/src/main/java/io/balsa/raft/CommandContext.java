@@ -50,8 +50,8 @@ public record CommandContext(
   /**
    * Reports a problem that needs an operator, for example that the state is full and the command
    * was refused. Each ready node names the latest problem in its {@linkplain NodeStatus.Health
-   * health} for ten seconds or ten election timeouts, whichever is longer, and logs its begin. The
-   * node stays ready. The call does not block, and changes neither the state nor the result.
+   * health} for ten election timeouts, and logs its begin. The node stays ready. The call does not
+   * block, and changes neither the state nor the result.
    *
    * @param problem the problem and the next step, in a sentence
    */

@@ -3,7 +3,6 @@ package io.balsa.raft;
 import io.balsa.raft.internal.host.GroupTransport;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.host.HostLink;
-import io.balsa.raft.internal.host.PendingOperations;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
@@ -20,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +60,6 @@ public final class RaftHost implements AutoCloseable {
   private final HostLink link;
   private final SortedMap<String, RaftNode<?>> nodes = new ConcurrentSkipListMap<>();
   private final SortedMap<String, String> failures = new ConcurrentSkipListMap<>();
-  private final PendingOperations pending;
   private volatile boolean closed;
 
   private RaftHost(NodeId id, HostStorage storage, Transport transport, Builder builder) {
@@ -70,7 +67,6 @@ public final class RaftHost implements AutoCloseable {
     this.storage = storage;
     this.transport = transport;
     this.electionTimeout = builder.electionTimeout;
-    pending = new PendingOperations(id, electionTimeout, builder.environment::nanoTime);
     link = new HostLink(id, transport, builder.environment, this::summaries);
     environment =
         new HostEnvironment(
@@ -79,7 +75,6 @@ public final class RaftHost implements AutoCloseable {
 
   private void check() {
     nodes.values().forEach(RaftNode::checkListeners);
-    pending.check();
   }
 
   /**
@@ -131,10 +126,6 @@ public final class RaftHost implements AutoCloseable {
     nodes.computeIfPresent(group, (name, node) -> node.isClosing() ? null : node);
   }
 
-  PendingOperations.Operation beginStart(String group) {
-    return pending.begin(group, "start");
-  }
-
   /** Closes a node that has started while the host was closed: it has no threads. */
   void started(String group, RaftNode<?> node) {
     nodes.put(group, node);
@@ -181,10 +172,7 @@ public final class RaftHost implements AutoCloseable {
 
   private List<GroupSummary> summaries() {
     Map<String, GroupSummary> summaries = new LinkedHashMap<>();
-    BiConsumer<String, String> withoutNode =
-        (name, reason) -> summaries.put(name, GroupSummary.failed(name, id, reason));
-    failures.forEach(withoutNode);
-    pending.forEachProblem(withoutNode);
+    failures.forEach((name, reason) -> summaries.put(name, GroupSummary.failed(name, id, reason)));
     nodes.forEach(
         (name, node) -> summaries.put(name, GroupSummary.of(name, node, link.missingNodes(name))));
     return List.copyOf(summaries.values());
@@ -200,13 +188,10 @@ public final class RaftHost implements AutoCloseable {
    */
   public void delete(String group) throws IOException {
     RaftNode<?> node = nodes.get(group);
-    PendingOperations.Operation deletion = pending.begin(group, "deletion");
-    try (deletion) {
-      if (node != null) {
-        node.close();
-      }
-      storage.delete(group);
+    if (node != null) {
+      node.close();
     }
+    storage.delete(group);
     failures.remove(group);
   }
 

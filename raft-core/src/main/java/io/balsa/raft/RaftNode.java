@@ -4,7 +4,6 @@ import io.balsa.raft.internal.Decorators;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.NodeSettings;
 import io.balsa.raft.internal.ReadRequest;
-import io.balsa.raft.internal.host.PendingOperations;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -52,7 +51,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   static {
     RequestCodec.failures = NodeRuntime::onCodecFailed;
-    RequestCodec.successes = NodeRuntime::onCodecSucceeded;
   }
 
   private final M stateMachine;
@@ -906,8 +904,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
             "node " + id + " has already been started; create another builder for another node");
       }
       List<LeaderTask> taken = new ArrayList<>();
-      PendingOperations.Operation start = host == null ? null : host.beginStart(group);
-      try (start) {
+      try {
         checkComplete();
         for (RaftListener listener : listeners) {
           if (listener instanceof LeaderTask task) {

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * <p>The functions of the codec must be deterministic and thread-safe. If a function of the codec
  * throws an exception, the request fails, but no node stops. The result decoder and the request
  * encoder run in the caller, who gets their exceptions. For the other two functions, the node logs
- * the first exception of a series, and names a lasting series in its status.
+ * an exception from time to time.
  *
  * @param <Q> the type of requests
  * @param <R> the type of results
@@ -44,9 +44,6 @@ public final class RequestCodec<Q, R> {
 
   /** Tells the node of the present thread the reason that a response omits. Set by RaftNode. */
   static volatile BiConsumer<String, Exception> failures = (problem, cause) -> {};
-
-  /** Tells that node that the codec has worked. Set by RaftNode. */
-  static volatile Runnable successes = () -> {};
 
   /**
    * Converts an object to bytes.
@@ -194,7 +191,6 @@ public final class RequestCodec<Q, R> {
       byte[] response = new byte[1 + encoded.length];
       response[0] = RESULT;
       System.arraycopy(encoded, 0, response, 1, encoded.length);
-      successes.run();
       return response;
     } catch (IOException | RuntimeException e) {
       failures.accept("the codec cannot encode a result", e);

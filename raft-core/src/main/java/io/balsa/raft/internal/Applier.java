@@ -306,8 +306,7 @@ final class Applier {
     }
     if (waiting != null && response != null) {
       boolean isOwn = waiting.future != null;
-      measurements.executed(
-          isOwn, waiting.isRoutine(), waiting.startedAt, waiting.times, entry.index());
+      measurements.executed(isOwn, waiting.startedAt, waiting.times, entry.index());
       waiting.executed(entry.index(), response);
     } else if (waiting != null) {
       waiting.failed(failure == null ? SKIPPED : failure);

@@ -40,9 +40,9 @@ final class CallbackExecutor implements ServiceFuture.Callbacks {
 
   private static final String BACKLOG =
       "callbacks take more time than one thread has, so futures of this node complete more than two"
-          + " election timeouts or 15 s late; run long tasks on another executor";
+          + " election timeouts late; run long tasks on another executor";
   private static final String STALLED =
-      "the callbackExecutor has not begun a task for two election timeouts or 15 s, so futures of"
+      "the callbackExecutor has not begun a task for two election timeouts, so futures of"
           + " this node complete late or never. Check whether its threads are blocked or too few. If"
           + " it has discarded the task, restart the process with an executor that discards none";
 

@@ -35,7 +35,6 @@ final class ClientRequestHandler {
   private final ClientRequestLimits limits;
   private final int maxBytes;
   private final Consumer<String> refusals;
-  private final Consumer<String> problems;
   private final Consumer<Throwable> failNode;
 
   /**
@@ -47,7 +46,6 @@ final class ClientRequestHandler {
    * @param budget the budget for the bytes of queries
    * @param maxBytes the maximum size of a query
    * @param refusals receives the reason for each refusal because of overload
-   * @param problems receives each problem that a client reports
    * @param failNode receives an error after which this node cannot serve clients
    */
   ClientRequestHandler(
@@ -57,7 +55,6 @@ final class ClientRequestHandler {
       ByteBudget budget,
       int maxBytes,
       Consumer<String> refusals,
-      Consumer<String> problems,
       Consumer<Throwable> failNode) {
     this.status = status;
     this.sessions = sessions;
@@ -65,17 +62,11 @@ final class ClientRequestHandler {
     limits = new ClientRequestLimits(budget);
     this.maxBytes = maxBytes;
     this.refusals = refusals;
-    this.problems = problems;
     this.failNode = failNode;
   }
 
   /** Handles a request. {@code reply} gets exactly one response, now or later, on any thread. */
   void handle(String client, ClientRequest request, Consumer<ClientResponse> reply) {
-    if (request instanceof ClientRequest.Status probe && !probe.problem().isEmpty()) {
-      // A client must not forge or flood log lines.
-      problems.accept(
-          "%s reports that %.300s".formatted(client, probe.problem()).replaceAll("[^ -~]", "?"));
-    }
     ClientResponse immediate = respondAtOnce(request);
     if (immediate != null) {
       reply.accept(immediate);

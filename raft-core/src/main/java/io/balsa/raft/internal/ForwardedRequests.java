@@ -110,8 +110,7 @@ final class ForwardedRequests {
       }
       if (outcome.failure() == null) {
         if (of.request instanceof Proposal proposal) {
-          measurements.executedBy(
-              of.leader, proposal.isRoutine(), proposal.startedAt, outcome.index());
+          measurements.executedBy(of.leader, proposal.startedAt, outcome.index());
         }
         of.request.executed(outcome.index(), outcome.response());
       } else if (outcome.failure() == Failure.NOT_EXECUTED
@@ -120,7 +119,7 @@ final class ForwardedRequests {
       } else {
         RaftException why = outcome.exception(of.leader);
         if (of.request instanceof Proposal) {
-          measurements.requests.failed(why.getMessage());
+          measurements.failed(why.getMessage());
         }
         of.request.failed(why);
       }
@@ -158,7 +157,7 @@ final class ForwardedRequests {
 
   void onDisconnected(NodeId peer) {
     int count = abandon(s -> s.leader.equals(peer), "the connection was lost");
-    measurements.requests.lostResponses(count, peer);
+    measurements.lostResponses(count, peer);
   }
 
   void expire(long nanoTime) {

@@ -4,7 +4,6 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.monitor.EventRecorder;
-import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.TaskListener;
@@ -25,8 +24,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * </ul>
  */
 public final class ListenerNotifier {
-  /** The status gets no further warning after so many characters. */
-  private static final int LONG_WARNING = 1_000;
 
   /** The state of the node as listeners see it; the term is 0 unless the node leads. */
   private record State(
@@ -119,18 +116,6 @@ public final class ListenerNotifier {
       problems.add(STILL_RUNS);
     }
     return problems.isEmpty() ? "" : String.join("; ", problems);
-  }
-
-  /** Returns the warnings of the listeners, or an empty string. Thread-safe. */
-  String warning() {
-    String warning = "";
-    for (int i = 0; i < recipients.size(); i++) { // needs no memory, unlike an iterator
-      TaskListener task = recipients.get(i).task;
-      if (task != null && warning.length() < LONG_WARNING) {
-        warning = HealthMonitor.both(warning, task.warning());
-      }
-    }
-    return warning;
   }
 
   /** Returns whether {@link #tick} has something to report, now or soon. Thread-safe. */

@@ -18,8 +18,6 @@ import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.JfrPublisher;
 import io.balsa.raft.internal.monitor.LeaderLoss;
 import io.balsa.raft.internal.monitor.Measurements;
-import io.balsa.raft.internal.monitor.ProblemReminder;
-import io.balsa.raft.internal.monitor.RequestMonitor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
@@ -88,7 +86,6 @@ public final class NodeLoop {
   private final JfrPublisher jfr;
   private final ListenerNotifier listeners;
   private final HealthMonitor health;
-  private final ProblemReminder reminder;
   private final GroupRest rest;
   private final ClosingNotice closing;
   private final boolean isInHost;
@@ -172,10 +169,8 @@ public final class NodeLoop {
             events,
             context.applier().userCode,
             context.disk(),
-            this::warning,
-            measurements,
+            context.link()::warning,
             options.electionTicks());
-    reminder = new ProblemReminder(events);
     rest = new GroupRest(context, clock, requests.openRequests, health);
     closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
@@ -213,12 +208,8 @@ public final class NodeLoop {
   }
 
   private boolean hasMissedProblem() {
-    return rest.isResting() && (listeners.needsTicks() || health.isOutdated())
-        || !warning().equals(status.health().warning());
-  }
-
-  private String warning() {
-    return HealthMonitor.both(context.link().warning(), listeners.warning());
+    return rest.isResting() && listeners.needsTicks()
+        || !context.link().warning().equals(status.health().warning());
   }
 
   private NodeStatus statusWith(NodeStatus.Health now) {
@@ -475,18 +466,14 @@ public final class NodeLoop {
     }
     lastTickAt += behind * tickNanos;
     long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
-    String callbackProblem =
-        context
-            .callbacks()
-            .tick(ticks, Math.min(blockedTicks, RequestMonitor.LONG_WAIT_NANOS / tickNanos + 1));
-    reminder.check(nanoTime, status.health());
+    String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       context.sessions().tick();
       return;
     }
     if (now >= options.electionTicks()) { // before, the process still loads classes
-      measurements.pauses.resumed(passed);
+      measurements.resumed(passed);
     }
     clock.tick();
     check(nanoTime, ticks, callbackProblem);
@@ -518,13 +505,12 @@ public final class NodeLoop {
     log.tick(now);
     health.setDisagreement(replicas.disagreement());
     leaveLeadershipIfStuck();
-    measurements.foundLate(requests.expire(nanoTime, now, log, health.isDiverged()), status);
-    measurements.requests.foundWaiting(context.sessions().longestWait());
+    measurements.timedOut(requests.expire(nanoTime, now, log, health.isDiverged()), status);
     String reported = context.applier().state.takeProblem();
     if (reported != null && status.ready().ok()) { // else the command may be old
-      measurements.requests.reported(reported);
+      health.report(reported);
     }
-    health.checkProgress(nanoTime, ticks, status, context.applier().state.timerDelay());
+    health.checkProgress(ticks, status, context.applier().state.timerDelay());
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;
@@ -796,7 +782,7 @@ public final class NodeLoop {
       return new NodeStatus.Health(
           NodeStatus.State.WAITING,
           (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections(),
-          warning());
+          context.link().warning());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

@@ -192,7 +192,6 @@ public final class NodeRuntime {
         budget,
         limits.commandBytes(),
         measurements::refused,
-        measurements.requests::failedInClient,
         loop::failWith);
   }
 
@@ -275,23 +274,15 @@ public final class NodeRuntime {
     if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
       measurements.refused(refusal.getMessage());
     } else if (failure instanceof ResponseLostException) {
-      measurements.requests.failed(Throwables.message(failure));
+      measurements.failed(Throwables.message(failure));
     }
   }
 
-  /** Counts a failed request of the node for which this thread works, if there is one. */
+  /** Logs a failed request of the node for which this thread works, if there is one. */
   public static void onCodecFailed(String problem, Exception cause) {
     NodeRuntime node = SERVED.get();
     if (node != null) {
-      node.measurements.requests.codecFailed(
-          node.applier.running != null, problem + ": " + Throwables.brief(cause));
-    }
-  }
-
-  public static void onCodecSucceeded() {
-    NodeRuntime node = SERVED.get();
-    if (node != null) {
-      node.measurements.requests.codecSucceeded(node.applier.running != null);
+      node.measurements.failed(problem + ": " + Throwables.brief(cause));
     }
   }
 
@@ -363,7 +354,7 @@ public final class NodeRuntime {
 
   public <T> CompletableFuture<T> submit(ReadRequest<T> request) {
     if (!budget.take(ReadRequest.BYTES)) {
-      return CompletableFuture.failedFuture(overloaded(measurements::refusedRead));
+      return CompletableFuture.failedFuture(overloaded());
     }
     if (isClosing || !mailbox.put(request)) {
       request.failed(closedException());
@@ -371,11 +362,11 @@ public final class NodeRuntime {
     return request.future;
   }
 
-  private NotExecutedException overloaded(Consumer<String> report) {
+  private NotExecutedException overloaded() {
     String reason =
         "node %s is overloaded: more than %d bytes of proposals and reads are waiting"
             .formatted(id(), budget.limit());
-    report.accept(reason);
+    measurements.refused(reason);
     return NotExecutedException.overload(reason);
   }
 
@@ -392,7 +383,7 @@ public final class NodeRuntime {
       EntryType type, byte[] data, RequestContext requests, long deadline) {
     Proposal proposal = new Proposal(type, data, requests, deadline);
     if (!Proposal.fits(type, data, budget)) {
-      proposal.future.completeExceptionally(overloaded(measurements::refused));
+      proposal.future.completeExceptionally(overloaded());
     } else if (isClosing || !mailbox.putGathered(proposal)) {
       proposal.failed(closedException());
     }

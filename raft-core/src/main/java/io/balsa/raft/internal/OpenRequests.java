@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.internal.monitor.LateRequests;
 import java.util.function.Predicate;
 
 /**
@@ -25,11 +24,11 @@ final class OpenRequests {
     if (future.isOpen) {
       return;
     }
-    while (last != null && last.isServed()) {
+    while (last != null && last.isDone()) {
       unlinkLast(); // at the next tick, the cache of the processor would no longer have it
     }
     if (size >= mostBeforeCleanup) {
-      removeIf(RequestFuture::isOver);
+      removeIf(RequestFuture::isDone);
       mostBeforeCleanup = Math.max(FEW, 2 * size);
     }
     link(future);
@@ -68,7 +67,7 @@ final class OpenRequests {
   /** Returns whether each request has a result, or is a query that waits for a later state. */
   boolean needNoTicks() {
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
-      if (!future.isOver() && !future.waitsForState()) {
+      if (!future.isDone() && !future.waitsForState()) {
         return false;
       }
     }
@@ -108,31 +107,16 @@ final class OpenRequests {
     return true;
   }
 
-  /** Ends the requests that have reached their deadline. Also counts the timeouts of callers. */
-  LateRequests expire(long nanoTime) {
-    int commands = 0;
-    int reads = 0;
-    long longestWait = 0;
+  /** Ends the requests that have reached their deadline, and returns how many were late. */
+  int expire(long nanoTime) {
+    int late = 0;
     for (RequestFuture<?> future = last; future != null; future = future.previous) {
-
-      boolean expires = future.isExpired(nanoTime) && !future.isServed();
-      if (expires) {
+      if (!future.isDone() && future.isExpired(nanoTime)) {
         future.timeOut();
-      }
-      if (future.waitsForState()) {
-        continue;
-      }
-      if (expires || future.hasTimedOutEarly()) {
-        reads += future.isRead() ? 1 : 0;
-        commands += future.isRead() ? 0 : 1;
-      } else if (!future.isOver() && !(future instanceof RequestFuture.OfOperation)) {
-        future.waitsSince = future.waitsSince == 0 ? nanoTime : future.waitsSince;
-        longestWait = Math.max(longestWait, nanoTime - future.waitsSince);
+        late += future.waitsForState() ? 0 : 1;
       }
     }
-    removeIf(future -> future.isOver() || future.isExpired(nanoTime));
-    return commands + reads + longestWait == 0
-        ? LateRequests.NONE
-        : new LateRequests(commands, reads, longestWait);
+    removeIf(future -> future.isDone() || future.isExpired(nanoTime));
+    return late;
   }
 }

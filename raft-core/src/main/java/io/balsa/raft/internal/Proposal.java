@@ -75,11 +75,6 @@ final class Proposal implements Completion, LoopEvent.Request {
         : budget.take(bytes(command));
   }
 
-  /** Returns whether this is a keep-alive or an entry of the runtime. */
-  boolean isRoutine() {
-    return isRoutine(type, command);
-  }
-
   private static boolean isRoutine(EntryType type, byte[] command) {
     return type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
         || type == EntryType.VERSION

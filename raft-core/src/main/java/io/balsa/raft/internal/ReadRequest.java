@@ -53,9 +53,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    */
   boolean execute(long appliedIndex) {
     if (future.isDone()) { // its deadline has passed, or its caller has given up
-      measureFirstTurn();
       release();
-      future.onOutcome(true);
       return true;
     }
     T result = null;
@@ -67,9 +65,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     } catch (Throwable e) {
       context.readTokenIndex().accumulate(appliedIndex); // the exception can reveal the state
       release();
-      measureFirstTurn();
       future.fail(e);
-      reportFault(e);
       return true;
     }
     if (!isAllowed || !canComplete(appliedIndex)) {
@@ -78,29 +74,15 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     }
     context.readTokenIndex().accumulate(appliedIndex);
     release();
-    measureFirstTurn();
     if (mustWait(result)) {
       future.waitForState();
       return false;
-    }
-    if (!hasBlockedNode) {
-      context.measurements().requests.queryReturned(this instanceof When);
     }
     if (!future.waitsForState()) {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
     future.succeed(result);
     return true;
-  }
-
-  private void measureFirstTurn() {
-    boolean isDone = future.isDone();
-    // A timeout counts as a failure instead.
-    boolean hasTimedOut =
-        isDone && (future.hasTimedOutEarly() || future.isExpired(context.measurements().now()));
-    if (!future.waitsForState() && !hasTimedOut) {
-      context.measurements().requests.queryEnded(startedAt, isDone);
-    }
   }
 
   private boolean canComplete(long appliedIndex) {
@@ -136,7 +118,6 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
   void blocksNode() {
     if (context.callbacks() == ServiceFuture.IN_PLACE && !hasBlockedNode) {
       hasBlockedNode = true;
-      context.measurements().requests.queryBlocked(this instanceof When);
       failed(
           NotExecutedException.permanent(
               "the query has not returned for two election timeouts, and blocks the node"));
@@ -148,29 +129,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     future.fail(why);
   }
 
-  /**
-   * Reports an exception of the query, unless it refuses a malformed query. Most runtime exceptions
-   * can be normal results, so they count only while no query succeeds.
-   */
-  private void reportFault(Throwable thrown) {
-    Throwable e = thrown;
-    for (int i = 0; i < Throwables.MAX_CAUSES && e != null; i++) {
-      if (e.getClass() == IllegalArgumentException.class) {
-        return;
-      } else if (!(e instanceof RuntimeException)
-          || e instanceof NullPointerException
-          || e instanceof ClassCastException) {
-        context.measurements().requests.readFailed("a query threw " + Throwables.brief(e));
-        return;
-      }
-      e = e.getCause();
-    }
-    context.measurements().requests.queryThrew(this instanceof When, Throwables.brief(thrown));
-  }
-
   /** Fails the request because of overload. */
   void refuse(String reason) {
-    context.measurements().refusedRead(reason);
+    context.measurements().refused(reason);
     failed(NotExecutedException.overload(reason));
   }
 

@@ -6,7 +6,6 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.spi.ServiceFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 
@@ -26,21 +25,10 @@ class RequestFuture<T> extends ServiceFuture<T> {
    */
   private boolean hasReason;
 
-  /** Whether the caller has ended this future with {@link #orTimeout}. */
-  private volatile boolean hasTimedOutEarly;
-
-  /** The outcome in the node. The state of the future differs if the caller has given up. */
-  private volatile boolean hasSucceeded;
-
-  private volatile boolean hasFailed;
-
   /** Used by {@link OpenRequests}. */
   RequestFuture<?> previous;
 
   boolean isOpen;
-
-  /** The time of the first tick that has found the request without a result, or 0. */
-  long waitsSince;
 
   /**
    * Creates a future.
@@ -53,41 +41,6 @@ class RequestFuture<T> extends ServiceFuture<T> {
     super(callbacks);
     this.deadline = deadline;
     this.mayBeExecuted = mayBeExecuted;
-  }
-
-  @Override
-  public boolean completeExceptionally(Throwable failure) {
-    if (!isDone() && failure instanceof TimeoutException) {
-      hasTimedOutEarly = true; // first, because a tick can come during the callbacks
-    }
-    return super.completeExceptionally(failure);
-  }
-
-  @Override
-  protected void onOutcome(boolean isSuccess) {
-    if (isSuccess) {
-      hasSucceeded = true;
-    } else {
-      hasFailed = true;
-    }
-  }
-
-  /** Returns whether the node had a result before a timeout, and the caller waits no longer. */
-  boolean isServed() {
-    return hasSucceeded && isDone() && !hasTimedOutEarly;
-  }
-
-  /** Returns whether the node need not watch the request. A caller that gives up hides no delay. */
-  boolean isOver() {
-    return isDone() && (hasSucceeded || hasFailed || waitsForState || hasTimedOutEarly);
-  }
-
-  boolean hasTimedOutEarly() {
-    return hasTimedOutEarly;
-  }
-
-  boolean isRead() {
-    return !mayBeExecuted;
   }
 
   long deadline() {
@@ -131,7 +84,7 @@ class RequestFuture<T> extends ServiceFuture<T> {
       return new OutcomeUnknownException(
           "the request had no result within its timeout, but may still be executed");
     }
-    if (hasSucceeded) {
+    if (hasResult()) {
       return new NotExecutedException(
           "the result of the query had no thread for callbacks within its timeout: check the"
               + " callbackExecutor, and whether callbacks block");

@@ -1,7 +1,6 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.RaftException;
-import io.balsa.raft.internal.monitor.LateRequests;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
@@ -89,7 +88,7 @@ final class RequestRouter {
       refuse(from, proposal.id(), Failure.NOT_EXECUTED, "");
     } else if (proposal.command().length > settings.limits().commandBytes()) {
       String reason = tooLarge(proposal);
-      context.measurements().requests.failed(reason);
+      context.measurements().failed(reason);
       refuse(from, proposal.id(), Failure.REFUSED, reason);
     } else if (proposal.type() == EntryType.SESSION && !SessionEntry.isKnown(proposal.command())) {
       refuse(
@@ -200,7 +199,7 @@ final class RequestRouter {
    * dropped first, because they are surely not executed. They end at once if this node will find no
    * leader.
    */
-  LateRequests expire(long nanoTime, long now, LogState log, boolean isDiverged) {
+  int expire(long nanoTime, long now, LogState log, boolean isDiverged) {
     String cutOffReason = cutOffReason(log, now);
     boolean isInVain = !cutOffReason.isEmpty() || isDiverged || membership.isRemoved();
     if (!proposals.isEmpty() || !reads.isEmpty()) {
@@ -216,7 +215,7 @@ final class RequestRouter {
     }
     forwarded.expire(nanoTime);
     if (!openRequests.mustCheck()) {
-      return LateRequests.NONE;
+      return 0;
     }
     context.applier().waitingQueries.removeExpired(nanoTime);
     return openRequests.expire(nanoTime);

@@ -4,9 +4,6 @@ package io.balsa.raft.internal;
 final class Throwables {
   private static final int MAX_BRIEF = 300;
 
-  /** Causes can form a cycle. */
-  static final int MAX_CAUSES = 8;
-
   private Throwables() {}
 
   /** Describes an exception of the service in a short line. It may quote the bytes of a client. */

@@ -187,17 +187,8 @@ public sealed interface ClientRequest
   /** The query is linearizable, and the lease of the leader may confirm it. */
   record Leased() implements Consistency {}
 
-  /**
-   * Returns the leader and the members. The node responds at once.
-   *
-   * @param problem why a request to this node has had no result since the previous status, or an
-   *     empty string. The node names repeated problems in its health
-   */
-  record Status(String problem) implements ClientRequest {
-    public Status() {
-      this("");
-    }
-  }
+  /** Returns the leader and the members. The node responds at once. */
+  record Status() implements ClientRequest {}
 
   /** Returns the complete status of the node. */
   record Report() implements ClientRequest, Administrative {}

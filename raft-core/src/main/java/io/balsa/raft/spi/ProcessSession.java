@@ -42,7 +42,6 @@ final class ProcessSession implements Session {
   /** A command without a result. */
   private static final class Command {
     final byte[] bytes;
-    final long proposedAt;
     final long deadline;
     final ServiceFuture<byte[]> result;
     long sequence;
@@ -52,9 +51,8 @@ final class ProcessSession implements Session {
 
     boolean mayBeExecuted;
 
-    Command(byte[] bytes, long proposedAt, long deadline, ServiceFuture<byte[]> result) {
+    Command(byte[] bytes, long deadline, ServiceFuture<byte[]> result) {
       this.bytes = bytes;
-      this.proposedAt = proposedAt;
       this.deadline = deadline;
       this.result = result;
     }
@@ -287,8 +285,7 @@ final class ProcessSession implements Session {
       process.access.onFailed(refusal);
       return CompletableFuture.failedFuture(refusal);
     }
-    Command command =
-        new Command(copy, process.clock.now(), deadline, new ServiceFuture<>(process.callbacks));
+    Command command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
     synchronized (monitor) {
       if (closedBy != null) {
         process.limits.release(copy);
@@ -493,13 +490,6 @@ final class ProcessSession implements Session {
     if (key != null && !hasEnded) {
       isOpen(); // runs the actions if it has ended
       sendKeepAlive(now);
-    }
-  }
-
-  /** Returns the nanoseconds for which the first unsent command has waited, or 0. */
-  long longestWait() {
-    synchronized (monitor) {
-      return unsent.isEmpty() ? 0 : process.clock.now() - unsent.element().proposedAt;
     }
   }
 

@@ -186,19 +186,6 @@ public final class ProcessSessions {
     }
   }
 
-  /**
-   * Returns the longest time for which a command has waited for room in its session.
-   *
-   * @return nanoseconds, 0 if no command waits
-   */
-  public long longestWait() {
-    long longest = 0;
-    for (ProcessSession session : sessions) {
-      longest = Math.max(longest, session.longestWait());
-    }
-    return longest;
-  }
-
   /** Ends the sessions that the cluster may have ended. For the time in which no ticks come. */
   public void endUnconfirmed() {
     for (ProcessSession session : sessions) {

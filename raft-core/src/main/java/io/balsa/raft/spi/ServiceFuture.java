@@ -63,7 +63,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   private volatile Runnable queued;
 
   /** Whether the outcome is a result. Written before {@link #queued}. */
-  private boolean hasResult;
+  private volatile boolean hasResult;
 
   private volatile Runnable onWaitingResult;
 
@@ -142,16 +142,16 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
   }
 
   /**
-   * Called at once by {@link #succeed} and {@link #fail}, even if the service has cancelled or
-   * completed this future. Must not block or allocate memory.
+   * Returns whether {@link #succeed} was called.
    *
-   * @param isSuccess whether the outcome is a result
+   * @return true even if the result still waits for a thread
    */
-  protected void onOutcome(boolean isSuccess) {}
+  protected final boolean hasResult() {
+    return hasResult;
+  }
 
   private void finish(T value, Throwable failure) {
     hasResult = failure == null;
-    onOutcome(hasResult);
     finish(failure == null ? () -> complete(value) : () -> completeExceptionally(failure));
   }
 

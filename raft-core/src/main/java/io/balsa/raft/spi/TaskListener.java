@@ -25,14 +25,4 @@ public interface TaskListener extends RaftListener {
   default String problem() {
     return "";
   }
-
-  /**
-   * Returns a fact that may need an operator, for the status of the node. Thread-safe, and does not
-   * block.
-   *
-   * @return the fact and the next step, or an empty string, which is the default
-   */
-  default String warning() {
-    return "";
-  }
 }

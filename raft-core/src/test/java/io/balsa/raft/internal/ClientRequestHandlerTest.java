@@ -44,7 +44,6 @@ class ClientRequestHandlerTest {
   private final List<ClientResponse> responses = new ArrayList<>();
   private final List<String> refusals = new ArrayList<>();
   private final ByteBudget budget = new ByteBudget(10_000_000);
-  private final List<String> problems = new ArrayList<>();
   private String client = "ann";
   private final List<Throwable> nodeFailures = new ArrayList<>();
   private Error error;
@@ -73,7 +72,6 @@ class ClientRequestHandlerTest {
           budget,
           MAX_BYTES,
           refusals::add,
-          problems::add,
           nodeFailures::add);
 
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
@@ -360,17 +358,5 @@ class ClientRequestHandlerTest {
         .isInstanceOf(UnsupportedOperationException.class);
     byte[] reason = "no".getBytes(StandardCharsets.UTF_8);
     assertThat(withoutQueries.apply(CommandContext.of(1), reason)).isEqualTo(reason);
-  }
-
-  @Test
-  void problemOfAClientIsOneShortLine() {
-    request(new ClientRequest.Status());
-    request(new ClientRequest.Status("a\nb" + "c".repeat(10_000)));
-    assertThat(problems)
-        .singleElement()
-        .asString()
-        .startsWith("ann reports that a?b")
-        .hasSizeLessThan(400);
-    assertThat(responses).hasSize(2).hasOnlyElementsOfType(ClientResponse.Status.class);
   }
 }

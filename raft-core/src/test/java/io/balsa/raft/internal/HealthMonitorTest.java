@@ -23,8 +23,7 @@ class HealthMonitorTest {
   private final DiskMonitor disk = TestSettings.disk(() -> nanos);
   private String warning = "";
   private final HealthMonitor monitor =
-      new HealthMonitor(
-          events, userCode, disk, () -> warning, TestSettings.measurements(), BLOCKED / 2);
+      new HealthMonitor(events, userCode, disk, () -> warning, BLOCKED / 2);
 
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
@@ -47,23 +46,6 @@ class HealthMonitorTest {
     assertThat(healthAfter(1)).isEqualTo(new NodeStatus.Health(NodeStatus.State.OK, ""));
     assertThat(monitor.canApply()).isTrue();
     assertThat(events.latest()).hasSize(2);
-  }
-
-  /** Each call blocks only for its last tick, which a look at the status would miss. */
-  @Test
-  void repeatedBlocksAreOneLastingProblem() {
-    for (int i = 0; i < 10; i++) {
-      userCode.begin("query", i);
-      assertThat(healthAfter(BLOCKED + 1).state()).isEqualTo(NodeStatus.State.BLOCKED);
-      userCode.end();
-      assertThat(healthAfter(1).problem().contains("again and again")).isEqualTo(i > 0);
-    }
-    assertThat(events.latest()).hasSize(3);
-    assertThat(monitor.needsTicks()).isTrue();
-
-    assertThat(healthAfter(5 * BLOCKED).problem()).isEmpty();
-    assertThat(events.latest()).hasSize(4);
-    assertThat(monitor.needsTicks()).isFalse();
   }
 
   /** Otherwise, the node would look healthy and do nothing. */

@@ -11,17 +11,11 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAccumulator;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The election timeout is one second. */
 class MeasurementsTest {
@@ -59,7 +53,7 @@ class MeasurementsTest {
   void slowCommandIsReportedWithItsTimes() {
     Proposal command = commit(12, 1912, 2312);
     millis = 2340;
-    measurements.executed(true, false, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17);
     assertThat(events.latest().get(0).kind()).isEqualTo(NodeEvent.Kind.SLOW_REQUEST);
     assertThat(texts())
         .containsExactly(
@@ -67,29 +61,12 @@ class MeasurementsTest {
                 + " state machine 28 ms");
   }
 
-  @Test
-  void onlyFrequentFailuresOfClientsAreAProblem() {
-    for (long pause : new long[] {30_000, 15_000}) {
-      assertThat(measurements.problem()).isEmpty();
-      for (int i = 0; i < 3; i++) {
-        millis += pause;
-        measurements.requests.failedInClient("ann reports a timeout");
-        measurements.completedRead(measurements.read, millis * 1_000_000, 17);
-      }
-    }
-    assertThat(measurements.problem()).contains("ann reports a timeout");
-    measurements.requests.reported("full");
-    assertThat(measurements.problem()).isEqualTo("full");
-    millis += 30_000;
-    assertThat(measurements.problem()).isEmpty();
-  }
-
   /** The command is durable on a quorum without this node. */
   @Test
   void diskTimeEndsWithCommit() {
     Proposal command = commit(0, 5000, 600);
     millis = 700;
-    measurements.executed(true, false, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17);
     assertThat(texts().get(0)).endsWith("disk 600 ms, other nodes 0 ms, state machine 100 ms");
   }
 
@@ -97,63 +74,19 @@ class MeasurementsTest {
   void onlySlowRequestsAreReported() {
     Proposal command = commit(1, 2, 3);
     millis = 500;
-    measurements.executed(true, false, command.startedAt, command.times, 17);
-    measurements.executedBy(new NodeId("n2"), false, command.startedAt, 17);
+    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
     measurements.completedRead(measurements.read, 0, 17);
-    measurements.pauses.resumed(500_000_000);
+    measurements.resumed(500_000_000);
     assertThat(texts()).isEmpty();
     millis = 501;
-    measurements.executedBy(new NodeId("n2"), false, command.startedAt, 17);
-    measurements.pauses.resumed(501_000_000);
+    measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
+    measurements.resumed(501_000_000);
     assertThat(texts())
         .containsExactly(
             "the command at index 17 took 501 ms, forwarded to leader n2",
             "this node was paused for 501 ms. Check the garbage collection of the process, and the"
                 + " load of the machine");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"3300, false", "3400, true"})
-  void commandsThatEndangerSessionsAreAProblem(long latency, boolean isProblem) {
-    Proposal command = commit(1, 2, 3);
-    for (millis = 10_000; millis < 25_000; millis += 7000) {
-      measurements.executed(true, false, (millis - latency) * 1_000_000, command.times, 17);
-    }
-    assertThat(measurements.problem().contains("lose their sessions")).isEqualTo(isProblem);
-  }
-
-  @Test
-  void logsAReportedProblemThatFollowsAnother() {
-    for (String problem : List.of("1 full", "2 full", "broken")) {
-      measurements.requests.reported(problem);
-    }
-    assertThat(texts()).containsExactly("broken");
-  }
-
-  private void pause(long runMillis, long pauseMillis) {
-    millis += runMillis + pauseMillis;
-    measurements.pauses.resumed(pauseMillis * 1_000_000);
-  }
-
-  @Test
-  void longPausesInARowAreAProblem() {
-    for (int i = 0; i < 3; i++) {
-      assertThat(measurements.problem()).isEmpty();
-      pause(29_000, 60_000);
-    }
-    millis += 29_000;
-    assertThat(measurements.problem()).contains("paused again and again");
-    millis += 1000;
-    assertThat(measurements.problem()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"30000, 60000", "1000, 2000"})
-  void rareOrShortPausesAreNoProblem(long runMillis, long pauseMillis) {
-    for (int i = 0; i < 10; i++) {
-      pause(runMillis, pauseMillis);
-      assertThat(measurements.problem()).isEmpty();
-    }
   }
 
   @Test
@@ -188,7 +121,7 @@ class MeasurementsTest {
   void commandIsMeasuredInEachPart() {
     Proposal command = commit(10, 15, 30);
     millis = 70;
-    measurements.executed(true, false, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17);
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.queue().total()).isEqualTo(Duration.ofMillis(10));
     assertThat(metrics.replication().total()).isEqualTo(Duration.ofMillis(20));
@@ -235,107 +168,10 @@ class MeasurementsTest {
     measurements.roleChanged(Role.LEADER, Role.FOLLOWER);
     measurements.roleChanged(Role.FOLLOWER, Role.CANDIDATE); // after a leadership transfer
     measurements.refused("overloaded");
-    measurements.requests.failed("the leader is overloaded"); // the leader counts it
+    measurements.failed("the leader is overloaded"); // the leader counts it
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);
     assertThat(texts()).containsExactly("a request failed: overloaded");
-  }
-
-  /** Callers can give up without a sign, for example with a timeout of a dependent future. */
-  @Test
-  void slowRequestsAreAProblemUntilOneOfTheirKindIsFast() {
-    LongConsumer read =
-        time -> measurements.requests.queryEnded((millis - time) * 1_000_000, false);
-    LongConsumer forwarded =
-        time -> measurements.executedBy(new NodeId("n2"), false, (millis - time) * 1_000_000, 17);
-    Proposal command = commit(0, 0, 0);
-    LongConsumer own =
-        time -> measurements.executed(true, false, (millis - time) * 1_000_000, command.times, 17);
-    for (LongConsumer request : List.of(read, forwarded, own)) {
-      for (int i = 0; i < 6; i++) {
-        assertThat(measurements.problem()).isEmpty();
-        millis += 1000;
-        request.accept(600);
-        (request == read ? own : read).accept(1);
-      }
-      assertThat(measurements.problem()).startsWith(request == read ? "all reads" : "all commands");
-      request.accept(400);
-      assertThat(measurements.problem()).isEmpty();
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"10, true", "1000, false"})
-  void shortPausesAreAProblemIfTheNodeHardlyRuns(long runMillis, boolean isProblem) {
-    for (int i = 0; i < 5; i++) {
-      pause(runMillis, 700);
-    }
-    assertThat(measurements.problem().contains("paused again and again")).isEqualTo(isProblem);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void rareFailuresOfACodecAreAProblemUnlessTheirKindSucceeds(
-      boolean readFails, boolean readSucceeds) {
-    for (int i = 0; i < 2; i++) {
-      millis += 15_000;
-      measurements.requests.codecFailed(readFails, "no schema");
-      measurements.requests.codecSucceeded(readSucceeds);
-    }
-    assertThat(measurements.problem().contains("no schema")).isEqualTo(readFails != readSucceeds);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"TIMER, true", "COMMAND, false"})
-  void routineEntriesHideNoFailingCommands(EntryType type, boolean isProblem) {
-    boolean isRoutine = new Proposal(type, new byte[1], context, 0).isRoutine();
-    measurements.refused("overloaded");
-    measurements.executed(true, isRoutine, 0, commit(0, 0, 0).times, 17);
-    measurements.executedBy(new NodeId("n2"), isRoutine, 0, 17);
-    millis = 20_000;
-    measurements.refused("overloaded");
-    assertThat(measurements.problem().contains("overloaded")).isEqualTo(isProblem);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void exceptionsOfQueriesAreAProblemUnlessTheirKindSucceeds(
-      boolean failingCanWait, boolean succeedingCanWait) {
-    for (int i = 0; i < 10; i++) {
-      millis += 1000;
-      runQuery(failingCanWait, () -> Optional.<Integer>empty().orElseThrow());
-      runQuery(succeedingCanWait, () -> 1);
-    }
-    assertThat(measurements.problem().contains("each query throws"))
-        .isEqualTo(failingCanWait != succeedingCanWait);
-  }
-
-  private void runQuery(boolean canWait, Supplier<Integer> query) {
-    (canWait
-            ? new ReadRequest.When<>("topic", query, context, Long.MAX_VALUE)
-            : new ReadRequest.Linearizable<>(query, context, Long.MAX_VALUE))
-        .execute(17);
-  }
-
-  @Test
-  void queriesThatReturnAfterTheirRefusalAreAProblem() {
-    RequestContext ofClient =
-        new RequestContext(budget, context.readTokenIndex(), ServiceFuture.IN_PLACE, measurements);
-    AtomicReference<ReadRequest<?>> read = new AtomicReference<>();
-    Supplier<Integer> query =
-        () -> {
-          for (int tick = 0; tick < 10; tick++) {
-            millis += 1000;
-            read.get().blocksNode();
-          }
-          return 1;
-        };
-    for (int i = 0; i < 2; i++) {
-      assertThat(measurements.problem()).isEmpty();
-      read.set(new ReadRequest.Linearizable<>(query, ofClient, Long.MAX_VALUE));
-      read.get().execute(17);
-    }
-    assertThat(measurements.problem()).contains("each query blocks the node");
   }
 }

@@ -41,7 +41,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void newRequestRemovesOnlySuccessfulOnes() {
+  void newRequestRemovesCompleteOnes() {
     OpenRequests open = new OpenRequests();
     RequestFuture<Void> timedOut = new RequestFuture<>(Runnable::run, 10, false);
     RequestFuture<Void> successful = new RequestFuture<>(Runnable::run, 10, false);
@@ -51,7 +51,7 @@ class OpenRequestsTest {
     successful.succeed(null);
     open.add(new RequestFuture<>(Runnable::run, 10, false));
     assertThat(successful.isOpen).isFalse();
-    assertThat(open.expire(0).timedOut()).as("the timeout of the caller counts").isEqualTo(1);
-    assertThat(open.expire(10).timedOut()).isEqualTo(1);
+    assertThat(open.expire(0)).isZero();
+    assertThat(open.expire(10)).isEqualTo(1);
   }
 }

@@ -112,19 +112,6 @@ class CoordinationFailuresTest {
   }
 
   @Test
-  void warningOfAProcessIsInTheStatusOfItsNode() {
-    RaftNode<?> node = nodes.get(one);
-    ClusterAccess access = process(one, LONG).sender().access();
-    for (String warning : List.of("a holder hangs", "")) {
-      access.setWarning(warning);
-      while (!node.status().health().warning().equals(warning)) {
-        LockSupport.parkNanos(10_000_000);
-      }
-      assertThat(node.status().health().problem()).doesNotContain("holder");
-    }
-  }
-
-  @Test
   void taskThatIgnoresTheLossOfItsLockIsAProblemOfItsNode() {
     RaftNode<?> node = nodes.get(one);
     Grant.Task ignores =

@@ -288,7 +288,7 @@ class IdleGroupsTest {
 
   /** The command itself succeeds, with a response that says only that the codec has failed. */
   @Test
-  void statusNamesTheExceptionOfACodec() throws IOException {
+  void logNamesTheExceptionOfACodec() throws IOException {
     RequestCodec<byte[], byte[]> codec =
         new RequestCodec<>(
             bytes -> bytes,
@@ -312,28 +312,7 @@ class IdleGroupsTest {
       codec.send(new byte[1], node::propose);
       runFor(1);
     }
-    assertThat(node.status().health().problem())
-        .contains("keep failing", "no schema")
-        .hasSizeLessThan(500);
     assertThat(node.events()).anyMatch(e -> e.text().contains("a request failed: the codec"));
-
-    for (String id : IDS) {
-      hosts.get(id).group("rare", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
-    }
-    for (int i = 0; i < 4; i++) {
-      runFor(15);
-      codec.send(new byte[1], node("h1", "rare")::propose);
-    }
-    runFor(2);
-    IDS.forEach(id -> assertThat(node(id, "rare").status().health().problem()).contains("schema"));
-
-    for (int i = 0; i < 4; i++) {
-      codec.send(new byte[0], node("h1", "rare")::propose);
-      runFor(15);
-      codec.send(new byte[1], node("h1", "rare")::propose);
-      runFor(2);
-    }
-    IDS.forEach(id -> assertThat(node(id, "rare").status().health().problem()).isEmpty());
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
-import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
@@ -18,14 +17,12 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster has a leader, and all heartbeats arrive, but requests have no results. */
@@ -228,37 +224,6 @@ class MissingResultsTest {
     assertThat(fresh.status().health().problem()).isEmpty();
   }
 
-  /** For example, the leader has no memory to receive the commands. */
-  @Test
-  void followerSaysThatEachCommandLosesItsConnection() {
-    RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
-    String leaderId = leader.status().id().value();
-    for (int i = 0; i < 8; i++) {
-      hangs = name -> name.contains(leaderId);
-      follower.propose(TestCluster.bytes(1));
-      turns.runUntilIdle();
-      network.cut(follower.status().id().value(), leaderId);
-      network.heal();
-      resume();
-      runFor(1000);
-    }
-    assertThat(follower.status().health().problem()).contains("connection to the leader broke");
-  }
-
-  @Test
-  void logNamesTheNewCauseOfFailingRequests() {
-    for (String cause : List.of("first cause", "second cause")) {
-      for (int i = 0; i < 20; i++) {
-        leader.read(
-            machine -> {
-              throw new AssertionError(cause);
-            });
-        runFor(1000);
-      }
-    }
-    assertThat(lines).filteredOn(line -> line.contains("second cause")).hasSizeBetween(1, 2);
-  }
-
   @Test
   void downloadDoesNotHideALag() {
     RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
@@ -445,33 +410,6 @@ class MissingResultsTest {
     assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
   }
 
-  @Test
-  void changesThatKeepFailingCountAsOneLongChange() {
-    for (int i = 0; i < 3; i++) {
-      CompletableFuture<?> change = leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
-      turns.runUntil(change::isDone);
-      runFor(1000);
-    }
-    assertThat(leader.status().health().problem()).contains("waits for its new voters");
-  }
-
-  @Test
-  void leaderSaysThatAChangeWaitsForItsNewVoter() throws IOException {
-    compactLogs();
-    hangs = name -> name.endsWith("n4-snapshot");
-    RaftNode<?> fresh = start(builder("n4").joinExistingCluster("memory:4"));
-    leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
-    runFor(19_000);
-    assertThat(leader.status().health().problem()).isEmpty();
-    runFor(2000);
-    assertThat(leader.status().health().problem()).contains("waits for its new voters");
-
-    nodes.forEach(node -> network.cut("n4", node.status().id().value()));
-    runFor(15_000);
-    assertThat(leader.status().configuration().member(fresh.status().id())).isNull();
-    assertThat(leader.status().health().problem()).isEmpty();
-  }
-
   private RaftNode<?> followerAfter(int distance) {
     return nodes.get((nodes.indexOf(leader) + distance) % 3);
   }
@@ -506,23 +444,6 @@ class MissingResultsTest {
         followerAfter(distance),
         () -> nodes.forEach(other -> network.cut(id, other.status().id().value())),
         () -> assertThat(followerAfter(3 - distance).status().role()).isEqualTo(Role.LEADER));
-  }
-
-  /** For example, the service gives up the leadership while its database is down. */
-  @Test
-  void repeatedChangesOfTheLeaderAreAProblemUntilTheyEnd() {
-    transferRepeatedly(10, 6000);
-    transferRepeatedly(10, 500);
-    assertThat(leader.events()).noneMatch(event -> event.text().contains("keeps changing"));
-
-    transferRepeatedly(40, 500);
-    for (RaftNode<?> node : nodes) {
-      assertThat(node.status().health().problem()).contains("keeps changing");
-      assertThat(node.events()).filteredOn(e -> e.text().contains("keeps changing")).hasSize(1);
-    }
-
-    runFor(6000);
-    assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
   }
 
   @Test
@@ -575,165 +496,6 @@ class MissingResultsTest {
     leader.close();
     runFor(100);
     assertThat(follower.events()).anyMatch(event -> event.kind() == NodeEvent.Kind.TRANSFER);
-  }
-
-  private void transferRepeatedly(int count, long pauseMillis) {
-    for (int i = 0; i < count; i++) {
-      leader.transferLeadership();
-      runFor(pauseMillis);
-    }
-  }
-
-  /** The state machine is slow, but not for long enough to count as blocked. */
-  private void letReadTimeOut() {
-    hangs = name -> name.endsWith("-apply");
-    CompletableFuture<Integer> read = leader.withTimeout(Duration.ofMillis(100)).read(state -> 1);
-    runFor(1000);
-    assertThat(read).isCompletedExceptionally();
-    resume();
-  }
-
-  @Test
-  void repeatedTimeoutsAreAProblemUntilTheyEnd() {
-    for (int i = 0; i < 7; i++) {
-      letReadTimeOut();
-    }
-    assertThat(leader.status().health().problem())
-        .contains("keep failing: they reach their timeout");
-    assertThat(leader.status().ready().ok()).as("other requests may succeed").isTrue();
-
-    runFor(15_000);
-    assertThat(leader.status().health().problem()).isEmpty();
-  }
-
-  /** This is what {@link CompletableFuture#orTimeout} does. */
-  @Test
-  void timeoutsOfTheCallerCountToo() {
-    for (int i = 0; i < 7; i++) {
-      hangs = name -> name.endsWith("-apply");
-      leader.read(state -> 1).completeExceptionally(new TimeoutException());
-      runFor(1000);
-      resume();
-    }
-    assertThat(leader.status().health().problem())
-        .contains("keep failing: they reach their timeout");
-  }
-
-  @Test
-  void refusalsBecauseOfOverloadCountToo() {
-    RaftNode<?> follower = nodes.get((nodes.indexOf(leader) + 1) % 3);
-    for (int i = 0; i < 15; i++) {
-      hangs = name -> name.endsWith("-log");
-      CompletableFuture<byte[]> own;
-      do {
-        own = leader.propose(TestCluster.bytes(1));
-      } while (!own.isDone());
-      CompletableFuture<byte[]> forwarded = follower.propose(TestCluster.bytes(1));
-      runFor(400);
-      assertThat(forwarded).isCompletedExceptionally();
-      resume();
-    }
-    assertThat(leader.status().health().problem()).contains("keep failing", "is overloaded");
-    assertThat(follower.status().health().problem())
-        .contains("keep failing: leader", "is overloaded");
-  }
-
-  @Test
-  void transfersOfTheLeadershipHideNoFailingQueries() {
-    for (int i = 0; i < 7; i++) {
-      leader.read(
-          state -> {
-            throw new UncheckedIOException(new IOException("Input/output error"));
-          });
-      runFor(1000);
-      hangs = name -> name.endsWith("-log"); // the election lasts for some ticks
-      leader.transferLeadership();
-      runFor(100);
-      resume();
-    }
-    runFor(100);
-    assertThat(leader.status().health().problem()).contains("Input/output error");
-  }
-
-  /** For example, a service spreads its requests over hundreds of groups. */
-  @Test
-  void rareTimeoutsWithoutASuccessAreAProblem() {
-    for (int i = 0; i < 3; i++) {
-      letReadTimeOut();
-      runFor(20_000);
-    }
-    assertThat(leader.status().health().problem()).contains("keep failing");
-    leader.read(state -> 1);
-    runFor(1000);
-    assertThat(leader.status().health().problem()).isEmpty();
-  }
-
-  @Test
-  void rareTimeoutsAreNoProblem() {
-    for (int i = 0; i < 3; i++) {
-      letReadTimeOut();
-      leader.read(state -> 1);
-      for (int second = 0; second < 15; second++) {
-        assertThat(leader.status().health().problem()).isEmpty();
-        runFor(1000);
-      }
-    }
-  }
-
-  @Test
-  void namesWaitingQueriesThatBeginLate() {
-    for (int i = 0; i < 16; i++) {
-      hangs = name -> name.endsWith("-apply");
-      leader.withTimeout(Duration.ofMinutes(1)).readWhen("topic", state -> null);
-      runFor(800);
-      resume();
-    }
-    assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
-  }
-
-  /** Many frameworks cancel a future at its deadline. A caller may also race several nodes. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void namesAbandonedReadsOnlyWhileNoReadIsInTime(boolean cancels) {
-    for (int i = 0; i < 7; i++) {
-      CompletableFuture<Integer> read = leader.read(state -> 1);
-      assertThat(cancels ? read.cancel(false) : read.complete(0)).isTrue();
-      runFor(1000);
-    }
-    assertThat(leader.status().health().problem()).contains("all reads of this node are slow");
-
-    leader.read(state -> 1);
-    runFor(100);
-    assertThat(leader.status().health().problem()).isEmpty();
-    runFor(12_000);
-    assertThat(leader.status().health().problem()).as("after the deadlines").isEmpty();
-  }
-
-  @Test
-  void countsATimeoutOfTheCallerAlthoughItsCallbackIsSlow() {
-    for (int i = 0; i < 7; i++) {
-      CompletableFuture<Integer> read = leader.read(state -> 1);
-      read.whenComplete((value, failure) -> runFor(1000));
-      read.completeExceptionally(new TimeoutException());
-    }
-    assertThat(leader.status().health().problem()).contains("they reach their timeout");
-  }
-
-  /** The first line can be lost, for example because the disk of the log file was full. */
-  @Test
-  void failedNodeRepeatsItsReasonRarely() {
-    beforeCommand.put(
-        leader.status().id().value(),
-        count -> {
-          throw new IllegalStateException("disk full");
-        });
-    leader.propose(TestCluster.bytes(1));
-    runFor(25_000);
-    assertThat(lines)
-        .filteredOn(line -> line.startsWith("a problem lasts"))
-        .singleElement()
-        .asString()
-        .contains("disk full");
   }
 
   /** The heap can be so full that the report of an error fails, too. */
@@ -834,162 +596,5 @@ class MissingResultsTest {
     long start = turns.nanoTime();
     leader.close();
     assertThat(Duration.ofNanos(turns.nanoTime() - start).toMillis()).isBetween(400L, 600L);
-  }
-
-  /** The follower applies its commands, but their results come from the leader. */
-  @ParameterizedTest
-  @CsvSource({"10, they reach their timeout", "90, has waited for more than 8 s"})
-  void followerNamesCommandsWithoutResultAlthoughReadsSucceed(int timeout, String problem) {
-    RaftNode<?> follower = followerAfter(1);
-    dropsOutcomes = true;
-    for (int second = 0; second < 25; second++) {
-      if (second % 13 == 0) {
-        assertThat(follower.status().health().problem()).isEmpty();
-        follower.withTimeout(Duration.ofSeconds(timeout)).propose(TestCluster.bytes(1));
-      }
-      CompletableFuture<?> read = follower.read(state -> 1);
-      runFor(1000);
-      assertThat(read).isCompleted();
-    }
-    assertThat(follower.status().health().problem()).contains(problem);
-    for (int i = 0; i < 4; i++) {
-      runFor(30_000);
-    }
-    assertThat(follower.status().health().problem()).isEmpty();
-  }
-
-  @Test
-  void successfulCommandsDoNotHideRareReadsThatAllFail() {
-    for (int i = 0; i < 2; i++) {
-      assertThat(leader.status().health().problem()).isEmpty();
-      leader.read(
-          state -> {
-            throw new OutOfMemoryError("too large");
-          });
-      runFor(1000);
-      leader.propose(TestCluster.bytes(1));
-      runFor(14_000);
-    }
-    assertThat(leader.status().health().problem()).contains("too large");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "10, true, reach their timeout",
-    "10, false, reach their timeout",
-    "90, true, has waited",
-    "90, false, has waited"
-  })
-  void followerNamesCommandsWithoutResultWhoseCallersHaveGivenUp(
-      int timeout, boolean cancels, String problem) {
-    RaftNode<?> follower = followerAfter(1).withTimeout(Duration.ofSeconds(timeout));
-    abandonCommands(follower, cancels);
-    assertThat(follower.status().health().problem()).as("the results arrive").isEmpty();
-
-    dropsOutcomes = true;
-    abandonCommands(follower, cancels);
-    assertThat(follower.status().health().problem()).contains(problem);
-  }
-
-  private void abandonCommands(RaftNode<?> node, boolean cancels) {
-    for (int second = 0; second < 20; second++) {
-      CompletableFuture<byte[]> command = node.propose(TestCluster.bytes(1));
-      assertThat(cancels ? command.cancel(false) : command.complete(null)).isTrue();
-      runFor(1000);
-    }
-  }
-
-  @Test
-  void blockedNodeRemembersFailingQueries() {
-    for (int i = 0; i < 2; i++) {
-      leader.read(
-          state -> {
-            throw new IllegalStateException("index is closed");
-          });
-      runFor(2000);
-      hangs = name -> name.endsWith("-log") && !name.contains(leader.status().id().value());
-      leader.propose(TestCluster.bytes(1));
-      runFor(4000);
-      assertThat(leader.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
-      resume();
-      runFor(500);
-    }
-    assertThat(leader.status().health().problem()).contains("index is closed");
-  }
-
-  /** Each command in flight is fast, and none fails. A new one would wait behind all others. */
-  @Test
-  void namesCommandsThatWaitLongInTheirSession() throws IOException {
-    proposedBytes = 1 << 20;
-    RaftNode<?> single = start(builder("n4").members("n4=memory:4"));
-    turns.runUntil(() -> single.status().ready().ok());
-    beforeCommand.put("n4", count -> hangs = name -> name.endsWith("n4-log"));
-    for (int i = 0; i < 13_000; i++) {
-      single.withTimeout(Duration.ofMinutes(10)).proposeOnce(TestCluster.bytes(1));
-    }
-    for (int step = 1; step <= 23; step++) {
-      runFor(400);
-      resume();
-      assertThat(step < 19 ? single.status().health().problem() : "").isEmpty();
-    }
-    assertThat(single.status().health().problem()).contains("has waited for more than 8 s");
-  }
-
-  @Test
-  void probeHidesNoBugOfOtherQueries() {
-    for (int i = 0; i < 7; i++) {
-      leader.read(state -> 1);
-      leader.read(state -> beforeCommand.get("missing").hashCode());
-      runFor(1000);
-    }
-    assertThat(leader.status().health().problem()).contains("NullPointerException");
-    assertThat(lines).anyMatch(line -> line.contains("NullPointerException"));
-  }
-
-  /** Only the exact class means that a query is malformed. */
-  @Test
-  void namesASubclassOfIllegalArgumentException() {
-    for (int i = 0; i < 7; i++) {
-      leader.read(state -> Long.parseLong("truncated"));
-      runFor(1000);
-    }
-    assertThat(leader.status().health().problem()).contains("NumberFormatException");
-  }
-
-  @Test
-  void longElectionTimeoutHidesNoBlockedExecutor() throws IOException {
-    List<Runnable> queued = new ArrayList<>();
-    RaftNode<?> single =
-        start(
-            builder("n4")
-                .members("n4=memory:4")
-                .electionTimeout(Duration.ofSeconds(20))
-                .callbackExecutor(queued::add));
-    turns.runUntil(() -> single.status().ready().ok());
-    single.proposeOnce(TestCluster.bytes(1));
-    runFor(20_000);
-    assertThat(single.status().health().problem()).contains("has not begun a task");
-  }
-
-  /** No voter knows the command, so an outdated one keeps leading. */
-  @Test
-  void learnerSaysThatItsLeaderAppliesNoCommands() throws IOException {
-    RaftNode<?> learner = start(builder("n4").joinExistingCluster("memory:4"));
-    leader.changeConfiguration(c -> c.withLearner("n4=memory:4"));
-    turns.runUntil(() -> learner.status().ready().ok());
-    for (String id : List.of("n1", "n2", "n3")) {
-      beforeCommand.put(
-          id,
-          count -> {
-            throw new UnknownCommandException("toggle" + "e".repeat(10_000));
-          });
-    }
-    for (int second = 0; second < 15; second++) {
-      learner.propose(TestCluster.bytes(1));
-      runFor(1000);
-    }
-    assertThat(learner.status().health().problem())
-        .contains("keep failing: leader n", "does not apply commands")
-        .hasSizeLessThan(1000);
   }
 }

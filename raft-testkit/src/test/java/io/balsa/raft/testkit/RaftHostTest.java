@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -137,33 +136,6 @@ class RaftHostTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("a node already has this LeaderTask");
     assertThatThrownBy(() -> other.addListener(task)).isInstanceOf(IllegalArgumentException.class);
-  }
-
-  @Test
-  void operatorsLearnOfAStartThatHangs() throws Exception {
-    CompletableFuture<Long> repaired = new CompletableFuture<>();
-    Counter hanging =
-        new Counter() {
-          @Override
-          public long appliedIndex() {
-            return repaired.join();
-          }
-        };
-    FutureTask<?> start =
-        new FutureTask<>(hosts.get("h1").group("g0", hanging).members(members.get(0))::start);
-    new Thread(start).start();
-    try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get("h1"), RaftHost.HOSTS)) {
-      hosts.get("h1").group("g1", new Counter()).members(members.get(0)).start();
-      Await.until(
-          "the host reports the start",
-          () -> admin.groups().join().toString().contains("the start of the group has not ended"));
-      repaired.complete(0L);
-      start.get();
-      hosts.get("h1").delete("g0");
-      assertThat(admin.groups().join()).extracting(GroupSummary::name).containsExactly("g1");
-    } finally {
-      repaired.complete(0L);
-    }
   }
 
   @Test

@@ -25,7 +25,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -302,67 +300,6 @@ class RestingGroupTest {
   }
 
   @Test
-  void restHidesNoSeriesOfTimeouts() {
-    for (int i = 0; i < 2; i++) {
-      assertThat(node.status().health().problem()).isEmpty();
-      node.read(state -> 1).completeExceptionally(new TimeoutException());
-      runFor(7);
-      assertThat(node.isResting()).isTrue();
-    }
-    assertThat(node.status().health().problem()).contains("they reach their timeout");
-
-    runFor(15);
-    assertThat(node.status().health().problem()).isEmpty();
-    assertThat(node.isResting()).isTrue();
-  }
-
-  /** Other exceptions of a query can be its normal result. */
-  @Test
-  void namesQueriesThatLackAResource() {
-    for (int i = 0; i < 8; i++) {
-      node.read(
-          state -> {
-            throw new IllegalStateException(
-                new RuntimeException(new SQLException("Too many open files")));
-          });
-      runFor(1);
-    }
-    assertThat(node.status().health().problem()).contains("a query threw", "Too many open files");
-    for (int i = 0; i < 15; i++) {
-      node.read(
-          state -> {
-            throw new IllegalArgumentException("malformed query", new IOException("no key"));
-          });
-      runFor(1);
-    }
-    assertThat(node.status().health().problem()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void namesRuntimeExceptionsOfQueriesOnlyWhileNoQuerySucceeds(boolean othersSucceed) {
-    for (int i = 0; i < 8; i++) {
-      if (othersSucceed) {
-        node.read(state -> 1);
-      }
-      node.read(
-          state -> {
-            throw new IllegalStateException("the database is closed");
-          });
-      runFor(1);
-    }
-    assertThat(node.status().health().problem().contains("database is closed"))
-        .isEqualTo(!othersSucceed);
-    assertThat(node.events())
-        .filteredOn(e -> e.text().contains("database is closed"))
-        .hasSize(othersSucceed ? 0 : 1);
-
-    node.read(state -> 1);
-    runFor(1);
-    assertThat(node.status().health().problem()).isEmpty();
-  }
-
-  @Test
   void timerFiresInTimeAlthoughTheTimeOfDayWentBack() {
     node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(20);
@@ -371,44 +308,6 @@ class RestingGroupTest {
     assertThat(alarm.hasFired).isFalse();
     runFor(4);
     assertThat(alarm.hasFired).isTrue();
-  }
-
-  @Test
-  void namesTheLimitOfWaitingQueries() {
-    for (int i = 0; i < 1 << 14; i++) {
-      node.withTimeout(Duration.ofHours(1)).readWhen("topic", state -> null);
-      if (i % 1000 == 0) {
-        runFor(1);
-      }
-    }
-    for (int i = 0; i < 8; i++) {
-      node.readWhen("topic", state -> null);
-      runFor(1);
-    }
-    assertThat(node.status().health().problem()).contains("16384 waiting queries");
-    assertThat(node.metrics().rejectedRequests()).isEqualTo(8);
-  }
-
-  /** Such refusals do not reach the event loop. */
-  @Test
-  void namesAClientWithTooManyRequests() throws IOException {
-    node.close();
-    node = host.group("g", alarm).members("h1=h1:1").requestTimeout(Duration.ofHours(1)).start();
-    turns.runUntil(() -> node.ready().isDone());
-    ClientRequest query =
-        new ClientRequest.Read(new byte[0], new ClientRequest.Awaited(new byte[1], 3_600_000));
-    for (int i = 0; i < 1 << 13; i++) {
-      request(query);
-      if (i % 1000 == 0) {
-        runFor(1);
-      }
-    }
-    turns.runUntil(node::isResting);
-    for (int i = 0; i < 8; i++) {
-      assertThat(request(query)).isDone();
-      runFor(1);
-    }
-    assertThat(node.status().health().problem()).contains("keep failing", "backup has");
   }
 
   @Test
@@ -536,21 +435,5 @@ class RestingGroupTest {
       assertThat(result).isCompleted();
       turns.runUntil(node::isResting);
     }
-  }
-
-  @Test
-  void namesTheProblemThatAClientKeepsReporting() {
-    for (int i = 0; i < 3; i++) {
-      assertThat(node.status().health().problem()).isEmpty();
-      response(ClientResponse.Status.class, new ClientRequest.Status("a request had no result"));
-      runFor(10);
-    }
-    assertThat(node.status().health().problem()).contains("reports that a request had no result");
-    assertThat(node.events())
-        .filteredOn(event -> event.text().contains("reports that"))
-        .as("the first report, and the series")
-        .hasSize(2);
-    runFor(20);
-    assertThat(node.status().health().problem()).isEmpty();
   }
 }

@@ -4,9 +4,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -95,9 +93,6 @@ final class LeaderConnection {
   private long maxSilence;
   private long lastMessageId;
 
-  /** The problem that the next probe reports, by the address of the node. */
-  private final Map<String, String> problems = new HashMap<>();
-
   /** The message id of the probe without a response, or 0. */
   private long probeId;
 
@@ -168,19 +163,7 @@ final class LeaderConnection {
       probeId = nextMessageId();
       probedAt = nanoTime.getAsLong();
       dataAt = probedAt;
-      String problem = problems.remove(address);
-      connector.send(probeId, new ClientRequest.Status(problem == null ? "" : problem));
-    }
-  }
-
-  /** Tells the present or latest node why it has not served this client, which it may not know. */
-  void report(String problem) {
-    boolean isFirst = problems.put(address, problem) == null;
-    if (isReady() && probeId == 0) {
-      probe();
-    } else if (isReady() && isFirst) {
-      // The client may close before the next probe, because the response to this one is stuck, too.
-      connector.send(nextMessageId(), new ClientRequest.Status(problem));
+      connector.send(probeId, new ClientRequest.Status());
     }
   }
 

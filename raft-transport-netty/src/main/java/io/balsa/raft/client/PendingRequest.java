@@ -27,16 +27,11 @@ final class PendingRequest {
   /** Position in the order in which requests were submitted. */
   long number;
 
-  long submittedAt;
-
   /** Id of the message that carries the request on the current connection, or 0. */
   long messageId;
 
   /** Whether a node has refused the request. Changes only while the request is not queued. */
   boolean wasRefused;
-
-  /** The number of connections that have ended with this request since its latest response. */
-  int lostConnections;
 
   /** Whether a node has held this waiting query for its time, without a result. */
   boolean hasWaited;

@@ -66,12 +66,6 @@ final class PendingRequests {
     return inFlight.size() - waitingInFlight >= MAX_IN_FLIGHT;
   }
 
-  /** Returns the nanoseconds for which the oldest request has waited for room, or 0. */
-  long longestWait(long now) {
-    boolean waitsForRoom = isFull() && !queue.isEmpty() && byDeadline.contains(queue.first());
-    return waitsForRoom ? now - queue.first().submittedAt : 0;
-  }
-
   boolean hasInFlight() {
     return !inFlight.isEmpty();
   }
@@ -132,20 +126,13 @@ final class PendingRequests {
     return request;
   }
 
-  /**
-   * Queues the requests in flight again; nodes may have executed them.
-   *
-   * @return the highest number of connections in a row that one of these requests has lost
-   */
-  int connectionClosed() {
-    int lost = 0;
+  /** Queues the requests in flight again; nodes may have executed them. */
+  void connectionClosed() {
     for (long messageId : List.copyOf(inFlight.keySet())) {
       PendingRequest request = responded(messageId);
       request.setMaybeExecuted();
       enqueue(request);
-      lost = Math.max(lost, ++request.lostConnections);
     }
-    return lost;
   }
 
   void remove(PendingRequest request) {

@@ -30,16 +30,10 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 final class RequestDispatcher implements ResponseReceiver {
-  private static final String BACKLOG =
-      "requests wait for more than 8 s behind many others of this client. Send fewer at once, or give a large job a client of its own";
 
-  private static final long LONG_WAIT_NANOS = Duration.ofSeconds(8).toNanos();
   private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
-
-  /** A request that loses this many connections in a row is reported. */
-  private static final int LOST_CONNECTIONS = 3;
 
   private final LongSupplier nanoTime;
   private final LeaderConnection leader;
@@ -94,7 +88,6 @@ final class RequestDispatcher implements ResponseReceiver {
     try {
       submittedAt = nanoTime.getAsLong();
       quietAt = requests.isEmpty() ? submittedAt : quietAt;
-      request.submittedAt = submittedAt;
       requests.add(request);
     } catch (Error e) { // no tick would find the request
       request.response.fail(e);
@@ -134,8 +127,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /**
    * Returns a warning each time that requests have found no leader for 10 seconds, or that one has
-   * lost several connections, timed out or waited long for room, otherwise null. Called at each
-   * tick.
+   * timed out, otherwise null. Called at each tick.
    */
   String outage() {
     if (unreported != null) {
@@ -149,10 +141,7 @@ final class RequestDispatcher implements ResponseReceiver {
       return null;
     }
     quietAt = now;
-    if (isSearching) {
-      return "requests have found no leader for 10 s: " + leader.lastError();
-    }
-    return requests.longestWait(now) > LONG_WAIT_NANOS ? BACKLOG : null;
+    return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
   }
 
   /** Closes the connection after 10 seconds without a request. The next request connects again. */
@@ -206,7 +195,6 @@ final class RequestDispatcher implements ResponseReceiver {
     try {
       request = leader.onResponse(messageId, response) ? null : requests.responded(messageId);
       if (request != null) {
-        request.lostConnections = 0;
         onResponse(request, response);
       }
     } catch (Error e) {
@@ -246,12 +234,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
   void onLeaderLost() {
-    if (requests.connectionClosed() >= LOST_CONNECTIONS) {
-      unreported =
-          "a request has lost %d connections in a row before its response: %s"
-              .formatted(LOST_CONNECTIONS, leader.lastError());
-      leader.report(unreported);
-    }
+    requests.connectionClosed();
   }
 
   /** Returns whether the client waits for a response, other than the response to a probe. */
@@ -379,9 +362,6 @@ final class RequestDispatcher implements ResponseReceiver {
                 "the request was not executed within the time limit: " + reason));
     if (!request.waits() || !leader.isReady()) {
       unreported = "a request had no result within its timeout: " + reason;
-      if (leader.isReady()) {
-        leader.report(unreported);
-      }
     }
   }
 

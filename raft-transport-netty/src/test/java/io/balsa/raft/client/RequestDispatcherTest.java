@@ -353,80 +353,6 @@ class RequestDispatcherTest {
     assertThat(warnings).singleElement().asString().contains("no response from node a");
   }
 
-  /** For example, the network drops large packets, or the node has no memory for the responses. */
-  @Test
-  void logsWhyConnectionsEndAgainAndAgainBeforeAResponse() {
-    readWhen();
-    for (int i = 0; i < 3; i++) {
-      assertThat(warnings).isEmpty();
-      connect(connector.last().substring(0, 1));
-      connector.sent.clear();
-      connector.client.onDisconnected("connection reset");
-      advance(Duration.ofSeconds(1));
-    }
-    assertThat(warnings).singleElement().asString().contains("3 connections", "connection reset");
-  }
-
-  @Test
-  void reportsATimeoutToTheNodeOnce() {
-    read(Duration.ofMillis(100));
-    connect("a");
-    connector.sent.clear();
-    advance(Duration.ofMillis(100));
-    assertThat(problemOfProbe()).contains("no result within its timeout");
-    respond(status("a", "a"));
-    client.status();
-    assertThat(problemOfProbe()).isEmpty();
-  }
-
-  @Test
-  void reportDoesNotWaitForTheResponseToAProbe() {
-    for (int i = 0; i < 10; i++) {
-      read(Duration.ofMillis(600));
-    }
-    connect("a");
-    advance(Duration.ofMillis(300));
-    connector.sent.clear();
-    advance(Duration.ofMillis(300));
-    assertThat(connector.sent).hasSize(1);
-    assertThat(problemOfProbe()).contains("no result within its timeout");
-  }
-
-  @Test
-  void reportsLostConnectionsOnlyToTheirNode() {
-    readWhen();
-    List<String> informed = new ArrayList<>();
-    for (int i = 0; i < 12; i++) {
-      String node = connector.last().substring(0, 1);
-      connector.client.onConnected(null);
-      if (!problemOfProbe().isEmpty()) {
-        informed.add(node);
-      }
-      respond(status(node, node.equals("a") ? "a" : null));
-      connector.sent.clear();
-      connector.client.onDisconnected("connection reset");
-      advance(Duration.ofSeconds(1));
-    }
-    assertThat(informed).containsOnly("a");
-  }
-
-  private String problemOfProbe() {
-    return ((ClientRequest.Status) connector.sent.element().request()).problem();
-  }
-
-  @Test
-  void logsNothingIfResponsesArriveBetweenLostConnections() {
-    readWhen();
-    for (int i = 0; i < 4; i++) {
-      connect(connector.last().substring(0, 1));
-      respond(new ClientResponse.Done());
-      connector.sent.clear();
-      connector.client.onDisconnected("connection reset");
-      advance(Duration.ofSeconds(1));
-    }
-    assertThat(warnings).isEmpty();
-  }
-
   /** Its deadline is late, so each new request would overtake it. A lock may depend on it. */
   @Test
   void waitingQueryIsSentAlthoughOtherRequestsFillTheConnection() {
@@ -723,19 +649,6 @@ class RequestDispatcherTest {
     read(Duration.ofMillis(100));
     advance(Duration.ofMillis(100));
     assertThat(results).singleElement().asString().contains("behind many others");
-  }
-
-  @Test
-  void cl07_warnsOfRequestsThatStayUnsent() {
-    openSessionAndPropose();
-    for (int i = 0; i < 600; i++) {
-      read(Duration.ofMinutes(5));
-    }
-    for (int second = 1; second <= 9; second++) {
-      connector.client.onData();
-      advance(Duration.ofSeconds(1));
-      assertThat(warnings.toString().contains("behind many others")).isEqualTo(second == 9);
-    }
   }
 
   @Test

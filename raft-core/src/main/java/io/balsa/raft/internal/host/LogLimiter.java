@@ -1,6 +1,5 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.internal.monitor.ProblemReminder;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,10 +45,6 @@ final class LogLimiter {
   }
 
   private static String pattern(String text) {
-    // A reminder is the last chance of its cause, which may be at the end of the line.
-    if (text.startsWith(ProblemReminder.PREFIX)) {
-      return ProblemReminder.pattern(text);
-    }
     StringBuilder pattern = new StringBuilder();
     for (int i = 0; i < text.length() && pattern.length() < PATTERN_LENGTH; i++) {
       if (!Character.isDigit(text.charAt(i))) {

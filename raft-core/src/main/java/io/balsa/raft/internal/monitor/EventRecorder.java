@@ -61,11 +61,8 @@ public final class EventRecorder {
     leader = newLeader;
   }
 
-  /** Returns false if the limit of the host has suppressed the line. */
-  public boolean logWithoutEvent(Level level, String text) {
-    boolean isPermitted = permitsLine.test(text);
-    LOG.log(isPermitted ? level : Level.DEBUG, "{}: {}", node, text);
-    return isPermitted;
+  public void logWithoutEvent(Level level, String text) {
+    LOG.log(permitsLine.test(text) ? level : Level.DEBUG, "{}: {}", node, text);
   }
 
   /** Logs a line without an event. */

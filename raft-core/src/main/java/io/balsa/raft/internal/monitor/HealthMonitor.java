@@ -11,20 +11,14 @@ import java.util.function.Supplier;
  * Confined to the event loop.
  */
 public final class HealthMonitor {
-  /** The time after a blocked call in which another one is a repetition, in election timeouts. */
+  /** The time for which the status names the problem of a command, in election timeouts. */
   private static final int MEMORY = 10;
-
-  private static final String BLOCKS_OFTEN =
-      "the state machine blocks again and again for two election timeouts, so requests of this node"
-          + " are late or fail. Make its commands and queries shorter. In a host, other groups"
-          + " and listeners can block its threads, too";
 
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
   private final DiskMonitor disk;
   private final Supplier<String> warning;
   private final ProgressMonitor progress;
-  private final Measurements measurements;
 
   /** The duration of a call, in ticks, from which on the call counts as blocked. */
   private final long blockedTicks;
@@ -35,10 +29,8 @@ public final class HealthMonitor {
   /** The call of the state machine that does not return, in a sentence, or an empty string. */
   private String blockedCall = "";
 
-  /** The number of ticks for which the latest blocked call is remembered. */
-  private long memoryTicks;
-
-  private boolean blocksOften;
+  /** The number of ticks for which the status still names the problem of a command. */
+  private long reportTicks;
 
   /** The owner that gets no more sessions, in a sentence, or an empty string. */
   private String sessionProblem = "";
@@ -61,10 +53,8 @@ public final class HealthMonitor {
   private String stall = "";
 
   private String lag = "";
-  private String changes = "";
 
-  /** The problem of {@link #measurements} at the latest tick. */
-  private volatile String failureProblem = "";
+  private String reported = "";
 
   /**
    * Creates the monitor.
@@ -76,7 +66,6 @@ public final class HealthMonitor {
       UserCodeMonitor userCode,
       DiskMonitor disk,
       Supplier<String> warning,
-      Measurements measurements,
       long electionTicks) {
     this.events = events;
     this.userCode = userCode;
@@ -84,7 +73,6 @@ public final class HealthMonitor {
     this.warning = warning;
     blockedTicks = 2 * electionTicks;
     progress = new ProgressMonitor(electionTicks);
-    this.measurements = measurements;
   }
 
   /**
@@ -117,18 +105,13 @@ public final class HealthMonitor {
   }
 
   /** Looks for missing results. Called after {@link #tick}, with the latest status. */
-  public void checkProgress(long nanoTime, long ticks, NodeStatus status, Duration timerDelay) {
+  public void checkProgress(long ticks, NodeStatus status, Duration timerDelay) {
     progress.tick(ticks, status, timerDelay);
-    progress.checkLeader(nanoTime, status);
-    changes = logBegin(Kind.NO_RESULT, changes, progress.changes());
     stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
     Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
     lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
-    boolean lacksLeader = status.leader() == null && !progress.lag().isEmpty();
-    if (lacksLeader || status.health().state() != NodeStatus.State.OK) {
-      measurements.requests.forgetFailures(); // the status has a better explanation
-    }
-    failureProblem = logBegin(Kind.NO_RESULT, failureProblem, measurements.problem());
+    reportTicks -= ticks;
+    reported = reportTicks > 0 ? reported : "";
   }
 
   /** Logs a problem that is new or joins another, but no change of details. Returns the text. */
@@ -142,18 +125,18 @@ public final class HealthMonitor {
   /** Returns whether a tick must follow, because code of the service may block or return. */
   public boolean needsTicks() {
     return userCode.isBusy()
-        || memoryTicks > 0
+        || !reported.isEmpty()
         || !callbackProblem.isEmpty()
         || !listenerProblem.isEmpty()
         || !lag.isEmpty()
-        || !changes.isEmpty()
         || !snapshotProblem.isEmpty()
         || !stall.isEmpty();
   }
 
-  /** Returns whether {@link #current} lacks a change that needs no event. Thread-safe. */
-  public boolean isOutdated() {
-    return !measurements.problem().equals(failureProblem);
+  /** A command has reported a problem. */
+  public void report(String problem) {
+    reported = logBegin(Kind.NO_RESULT, reported, problem);
+    reportTicks = MEMORY * blockedTicks / 2;
   }
 
   /** Reports a state machine that has done nothing for two election timeouts, although it must. */
@@ -170,14 +153,8 @@ public final class HealthMonitor {
                       + " and reads of this node wait. See the stack of thread %s, and restart the"
                       + " node if the call never returns")
                   .formatted(call, userCode.threadName());
-      if (!blocksOften) {
-        blocksOften = memoryTicks > 0;
-        events.warn(Kind.STATE_MACHINE, both(blockedCall, blocksOften ? BLOCKS_OFTEN : ""));
-      }
-    }
-    memoryTicks = isBlocked ? MEMORY * blockedTicks / 2 : Math.max(0, memoryTicks - ticks);
-    if (blocksOften ? memoryTicks == 0 : !isBlocked && !blockedCall.isEmpty()) {
-      blocksOften = false;
+      events.warn(Kind.STATE_MACHINE, blockedCall);
+    } else if (!isBlocked && !blockedCall.isEmpty()) {
       events.info(
           Kind.STATE_MACHINE,
           "the state machine is not blocked any more, and this node applies commands again");
@@ -220,8 +197,7 @@ public final class HealthMonitor {
     }
     String problem = both(both(callbackProblem, listenerProblem), disk.problem());
     problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
-    problem = both(both(problem, blocksOften ? BLOCKS_OFTEN : ""), both(lag, failureProblem));
-    problem = both(both(disagreement, problem), changes);
+    problem = both(both(disagreement, problem), both(lag, reported));
     return new NodeStatus.Health(NodeStatus.State.OK, problem, warning.get());
   }
 

@@ -47,9 +47,6 @@ public final class Measurements {
   public final LatencyRecorder readAfter = new LatencyRecorder();
   private final LatencyRecorder snapshot = new LatencyRecorder();
 
-  public final RequestMonitor requests;
-  public final PauseMonitor pauses;
-
   private final LongSupplier nanoTime;
   private final long slowNanos;
 
@@ -73,11 +70,7 @@ public final class Measurements {
    */
   public Measurements(EventRecorder events, Duration electionTimeout, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    Thresholds thresholds = Thresholds.of(electionTimeout);
-    slowNanos = thresholds.slow();
-    requests =
-        new RequestMonitor(text -> report(Kind.NO_RESULT, 0, text), electionTimeout, nanoTime);
-    pauses = new PauseMonitor(events, thresholds, nanoTime);
+    slowNanos = electionTimeout.toNanos() / 2;
     this.events = events;
     pauseNanos = PAUSE * electionTimeout.toNanos();
     nextSlowAt = new AtomicLong(now());
@@ -122,37 +115,49 @@ public final class Measurements {
   /** This node has refused a request because of overload. Thread-safe. */
   public void refused(String reason) {
     refusals.getAndIncrement();
-    requests.failed(reason);
+    failed(reason);
   }
 
-  public void refusedRead(String reason) {
-    refusals.getAndIncrement();
-    requests.readFailed(reason);
+  /** A valid request has failed for another reason than its timeout. Thread-safe. */
+  public void failed(String reason) {
+    report(Kind.NO_RESULT, 0, () -> "a request failed: " + reason);
   }
 
-  /** Returns why requests keep failing or are late, or an empty string. Thread-safe. */
-  public String problem() {
-    String problem = pauses.problem();
-    return problem.isEmpty() ? requests.problem() : problem;
+  /** The connection to the leader broke before it responded to forwarded requests. */
+  public void lostResponses(int count, NodeId leader) {
+    if (count > 0) {
+      report(
+          Kind.NO_RESULT,
+          0,
+          () ->
+              "%s got no response, because the connection to the leader, node %s, broke"
+                  .formatted(count == 1 ? "a request" : count + " requests", leader));
+    }
+  }
+
+  /** The event loop ran again after this time. Without a pause, it runs at each tick. */
+  public void resumed(long nanos) {
+    if (nanos > slowNanos) {
+      events.info(
+          Kind.PAUSE,
+          ("this node was paused for %d ms. Check the garbage collection of the process, and the"
+                  + " load of the machine")
+              .formatted(millis(nanos)));
+    }
   }
 
   public void storageFailed() {
     storageFailures.getAndIncrement();
   }
 
-  /**
-   * This leader has executed a command of its own service, or of another node. Routine entries,
-   * such as keep-alives, do not prove that commands succeed.
-   */
-  public void executed(
-      boolean isOwn, boolean isRoutine, long startedAt, CommitTimes times, long index) {
+  /** This leader has executed a command of its own service, or of another node. */
+  public void executed(boolean isOwn, long startedAt, CommitTimes times, long index) {
     long now = now();
     queue.record(times.appendedAt - startedAt);
     leaderDisk.record(times.syncedAt - times.appendedAt);
     replication.record(times.committedAt - times.appendedAt);
     apply.record(now - times.committedAt);
     long total = now - startedAt;
-    requests.executedHere(total, isRoutine);
     if (isOwn) {
       commit.record(total);
     }
@@ -173,9 +178,8 @@ public final class Measurements {
   }
 
   /** The leader has executed a command that this node forwarded. */
-  public void executedBy(NodeId leader, boolean isRoutine, long startedAt, long index) {
+  public void executedBy(NodeId leader, long startedAt, long index) {
     long total = now() - startedAt;
-    requests.executedByLeader(total, isRoutine);
     forwarded.record(total);
     if (total > slowNanos) {
       reportSlow(
@@ -188,16 +192,30 @@ public final class Measurements {
 
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
-    requests.completedRead();
     latency.record(total);
     if (total > slowNanos) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
     }
   }
 
-  public void foundLate(LateRequests late, NodeStatus status) {
-    slowRequests.getAndAdd(late.timedOut());
-    requests.foundLate(late, status);
+  public void timedOut(int count, NodeStatus status) {
+    if (count > 0) {
+      slowRequests.getAndAdd(count);
+      report(Kind.NO_RESULT, 0, () -> describeTimeout(count, status));
+    }
+  }
+
+  private static String describeTimeout(int count, NodeStatus status) {
+    return ("%s had no result within the timeout: %s. The last log entry is %d, the last committed"
+            + " one %d, the last applied one %d")
+        .formatted(
+            count == 1 ? "a request" : count + " requests",
+            status.leader() == null
+                ? "this node knows no leader"
+                : "the leader is node " + status.leader(),
+            status.lastIndex(),
+            status.commitIndex(),
+            status.appliedIndex());
   }
 
   public void synced(long nanos) {

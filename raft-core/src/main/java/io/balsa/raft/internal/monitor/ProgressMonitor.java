@@ -25,27 +25,9 @@ public final class ProgressMonitor {
       "this node has known no leader for five election timeouts. Check that a majority of the voters"
           + " runs and reaches this node, and that this node was not removed from the cluster";
 
-  /** The pause that ends a series of new leaders, in election timeouts. */
-  private static final int STABLE = 5;
-
-  /** The duration of such a series that is a problem, in election timeouts. */
-  private static final int UNSTABLE = 15;
-
-  private static final String CHANGES =
-      "the leader keeps changing, so requests, timers and tasks of the leader are delayed. The log"
-          + " of each new leader names the cause. Check the network, pauses of the processes, and"
-          + " calls of transferLeadership";
-
   private static final String LATE_TIMERS =
       "timers of the state machine are overdue, so locks and entries of maps also expire late."
           + " Schedule fewer timers, or make their commands shorter";
-
-  /** The duration of a change of the members that is a problem, in election timeouts. */
-  private static final int LONG_CHANGE = 20;
-
-  private static final String MEMBERS_WAIT =
-      "a change of the members waits for its new voters, and the leader refuses other changes"
-          + " meanwhile. See the status of the new voters. To cancel the change, stop one of them";
 
   private final long electionTicks;
 
@@ -55,16 +37,6 @@ public final class ProgressMonitor {
   private long ticksBehind;
   private long ticksWithoutLeader;
   private long ticksOverdue;
-  private long ticksPrepared;
-  private long ticksUnprepared;
-
-  private long leaderTerm;
-
-  /** The times of the first and the latest new leader of a series. A rest has no ticks. */
-  private long firstChangeNanos;
-
-  private long latestChangeNanos;
-  private boolean keepsChanging;
 
   ProgressMonitor(long electionTicks) {
     this.electionTicks = electionTicks;
@@ -85,34 +57,10 @@ public final class ProgressMonitor {
     ticksBehind = isBehind && !hasNewStart ? ticksBehind + ticks : 0;
     ticksWithoutLeader = status.leader() == null ? ticksWithoutLeader + ticks : 0;
     ticksOverdue = timerDelay.compareTo(status.electionTimeout()) >= 0 ? ticksOverdue + ticks : 0;
-    boolean isPrepared = status.role() == Role.LEADER && status.configuration().isPrepared();
-    ticksUnprepared = isPrepared ? 0 : ticksUnprepared + ticks;
-    boolean continues = ticksUnprepared < STALL * electionTicks; // a readmission begins again
-    ticksPrepared = isPrepared ? ticksPrepared + ticks : continues ? ticksPrepared : 0;
   }
 
   private boolean lacksLeader() {
     return ticksWithoutLeader >= LAG * electionTicks;
-  }
-
-  void checkLeader(long nanoTime, NodeStatus status) {
-    long timeout = status.electionTimeout().toNanos();
-    boolean continues = leaderTerm > 0 && Math.abs(nanoTime - latestChangeNanos) < STABLE * timeout;
-    if (status.leader() != null && status.term() != leaderTerm) {
-      leaderTerm = status.term();
-      firstChangeNanos = continues ? firstChangeNanos : nanoTime;
-      latestChangeNanos = nanoTime;
-    }
-    keepsChanging = continues && latestChangeNanos - firstChangeNanos >= UNSTABLE * timeout;
-  }
-
-  /**
-   * Returns that no leader lasts, or that a change of the members lasts long, or an empty string.
-   */
-  String changes() {
-    return keepsChanging
-        ? CHANGES
-        : ticksPrepared < LONG_CHANGE * electionTicks ? "" : MEMBERS_WAIT;
   }
 
   private static String describeStall(NodeStatus status) {

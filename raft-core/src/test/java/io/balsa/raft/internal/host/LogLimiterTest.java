@@ -2,7 +2,6 @@ package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.internal.monitor.ProblemReminder;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,15 +34,5 @@ class LogLimiterTest {
   void logsAgainAfterTheClockHasGoneBack() {
     pauseOfAllGroups(0);
     assertThat(pauseOfAllGroups(-MINUTE)).isEqualTo(LogLimiter.LINES);
-  }
-
-  @Test
-  void remindersHideOnlyThoseWithTheSameCause() {
-    String start = ProblemReminder.PREFIX + "requests of this node keep failing: ";
-    for (int group = 0; group <= LogLimiter.LINES; group++) {
-      assertThat(limiter.permits(start + "timeout of 0x" + Integer.toHexString(group), 0))
-          .isEqualTo(group < LogLimiter.LINES);
-    }
-    assertThat(limiter.permits(start + "the database is closed", 0)).isTrue();
   }
 }

@@ -127,9 +127,6 @@ final class Acquisition {
             retry(failure);
             return;
           }
-          if (result.isDone()) {
-            sender.claimWasAbandoned(claimedAt);
-          }
           long claim = response.value();
           switch (response.status()) {
             case DONE -> grant(session, claim, claim);
@@ -190,9 +187,6 @@ final class Acquisition {
             hasEnded.set(true);
             openSession();
           } else {
-            if (result.isDone()) { // the claim keeps the lock until its release
-              sender.claimWasAbandoned(startedAt);
-            }
             grant(session, claim, token);
           }
         });

@@ -44,9 +44,6 @@ interface ClusterAccess {
   /** Lets the status of the local node name a problem for some seconds. */
   default void report(String problem) {}
 
-  /** Sets the warning in the status of the local node, or removes it with an empty string. */
-  default void setWarning(String warning) {}
-
   /** Runs a task soon on another thread, which may block. */
   default void runElsewhere(Runnable task) {
     schedule(Duration.ZERO, task);

@@ -40,7 +40,6 @@ public final class Coordination implements AutoCloseable {
   static final String ELECTION = "election/";
 
   private final RequestSender sender;
-  private final IdleGrantMonitor idleGrants;
   private final ReentrantAdapter.Owners owners = new ReentrantAdapter.Owners();
 
   /** The threads of elections. */
@@ -48,7 +47,6 @@ public final class Coordination implements AutoCloseable {
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
-    idleGrants = new IdleGrantMonitor(sender);
   }
 
   /**
@@ -82,7 +80,6 @@ public final class Coordination implements AutoCloseable {
   private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
     Coordination opened = new Coordination(access, sessionTimeout);
     Timers.SHARED.addUser(opened);
-    opened.idleGrants.start();
     return opened;
   }
 
@@ -191,7 +188,6 @@ public final class Coordination implements AutoCloseable {
     candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
     awaitCandidates();
     sender.close(); // interrupts the remaining tasks
-    idleGrants.close();
     Timers.SHARED.removeUser(this);
   }
 

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * token} with each request to the resource, and let the resource refuse lower tokens than the
  * highest one that it has received.
  *
- * <p>A holder that hangs keeps its lock. The log and the status of a local node warn of a grant
- * that has no {@linkplain #limit time limit}, and was not {@linkplain #isValid checked} for 30
- * seconds.
+ * <p>A holder that hangs keeps its lock, unless the grant has a {@linkplain #limit time limit}.
  *
  * <p>Thread-safe. Any thread can close the grant. No method waits for the cluster. While the heap
  * is full, a release waits for memory, so free large objects first.
@@ -65,9 +63,6 @@ public final class Grant implements AutoCloseable {
 
   private @Nullable Future<?> endTimer;
 
-  /** The periods of the {@link IdleGrantMonitor} since the holder has checked this grant. */
-  private int idlePeriods;
-
   Grant(GrantSession session, String lock, long claim, long token) {
     this.session = session;
     this.lock = lock;
@@ -102,15 +97,7 @@ public final class Grant implements AutoCloseable {
   public boolean isValid() {
     boolean isOpen = session.isOpen();
     synchronized (monitor) {
-      idlePeriods = 0;
       return isOpen && state == State.HELD && nanosLeft() > 0;
-    }
-  }
-
-  /** Returns the number of periods without a check, or 0 if the grant ends by itself. */
-  int countIdlePeriod() {
-    synchronized (monitor) {
-      return endTimer == null ? ++idlePeriods : 0;
     }
   }
 

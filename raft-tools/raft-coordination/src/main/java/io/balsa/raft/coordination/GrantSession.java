@@ -39,9 +39,6 @@ final class GrantSession {
 
   private boolean hasEnded;
 
-  /** The nanoseconds for which the latest command has waited in the queue. */
-  private volatile long latestWait;
-
   GrantSession(RequestSender sender, Session session, Duration timeout) {
     this.sender = sender;
     this.session = session;
@@ -86,7 +83,6 @@ final class GrantSession {
           lost.get(0));
     }
     sender.sessionEnded();
-    sender.sessionLost();
   }
 
   /** Returns false if the session has ended. */
@@ -142,15 +138,8 @@ final class GrantSession {
       CoordinationCommand claim,
       DependentFuture<CoordinationResult> result,
       CompletableFuture<?> caller) {
-    long queuedAt = access().nanoTime();
     Place place = execute(claim, result);
-    closing.whenComplete(
-        caller,
-        (grant, failure) -> {
-          if (commands.remove(place)) {
-            sender.claimWasAbandoned(queuedAt - latestWait); // it would have waited for that long
-          }
-        });
+    closing.whenComplete(caller, (grant, failure) -> commands.remove(place));
   }
 
   /**
@@ -166,14 +155,7 @@ final class GrantSession {
               close();
               result.completeExceptionally(error);
             });
-    long queuedAt = access().nanoTime();
-    Runnable send =
-        () -> {
-          latestWait = access().nanoTime() - queuedAt;
-          send(command, result, guard);
-          sender.waitedSince(queuedAt);
-        };
-    Place place = new Place(() -> guard.run(send));
+    Place place = new Place(() -> guard.run(() -> send(command, result, guard)));
     guard.run(() -> commands.add(place)); // an error can lose the command of any caller
     return place;
   }

@@ -25,8 +25,6 @@ public final class MapWatch implements AutoCloseable {
   /** The listener may have processed only a part of the latest change. */
   private static final Long UNKNOWN_VERSION = 0L;
 
-  private static final long LONG_BEHIND_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final RequestSender sender;
   private final FailureReporter listenerFailures;
   private final String map;
@@ -46,16 +44,6 @@ public final class MapWatch implements AutoCloseable {
 
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
-
-  /** The time of the latest answer if it had no room for all changes, otherwise null. */
-  private @Nullable Long behindAt;
-
-  /**
-   * The waits between such answers, without the longest one, which may be an outage of the cluster.
-   */
-  private long nanosBehind;
-
-  private long longestWait;
 
   /** The answer that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
@@ -179,25 +167,12 @@ public final class MapWatch implements AutoCloseable {
 
   private void reportInTime(MapChanges changes) {
     reporting = changes;
-    checkBacklog(changes);
     Future<?> timer = checkLater(changes, true);
     try {
       report(changes);
     } finally {
       reporting = null;
       timer.cancel(false);
-    }
-  }
-
-  private void checkBacklog(MapChanges changes) {
-    long now = sender.access().nanoTime();
-    nanosBehind = behindAt == null ? 0 : nanosBehind + Math.min(now - behindAt, longestWait);
-    longestWait = behindAt == null ? 0 : Math.max(now - behindAt, longestWait);
-    behindAt = changes.hasMore() ? now : null;
-    if (nanosBehind > LONG_BEHIND_NANOS) {
-      String problem = "the listener of the map " + map + " has been behind for more than 10 s";
-      listenerFailures.report(
-          problem, "use faster listeners, fewer watches or a smaller map", null);
     }
   }
 

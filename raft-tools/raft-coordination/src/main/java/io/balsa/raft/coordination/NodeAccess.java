@@ -19,7 +19,6 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   private final Function<Object, CoordinationState> state;
   private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
   private final RecentProblems problems = new RecentProblems();
-  private volatile String warning = "";
   private boolean isListening;
 
   /** Creates the access. {@code state} returns the state of the node for its state machine. */
@@ -64,14 +63,6 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     listen();
   }
 
-  @Override
-  public void setWarning(String text) {
-    warning = text;
-    if (!text.isEmpty()) {
-      listen();
-    }
-  }
-
   /** Listens only from the first problem on, because a node never removes a listener. */
   private synchronized void listen() {
     if (!isListening) {
@@ -83,11 +74,6 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   @Override
   public String problem() {
     return problems.describe(nanoTime());
-  }
-
-  @Override
-  public String warning() {
-    return warning;
   }
 
   @Override

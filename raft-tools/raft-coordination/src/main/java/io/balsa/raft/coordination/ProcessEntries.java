@@ -159,14 +159,12 @@ final class ProcessEntries {
     if (queued.contains(key)) {
       return;
     }
-    long queuedAt = sender.access().nanoTime();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(key, failure)));
     Runnable step =
         () -> {
           queued.remove(key);
           if (entries.size() > CommandQueue.LIMIT) { // a few wait only during an outage
-            sender.waitedSince(queuedAt);
           }
           guard.then(restore(key, MapTable.ABSENT), done::complete);
         };

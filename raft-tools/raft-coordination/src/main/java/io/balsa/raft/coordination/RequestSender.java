@@ -22,12 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class RequestSender {
   static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-  /** The time in which the loss of another session is a repetition, in session timeouts. */
-  private static final int LOSS_MEMORY = 6;
-
-  /** The duration of a series of abandoned claims that is a problem. */
-  private static final long SERIES_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final ClusterAccess access;
   private final Duration sessionTimeout;
   private @Nullable SharedResult<GrantSession> session;
@@ -38,12 +32,6 @@ final class RequestSender {
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosing;
   private volatile boolean isClosed;
-  private volatile @Nullable Long lostAt;
-
-  /** The end of the series of abandoned claims unless another one follows, and its start. */
-  private @Nullable Long seriesEnd;
-
-  private long seriesStart;
 
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
@@ -245,57 +233,12 @@ final class RequestSender {
     return result;
   }
 
-  /** A single loss is normal after a long pause. A repeated one lets no lock or election last. */
-  void sessionLost() {
-    long now = access.nanoTime();
-    Long before = lostAt;
-    lostAt = now;
-    if (!isClosed && before != null && now - before < LOSS_MEMORY * sessionTimeout.toNanos()) {
-      failures.report(
-          "this process loses its session again and again, so its locks and elections do not last",
-          "check the latency of commands, and the pauses, memory and clock of the process",
-          null);
-    }
-  }
-
-  /** The queues of a process have no timeout, and the node does not see their commands. */
-  void waitedSince(long queuedAt) {
-    if (!isClosed && access.nanoTime() - queuedAt >= sessionTimeout.toNanos()) {
-      failures.report(
-          "locks or map entries of this process wait behind many others for a session timeout",
-          "send fewer of them at once. Check the latency of commands, and whether callbacks are slow",
-          null);
-    }
-  }
-
   /** The caller cannot tell this from a lock that another process has. */
   void attemptTimedOut() {
     failures.report(
         "an attempt to get a lock had no result within its time limit, so a job may not have run",
         "check the latency of commands, and whether callbacks are slow",
         null);
-  }
-
-  /** Such a claim keeps the lock from other processes until its response arrives. */
-  void claimWasAbandoned(long claimedAt) {
-    if (continuesSeries(claimedAt, access.nanoTime())) {
-      failures.report(
-          "requests for locks get their results after their callers have given up, so they fail, and can keep the locks from other processes",
-          "raise their time limit, or let fewer of them compete. Check the latency of commands, the number of writes, and whether callbacks are slow",
-          null);
-    }
-  }
-
-  /** A series lasts while abandoned claims wait for a twentieth of the time or more. */
-  private synchronized boolean continuesSeries(long claimedAt, long now) {
-    long credit = seriesEnd == null ? -1 : seriesEnd - now;
-    if (credit < 0) {
-      seriesStart = now;
-    }
-    long own = 20 * (now - claimedAt);
-    long saved = Math.min(Math.max(credit, 0) + own, SERIES_NANOS); // a burst is soon forgotten
-    seriesEnd = now + Math.max(own, saved);
-    return now - seriesStart > SERIES_NANOS;
   }
 
   void sessionEnded() {

@@ -76,20 +76,6 @@ class AcquisitionTest {
     assertThat(other.tryAcquireAsync().join()).isNull();
   }
 
-  /** The library does not know the limit of a future, so it can only report this. */
-  @Test
-  void reportsALockThatPassesToCallersThatHaveGivenUp() {
-    ClusterLock other = cluster.connect().lock("a");
-    for (int i = 0; i < 15; i++) {
-      Grant holder = other.acquireAsync().join();
-      access.duringCommand = () -> access.now += Duration.ofSeconds(1).toNanos();
-      CompletableFuture<Grant> late = lock.acquireAsync();
-      access.duringCommand = holder::close;
-      late.cancel(false);
-    }
-    assertThat(access.reports).last().asString().contains("have given up");
-  }
-
   private WeakReference<?> abandon() {
     CompletableFuture<Grant> request = lock.acquireAsync();
     request.cancel(false);

@@ -4,12 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.ClosedException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ElectionTest {
@@ -27,36 +24,6 @@ class ElectionTest {
               });
       assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
     }
-  }
-
-  @Test
-  void repeatedLossOfTheSessionIsAProblem() {
-    List<String> problems = new ArrayList<>();
-    AtomicLong seconds = new AtomicLong();
-    ClusterAccess access =
-        new MapWatchTest.UnusedAccess() {
-          @Override
-          public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public long nanoTime() {
-            return Duration.ofSeconds(seconds.get()).toNanos();
-          }
-
-          @Override
-          public void report(String text) {
-            problems.add(text);
-          }
-        };
-    RequestSender sender = new RequestSender(access, Duration.ofSeconds(10));
-    for (long time : new long[] {0, 60, 119}) {
-      assertThat(problems).isEmpty();
-      seconds.set(time);
-      sender.sessionLost();
-    }
-    assertThat(problems).singleElement().asString().contains("loses its session again and again");
   }
 
   @Test

@@ -16,7 +16,6 @@ final class FaultyAccess implements ClusterAccess {
   final List<Runnable> timers = new ArrayList<>();
   boolean losesNextResponse;
   final List<String> reports = new ArrayList<>();
-  String warning = "";
   long now;
   long nanosOfRead;
   Object clusterId = "first";
@@ -52,11 +51,6 @@ final class FaultyAccess implements ClusterAccess {
   @Override
   public void report(String problem) {
     reports.add(problem);
-  }
-
-  @Override
-  public void setWarning(String text) {
-    warning = text;
   }
 
   @Override

@@ -114,34 +114,6 @@ class GrantSessionTest {
     assertThat(grants.isIdle()).isTrue();
   }
 
-  /** The callers never get the lock, although it is free. */
-  @Test
-  void reportsCommandsThatAreDroppedAgainAndAgain() {
-    GrantSession grants = withWaitingWrites();
-    IntStream.range(0, 2).forEach(this::complete);
-    Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
-    for (int i = 2; i < 8; i++) {
-      CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
-      grants.claim(new CoordinationCommand.Acquire("a", 1, true), new DependentFuture<>(), left);
-      grants.execute(new Write("map", List.of(change)));
-      now += Duration.ofSeconds(3).toNanos();
-      complete(i);
-    }
-    assertThat(reports).last().asString().contains("have given up");
-  }
-
-  /** The queue has no timeout, and the node does not see its commands. */
-  @Test
-  void reportsACommandThatHasWaitedLong() {
-    withWaitingWrites();
-    now += TIMEOUT.toNanos() - 1;
-    complete(0);
-    assertThat(reports).isEmpty();
-    now += 1;
-    complete(1);
-    assertThat(reports).singleElement().asString().contains("wait behind");
-  }
-
   /** Otherwise, an elected task would continue beside that of the next process. */
   @Test
   void grantsAreLostAlthoughThereIsNoMemoryAtFirst() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -71,43 +70,6 @@ class GrantTest {
     assertThat(lock.tryAcquire()).isNull();
     assertThat(lock.asLock().tryLock()).isFalse();
     assertThat(access.reports).hasSize(reports);
-  }
-
-  /** Each such claim keeps the lock from other processes until its response arrives. */
-  @ParameterizedTest
-  @CsvSource({"2, 3000, 0, false", "5, 3000, 0, true", "60, 130, 70, true", "60, 5, 1000, false"})
-  void responsesThatKeepArrivingAfterTheirCallersHaveLeftAreAProblem(
-      int count, long latencyMillis, long pauseMillis, boolean isProblem) {
-    FaultyAccess access = new FaultyAccess(ann.sender().access());
-    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
-    for (int i = 0; i < count; i++) {
-      CompletableFuture<Void> response = new CompletableFuture<>();
-      access.response = response;
-      lock.acquireAsync().cancel(false);
-      access.now += TimeUnit.MILLISECONDS.toNanos(latencyMillis);
-      response.complete(null);
-      access.now += TimeUnit.MILLISECONDS.toNanos(pauseMillis);
-    }
-    assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
-  }
-
-  /** Many processes can keep a lock from each other, although each of them tries rarely. */
-  @ParameterizedTest
-  @CsvSource({"11, true", "30, true", "60, false"})
-  void rareAttemptsThatFailAfterALongWaitAreAProblem(long pauseSeconds, boolean isProblem)
-      throws Exception {
-    FaultyAccess access = new FaultyAccess(ann.sender().access());
-    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
-    for (int i = 0; i < 2; i++) {
-      Grant holder = acquire(bob);
-      access.duringCommand = () -> {};
-      CompletableFuture<Grant> late = lock.acquireAsync();
-      access.now += TimeUnit.SECONDS.toNanos(2);
-      access.duringCommand = holder::close;
-      late.cancel(false);
-      access.now += TimeUnit.SECONDS.toNanos(pauseSeconds);
-    }
-    assertThat(access.reports.toString().contains("have given up")).isEqualTo(isProblem);
   }
 
   /** The clocks of two processors can differ by milliseconds. */
@@ -182,38 +144,6 @@ class GrantTest {
             });
 
     assertThat(log).containsOnlyOnce("still runs").contains("ignores with token");
-  }
-
-  @Test
-  void warnsOfAHolderThatNeitherLimitsNorChecksItsGrant() throws Exception {
-    FaultyAccess access = new FaultyAccess(ann.sender().access());
-    Coordination process = new Coordination(access, MINUTE);
-    process.lock("limited").acquire().limit(Duration.ofHours(1));
-    Acquisition.start(process.sender(), new Acquire("election/e", 1, true), ClusterLock.UNLIMITED);
-    Grant checked = process.lock("checked").acquire();
-    Grant first = process.lock("first").acquire();
-    Grant later = process.lock("later").acquire();
-    IdleGrantMonitor monitor = new IdleGrantMonitor(process.sender());
-
-    String log =
-        logOf(
-            () -> {
-              for (int period = 1; period < 100; period++) {
-                if (period < 20) {
-                  later.check();
-                }
-                checked.check();
-                monitor.check();
-                assertThat(access.warning.isEmpty()).isEqualTo(period <= 15);
-              }
-            });
-    assertThat(access.warning).contains("has kept " + first + ", " + later + " for more than 30 s");
-    assertThat(log).containsOnlyOnce("kept " + first).containsOnlyOnce("kept " + later);
-
-    first.close();
-    later.close();
-    monitor.check();
-    assertThat(access.warning).isEmpty();
   }
 
   private static String logOf(Runnable scenario) {

@@ -21,8 +21,6 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watches see the map as it is, although they get large changes in parts. */
 class MapWatchTest {
@@ -289,26 +287,6 @@ class MapWatchTest {
     access.passTime();
     assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("has not returned"));
     assertThat(access.problem).isEmpty();
-  }
-
-  /** The listener is fast, but each answer waits for a busy executor. An outage is no backlog. */
-  @ParameterizedTest
-  @CsvSource({"false, 6, 3, false", "true, 6, 3, true", "true, 2, 60, false", "true, 4, 8, true"})
-  void watchThatStaysBehindIsAProblem(
-      boolean hasMore, int answers, int seconds, boolean isProblem) {
-    RefusingAccess access = new RefusingAccess();
-    access.answers.clear();
-    access.answers.add(new CompletableFuture<>());
-    CompletableFuture<MapChanges> answer = access.answers.element();
-    new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> {});
-    for (int index = 1; index <= answers; index++) {
-      CompletableFuture<MapChanges> next = new CompletableFuture<>();
-      access.answers.add(next);
-      access.now += Duration.ofSeconds(seconds).toNanos();
-      answer.complete(new MapChanges(index, false, hasMore, new TreeMap<>()));
-      answer = next;
-    }
-    assertThat(access.problem.contains("been behind")).isEqualTo(isProblem);
   }
 
   /** A node has room for a limited number of waiting queries. */

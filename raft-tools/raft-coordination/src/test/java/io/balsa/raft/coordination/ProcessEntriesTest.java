@@ -19,7 +19,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries with the lifetime of a process survive its sessions. */
@@ -312,23 +311,6 @@ class ProcessEntriesTest {
     access.ended.forEach(Session::close);
     assertThat(value()).isEqualTo("ann");
     assertThat(commands).as("the write, and two attempts for each entry").hasValue(5);
-  }
-
-  /** A few entries are back at once, even if the process has waited long for a session. */
-  @ParameterizedTest
-  @CsvSource({"2, false", "200, true"})
-  void slowRestorationOfManyEntriesIsAProblem(int count, boolean isProblem) {
-    FaultyAccess access = new FaultyAccess(ann.sender().access());
-    Coordination process = new Coordination(access, Duration.ofMinutes(1));
-    for (int key = 0; key < count; key++) {
-      process.map("m").put("k" + key, "", Lifetime.ofProcess()).join();
-    }
-    Queue<Runnable> tasks = new ArrayDeque<>();
-    access.elsewhere = tasks::add;
-    process.sender().session().join().close();
-    access.now += Duration.ofMinutes(1).toNanos();
-    runAll(tasks);
-    assertThat(access.reports.toString().contains("wait behind")).isEqualTo(isProblem);
   }
 
   /** The response can arrive while one thread sends the commands of all. */
