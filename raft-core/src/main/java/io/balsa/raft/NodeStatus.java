@@ -6,6 +6,8 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.model.UnreachablePeer;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,11 +81,15 @@ public record NodeStatus(
    * liveness probes. A node with a full disk or without a leader is live, because it recovers
    * without a restart.
    *
-   * @return false if the node has failed for good or was closed
+   * @return false if the node has failed for good, was closed, or has the condition {@link
+   *     Condition#LOOP_STOPPED}
    */
   public Check live() {
     boolean hasEnded = health.state == State.FAILED || health.state == State.CLOSED;
-    return new Check(!hasEnded, health.problem.isEmpty() ? "the node works" : health.problem);
+    String problem = health.problem();
+    return new Check(
+        !hasEnded && !health.has(Condition.LOOP_STOPPED),
+        problem.isEmpty() ? "the node works" : problem);
   }
 
   /**
@@ -144,20 +150,84 @@ public record NodeStatus(
    * The health of a node.
    *
    * @param state the kind of health
-   * @param problem the problem and the next step in a sentence; empty if there is none
+   * @param reason the reason for the state in a sentence; empty if the problems explain it
    * @param warning a fact that will become a problem unless an operator acts, in a sentence; empty
    *     if there is none. For example, the certificate of the node expires soon
+   * @param problems the conditions that hold now
    */
-  public record Health(State state, String problem, String warning) {
+  public record Health(State state, String reason, String warning, List<Problem> problems) {
     /**
-     * Creates a health without a warning.
+     * Creates a health without a warning and without conditions.
      *
      * @param state the kind of health
-     * @param problem the problem, or an empty string
+     * @param reason the reason, or an empty string
      */
-    public Health(State state, String problem) {
-      this(state, problem, "");
+    public Health(State state, String reason) {
+      this(state, reason, "", List.of());
     }
+
+    /**
+     * Returns whether a condition holds.
+     *
+     * @param condition the condition
+     * @return true if one of the problems has it
+     */
+    public boolean has(Condition condition) {
+      return problems.stream().anyMatch(problem -> problem.condition == condition);
+    }
+
+    /**
+     * Returns the reason and all problems, for people.
+     *
+     * @return an empty string if the node has no problem
+     */
+    public String problem() {
+      return problems.isEmpty()
+          ? reason
+          : Stream.concat(Stream.of(reason), problems.stream().map(Problem::detail))
+              .filter(text -> !text.isEmpty())
+              .collect(Collectors.joining("; "));
+    }
+  }
+
+  /**
+   * A condition that holds now.
+   *
+   * @param condition the condition, for programs
+   * @param detail the cause and the next step, for people. The text can change with each release
+   */
+  public record Problem(Condition condition, String detail) {}
+
+  /** All conditions that a node reports. Rates and latencies are in {@link NodeMetrics}. */
+  public enum Condition {
+    /** The event loop has not run for two election timeouts. */
+    LOOP_SILENT,
+    /** The event loop has not run for 30 election timeouts and 30 seconds. The node is not live. */
+    LOOP_STOPPED,
+    /** No call of the state machine has ended for two election timeouts. */
+    APPLY_BLOCKED,
+    /** The results of voters differ, and no majority decides. */
+    RESULTS_DIFFER,
+    /** Callbacks block, or wait for two election timeouts. */
+    CALLBACKS_BLOCKED,
+    /** A listener, or the task of a leadership or lock, has failed or does not stop. */
+    TASK_FAILED,
+    /** The disk is slow, hangs, is almost full, or cannot read a file. */
+    DISK,
+    /** The leader has committed no waiting entry for three election timeouts. */
+    NO_COMMITS,
+    /** The node cannot take or download a snapshot. */
+    SNAPSHOT_FAILED,
+    /** The node has known no leader for five election timeouts. */
+    NO_LEADER,
+    /** Other nodes have a leader that this node does not reach. */
+    CUT_OFF,
+    /** A client or node gets no more sessions. */
+    SESSIONS_FULL,
+    /** The state or its timers have been behind for five election timeouts. */
+    LAGGING,
+    /** A command has called {@link CommandContext#reportProblem}. */
+    REPORTED
   }
 
   /** The kinds of health. */

@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftListener;
@@ -34,6 +35,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The event loop of a node, and the only caller of the algorithm. It has no thread of its own and
@@ -55,12 +57,13 @@ public final class NodeLoop {
   /** The time without a poll after which the event loop counts as blocked, in election timeouts. */
   private static final int SILENCE = 2;
 
-  private static final NodeStatus.Health SILENT =
-      new NodeStatus.Health(
-          NodeStatus.State.BLOCKED,
-          "the event loop of the node does not run: its thread is blocked, or the process has no"
-              + " memory or processor time left. Restart the"
-              + " process if this continues");
+  /** The silence after which the node is not live, in election timeouts and at least in seconds. */
+  private static final int STOPPED = 30;
+
+  private static final String SILENT =
+      "the event loop of the node does not run: its thread is blocked, or the process has no"
+          + " memory or processor time left. Restart the"
+          + " process if this continues";
 
   private static final NodeStatus.Health UNKNOWN_ROLES =
       new NodeStatus.Health(
@@ -202,9 +205,13 @@ public final class NodeLoop {
     }
     if (!isSilenceLogged) { // here, because the threads for callbacks may be blocked too
       isSilenceLogged = true;
-      events.warn(Kind.PAUSE, SILENT.problem());
+      events.warn(Kind.PAUSE, SILENT);
     }
-    return statusWith(SILENT);
+    long unit = Math.max(settings.electionTimeout().toNanos(), TimeUnit.SECONDS.toNanos(1));
+    Condition condition =
+        silentNanos() > STOPPED * unit ? Condition.LOOP_STOPPED : Condition.LOOP_SILENT;
+    List<NodeStatus.Problem> problems = List.of(new NodeStatus.Problem(condition, SILENT));
+    return statusWith(new NodeStatus.Health(NodeStatus.State.BLOCKED, "", "", problems));
   }
 
   private boolean hasMissedProblem() {
@@ -223,10 +230,14 @@ public final class NodeLoop {
   }
 
   private boolean isSilent() {
-    // The rest comes first, because the last status is old until the rest ends.
-    long nanos = rest.isResting() ? mailbox.silentNanos() : environment.nanoTime() - publishedAt;
-    return Math.abs(nanos) > SILENCE * settings.electionTimeout().toNanos()
+    return silentNanos() > SILENCE * settings.electionTimeout().toNanos()
         && status.role() != Role.STOPPED;
+  }
+
+  /** The rest comes first, because the last status is old until the rest ends. */
+  private long silentNanos() {
+    return Math.abs(
+        rest.isResting() ? mailbox.silentNanos() : environment.nanoTime() - publishedAt);
   }
 
   /**
@@ -489,13 +500,11 @@ public final class NodeLoop {
   private void check(long nanoTime, long ticks, String callbackProblem) {
     jfr.tick(nanoTime, status);
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
-    health.tick(
-        ticks,
-        callbackProblem,
-        listeners.tick(ticks, blockedTicks),
-        context.applier().state.sessions().problem(),
-        requests.cutOffReason(log, now),
-        log.snapshotProblem());
+    health.tick(ticks);
+    health.set(Condition.CALLBACKS_BLOCKED, callbackProblem);
+    health.set(Condition.TASK_FAILED, listeners.tick(ticks, blockedTicks));
+    health.set(Condition.SESSIONS_FULL, context.applier().state.sessions().problem());
+    health.set(Condition.SNAPSHOT_FAILED, log.snapshotProblem());
     if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
       context.disk().tick(ticks, openStore.hasFailed());
     }
@@ -503,14 +512,15 @@ public final class NodeLoop {
       query.blocksNode();
     }
     log.tick(now);
-    health.setDisagreement(replicas.disagreement());
+    health.set(Condition.RESULTS_DIFFER, replicas.disagreement());
     leaveLeadershipIfStuck();
     measurements.timedOut(requests.expire(nanoTime, now, log, health.isDiverged()), status);
     String reported = context.applier().state.takeProblem();
     if (reported != null && status.ready().ok()) { // else the command may be old
       health.report(reported);
     }
-    health.checkProgress(ticks, status, context.applier().state.timerDelay());
+    health.checkProgress(
+        ticks, status, context.applier().state.timerDelay(), requests.cutOffReason(log, now));
     context.sessions().tick(); // last, because an expired request names the reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;
@@ -776,13 +786,14 @@ public final class NodeLoop {
   private NodeStatus.Health currentHealth() {
     String waitingFor = membership.waitingFor();
     if (!waitingFor.isEmpty()) {
-      String own = health.current().problem(); // for example, a new node cannot store a snapshot
+      NodeStatus.Health own = health.current(); // for example, a new node cannot store a snapshot
       String next =
           log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
       return new NodeStatus.Health(
           NodeStatus.State.WAITING,
-          (own.isEmpty() ? "" : own + "; ") + next + requests.missingConnections(),
-          context.link().warning());
+          HealthMonitor.both(own.reason(), next + requests.missingConnections()),
+          context.link().warning(),
+          own.problems());
     }
     if (membership.isRemoved()) {
       return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);

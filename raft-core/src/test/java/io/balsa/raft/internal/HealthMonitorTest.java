@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A call of the state machine counts as blocked after 10 ticks. */
@@ -28,7 +28,7 @@ class HealthMonitorTest {
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
       nanos += 100_000_000;
-      monitor.tick(1, "", "", "", "", "");
+      monitor.tick(1);
     }
     return monitor.current();
   }
@@ -84,35 +84,28 @@ class HealthMonitorTest {
   /** Otherwise, {@code balsa status} would name the problem for some more time. */
   @Test
   void reportsTheEndOfALackOfSessions() {
-    monitor.tick(1, "", "", "too many sessions", "", "");
-    healthAfter(2);
+    monitor.set(Condition.SESSIONS_FULL, "too many sessions");
+    monitor.set(Condition.SESSIONS_FULL, "");
+
     assertThat(events.latest()).extracting(NodeEvent::isProblem).containsExactly(true, false);
   }
 
   /** These problems do not prevent the node from working. */
   @Test
   void namesAllProblemsOfWorkingNode() {
-    monitor.tick(1, "", "", "too many sessions", "", "");
+    monitor.set(Condition.SESSIONS_FULL, "too many sessions");
     assertThat(monitor.current().problem()).isEqualTo("too many sessions");
     disk.beginWrite();
     for (int i = 0; i < 100; i++) {
       disk.tick(1, false);
     }
     assertThat(monitor.current().problem()).startsWith("the disk is slow");
-    monitor.tick(1, "a callback blocks thread callbacks-1", "", "too many sessions", "", "");
+    monitor.set(Condition.CALLBACKS_BLOCKED, "a callback blocks thread callbacks-1");
     assertThat(monitor.current().problem()).contains("callbacks-1", "disk is slow", "sessions");
-    monitor.tick(1, "a callback blocks thread callbacks-2", "", "too many sessions", "", "");
+    monitor.set(Condition.CALLBACKS_BLOCKED, "a callback blocks thread callbacks-2");
     assertThat(events.latest().toString()).containsOnlyOnce("blocks thread callbacks-");
     warning = "a certificate expires";
     assertThat(monitor.current().warning()).isEqualTo(warning);
     assertThat(monitor.current().state()).isEqualTo(NodeStatus.State.OK);
-  }
-
-  @Test
-  void logsAProblemThatJoinsAnother() {
-    for (String problems : List.of("a blocks", "a blocks; b is stalled", "a blocks")) {
-      monitor.tick(1, problems, "", "", "", "");
-    }
-    assertThat(events.latest()).hasSize(2).last().asString().contains("b is stalled");
   }
 }

@@ -597,4 +597,15 @@ class MissingResultsTest {
     leader.close();
     assertThat(Duration.ofNanos(turns.nanoTime() - start).toMillis()).isBetween(400L, 600L);
   }
+
+  @Test
+  void nodeIsNotLiveIfItsEventLoopStaysSilent() {
+    hangs = name -> true;
+    turns.pause(Duration.ofSeconds(29));
+    assertThat(leader.status().health().has(NodeStatus.Condition.LOOP_SILENT)).isTrue();
+    assertThat(leader.status().live().ok()).isTrue();
+
+    turns.pause(Duration.ofSeconds(2));
+    assertThat(leader.status().live().ok()).isFalse();
+  }
 }

@@ -2,7 +2,14 @@ package io.balsa.raft.internal.monitor;
 
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -13,6 +20,10 @@ import java.util.function.Supplier;
 public final class HealthMonitor {
   /** The time for which the status names the problem of a command, in election timeouts. */
   private static final int MEMORY = 10;
+
+  /** The conditions with which a group can rest. */
+  private static final Set<Condition> AT_REST =
+      EnumSet.of(Condition.DISK, Condition.SESSIONS_FULL, Condition.RESULTS_DIFFER);
 
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
@@ -26,35 +37,10 @@ public final class HealthMonitor {
   /** The health since the state machine stopped applying commands, or null. */
   private NodeStatus.Health suspension;
 
-  /** The call of the state machine that does not return, in a sentence, or an empty string. */
-  private String blockedCall = "";
+  private final Map<Condition, Problem> problems = new EnumMap<>(Condition.class);
 
   /** The number of ticks for which the status still names the problem of a command. */
   private long reportTicks;
-
-  /** The owner that gets no more sessions, in a sentence, or an empty string. */
-  private String sessionProblem = "";
-
-  /** The reason why this node does not reach the leader, or an empty string. */
-  private String connectionProblem = "";
-
-  /** The reason why callbacks wait, or an empty string. */
-  private String callbackProblem = "";
-
-  /** The reason why the task of a listener does not run or end, or an empty string. */
-  private String listenerProblem = "";
-
-  /** The reason why this node cannot take or download a snapshot, or an empty string. */
-  private String snapshotProblem = "";
-
-  private String disagreement = "";
-
-  /** The problems of {@link #progress} at the latest tick. */
-  private String stall = "";
-
-  private String lag = "";
-
-  private String reported = "";
 
   /**
    * Creates the monitor.
@@ -75,96 +61,72 @@ public final class HealthMonitor {
     progress = new ProgressMonitor(electionTicks);
   }
 
-  /**
-   * Looks for problems.
-   *
-   * @param ticks the number of ticks since the last call
-   * @param callbacks the reason why callbacks wait, or an empty string
-   * @param listeners the problem of a listener, or an empty string
-   * @param sessions the problem of the sessions, or an empty string
-   * @param connection the reason why this node does not reach the leader, or an empty string
-   * @param snapshots the problem of the snapshots, which is logged already, or an empty string
-   */
-  public void tick(
-      long ticks,
-      String callbacks,
-      String listeners,
-      String sessions,
-      String connection,
-      String snapshots) {
+  /** Looks at the state machine. {@code ticks} have passed since the last call. */
+  public void tick(long ticks) {
     userCode.tick(ticks);
-    callbackProblem = logBegin(Kind.STATE_MACHINE, callbackProblem, callbacks);
-    listenerProblem = logBegin(Kind.STATE_MACHINE, listenerProblem, listeners);
-    checkStateMachine(ticks);
-    if (sessions.isEmpty() && !sessionProblem.isEmpty()) {
-      events.info(Kind.STATE_MACHINE, "there is room for sessions again");
+    if (suspension != null || userCode.ticksBlocked() < blockedTicks) {
+      set(Condition.APPLY_BLOCKED, "");
+    } else if (canApply()) {
+      set(Condition.APPLY_BLOCKED, describeBlockedCall());
     }
-    sessionProblem = logBegin(Kind.STATE_MACHINE, sessionProblem, sessions);
-    connectionProblem = logBegin(Kind.CONNECTION, connectionProblem, connection);
-    snapshotProblem = snapshots;
-  }
-
-  /** Looks for missing results. Called after {@link #tick}, with the latest status. */
-  public void checkProgress(long ticks, NodeStatus status, Duration timerDelay) {
-    progress.tick(ticks, status, timerDelay);
-    stall = logBegin(Kind.NO_RESULT, stall, progress.stall());
-    Kind kind = status.leader() == null ? Kind.CONNECTION : Kind.STATE_MACHINE;
-    lag = logBegin(kind, lag, connectionProblem.isEmpty() ? progress.lag() : "");
     reportTicks -= ticks;
-    reported = reportTicks > 0 ? reported : "";
+    if (reportTicks <= 0) {
+      set(Condition.REPORTED, "");
+    }
   }
 
-  /** Logs a problem that is new or joins another, but no change of details. Returns the text. */
-  private String logBegin(Kind kind, String before, String problem) {
-    if (problem.length() > before.length() && problem.contains(before)) {
-      events.warn(kind, problem);
+  /** Looks for missing results. {@code cutOff} is why only this node has no leader, or empty. */
+  public void checkProgress(long ticks, NodeStatus status, Duration timerDelay, String cutOff) {
+    progress.tick(ticks, status, timerDelay);
+    set(Condition.NO_COMMITS, progress.stall());
+    set(Condition.NO_LEADER, cutOff.isEmpty() ? progress.noLeader() : "");
+    set(Condition.CUT_OFF, cutOff);
+    set(Condition.LAGGING, cutOff.isEmpty() && progress.noLeader().isEmpty() ? progress.lag() : "");
+  }
+
+  /**
+   * Sets the detail of a condition, or ends it with an empty string. Logs its begin and its end.
+   */
+  public void set(Condition condition, String detail) {
+    Problem before =
+        detail.isEmpty()
+            ? problems.remove(condition)
+            : problems.put(condition, new Problem(condition, detail));
+    Kind kind =
+        switch (condition) {
+          case DISK, SNAPSHOT_FAILED, RESULTS_DIFFER -> null; // their sources log them
+          case NO_LEADER, CUT_OFF -> Kind.CONNECTION;
+          case NO_COMMITS, REPORTED -> Kind.NO_RESULT;
+          default -> Kind.STATE_MACHINE;
+        };
+    if (kind != null && before == null && !detail.isEmpty()) {
+      events.warn(kind, detail);
+    } else if (kind != null && before != null && detail.isEmpty()) {
+      events.info(kind, "the condition " + condition + " has ended");
     }
-    return problem;
   }
 
   /** Returns whether a tick must follow, because code of the service may block or return. */
   public boolean needsTicks() {
-    return userCode.isBusy()
-        || !reported.isEmpty()
-        || !callbackProblem.isEmpty()
-        || !listenerProblem.isEmpty()
-        || !lag.isEmpty()
-        || !snapshotProblem.isEmpty()
-        || !stall.isEmpty();
+    return userCode.isBusy() || !AT_REST.containsAll(problems.keySet());
   }
 
   /** A command has reported a problem. */
   public void report(String problem) {
-    reported = logBegin(Kind.NO_RESULT, reported, problem);
+    set(Condition.REPORTED, problem);
     reportTicks = MEMORY * blockedTicks / 2;
   }
 
-  /** Reports a state machine that has done nothing for two election timeouts, although it must. */
-  private void checkStateMachine(long ticks) {
-    boolean isBlocked = suspension == null && userCode.ticksBlocked() >= blockedTicks;
-    if (isBlocked && blockedCall.isEmpty()) {
-      String call = userCode.running();
-      blockedCall =
-          call == null
-              ? "no thread has called the state machine for two election timeouts, so commands and"
-                  + " reads of this node wait. Other groups of the host block all threads, or the"
-                  + " disk does not respond"
-              : ("the state machine has not returned from %s for two election timeouts, so commands"
-                      + " and reads of this node wait. See the stack of thread %s, and restart the"
-                      + " node if the call never returns")
-                  .formatted(call, userCode.threadName());
-      events.warn(Kind.STATE_MACHINE, blockedCall);
-    } else if (!isBlocked && !blockedCall.isEmpty()) {
-      events.info(
-          Kind.STATE_MACHINE,
-          "the state machine is not blocked any more, and this node applies commands again");
-    }
-    blockedCall = isBlocked ? blockedCall : "";
-  }
-
-  /** Sets that the results of voters differ, which is logged already, or an empty string. */
-  public void setDisagreement(String problem) {
-    disagreement = problem;
+  private String describeBlockedCall() {
+    String call = userCode.running();
+    return call == null
+        ? "no thread has called the state machine for two election timeouts, so commands and"
+            + " reads of this node wait. Other groups of the host block all threads, or the"
+            + " disk does not respond"
+        : ("the state machine has not returned from %s for two election timeouts, so commands"
+                + " and reads of this node wait. See the stack of thread %s, and restart the"
+                + " node if the call never returns")
+            .formatted(call, userCode.threadName());
   }
 
   /** The state machine has stopped applying commands. */
@@ -175,7 +137,7 @@ public final class HealthMonitor {
 
   /** Returns whether the state machine responds. Otherwise, another node should lead. */
   public boolean canApply() {
-    return suspension == null && blockedCall.isEmpty();
+    return suspension == null && !problems.containsKey(Condition.APPLY_BLOCKED);
   }
 
   /** Returns whether the state of this node is wrong, so that the node is out of service. */
@@ -188,17 +150,13 @@ public final class HealthMonitor {
     if (suspension != null) {
       return suspension;
     }
-    if (!blockedCall.isEmpty()) {
-      return new NodeStatus.Health(NodeStatus.State.BLOCKED, blockedCall, warning.get());
-    }
-    if (!stall.isEmpty()) {
-      return new NodeStatus.Health(
-          NodeStatus.State.BLOCKED, both(disk.problem(), stall), warning.get());
-    }
-    String problem = both(both(callbackProblem, listenerProblem), disk.problem());
-    problem = both(both(problem, snapshotProblem), both(connectionProblem, sessionProblem));
-    problem = both(both(disagreement, problem), both(lag, reported));
-    return new NodeStatus.Health(NodeStatus.State.OK, problem, warning.get());
+    set(Condition.DISK, disk.problem());
+    boolean works = canApply() && !problems.containsKey(Condition.NO_COMMITS);
+    return new NodeStatus.Health(
+        works ? NodeStatus.State.OK : NodeStatus.State.BLOCKED,
+        "",
+        warning.get(),
+        problems.isEmpty() ? List.of() : List.copyOf(problems.values()));
   }
 
   /** Joins two texts, each of which can be empty. */

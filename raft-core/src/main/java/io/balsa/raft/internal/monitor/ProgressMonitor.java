@@ -85,11 +85,14 @@ public final class ProgressMonitor {
 
   /** Returns that the state does not keep up with the cluster or its timers, or an empty string. */
   String lag() {
-    if (ticksBehind >= LAG * electionTicks && lacksLeader()) {
-      return NO_LEADER;
-    } else if (ticksBehind >= (ticksWithoutLeader == 0 ? LAG : 2 * LAG) * electionTicks) {
+    if (ticksBehind >= (ticksWithoutLeader == 0 ? LAG : 2 * LAG) * electionTicks) {
       return BEHIND; // later without a leader, because the lag begins before the loss is noticed
     }
     return ticksOverdue < LAG * electionTicks ? "" : LATE_TIMERS;
+  }
+
+  /** Returns that this node knows no leader, or an empty string. */
+  String noLeader() {
+    return ticksBehind >= LAG * electionTicks && lacksLeader() ? NO_LEADER : "";
   }
 }

@@ -35,7 +35,7 @@ class ClusterViewTest {
   private static NodeStatus status(NodeId id, String leader, String lostPeer, int electionTimeout) {
     return new NodeStatus(
         id,
-        new Health(State.OK, "", "the certificate expires"),
+        new Health(State.OK, "", "the certificate expires", List.of()),
         new Check(true, ""),
         new Check(true, ""),
         leader.equals(id.value()) ? Role.LEADER : Role.FOLLOWER,
