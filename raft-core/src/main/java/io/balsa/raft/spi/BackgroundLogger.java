@@ -1,10 +1,13 @@
 package io.balsa.raft.spi;
 
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -12,9 +15,9 @@ import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * A logger that never blocks its caller and never throws, even if memory is exhausted. The threads
- * that send heartbeats and votes use this logger, because a logging backend can block, for example
- * on a full disk or a slow network.
+ * A logger that never blocks its caller and never throws. The threads that send heartbeats and
+ * votes use this logger, because a logging backend can block, for example on a full disk or a slow
+ * network.
  *
  * <p>The calling thread formats each message, and one daemon thread for the whole process writes
  * all messages. If 1,000 lines are waiting to be written, the logger drops further lines. A later
@@ -22,6 +25,10 @@ import org.slf4j.helpers.MessageFormatter;
  */
 public class BackgroundLogger {
   static final int CAPACITY = 1_000;
+
+  /** Each connection has another port, which does not make a line new. */
+  private static final Pattern PORT = Pattern.compile(":\\d+");
+
   private static final AtomicLong DROPPED = new AtomicLong();
 
   /** The thread ends after an idle second, so it holds no class loader. */
@@ -53,6 +60,26 @@ public class BackgroundLogger {
     this.target = target;
   }
 
+  /**
+   * Returns a logger for problems that repeat, or that strangers can cause. In each minute, it
+   * writes a line once, and at most ten lines with the same format. The others get the level DEBUG.
+   *
+   * @param subject the beginning of each line, such as the group and the node
+   * @param nanoTime the monotonic clock
+   * @return a logger with its own limits, which passes its lines to this one
+   */
+  public final BackgroundLogger limited(String subject, LongSupplier nanoTime) {
+    LogLimiter limiter = new LogLimiter(10, Duration.ofMinutes(1), nanoTime);
+    return new BackgroundLogger(target) {
+      @Override
+      public void log(Level level, String text, Object... values) {
+        String line = MessageFormatter.arrayFormat(text, values).getMessage();
+        boolean isPermitted = limiter.permits(text, PORT.matcher(line).replaceAll(""));
+        BackgroundLogger.this.log(isPermitted ? level : Level.DEBUG, subject + ": " + text, values);
+      }
+    };
+  }
+
   private static Thread newThread(Runnable run) {
     Thread thread = new Thread(null, run, "balsa-log", 0, false);
     thread.setContextClassLoader(BackgroundLogger.class.getClassLoader());
@@ -64,8 +91,8 @@ public class BackgroundLogger {
    * Waits until all lines that were logged before this call are written, or until a timeout.
    *
    * @param millis the longest wait, in milliseconds
-   * @return false if the timeout expired, no thread can be started, or the thread was interrupted;
-   *     its interrupt flag is then set
+   * @return false if the timeout expired, or the thread was interrupted; its interrupt flag is then
+   *     set
    */
   public static boolean flush(long millis) {
     CountDownLatch written = new CountDownLatch(1);
@@ -76,8 +103,6 @@ public class BackgroundLogger {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
-    } catch (OutOfMemoryError e) {
-      return false; // no thread can be started
     }
   }
 
@@ -144,13 +169,17 @@ public class BackgroundLogger {
    * @param values see {@link #debug}
    */
   public void log(Level level, String text, Object... values) {
+    if (!isEnabled(level)) {
+      return;
+    }
+    boolean isQueued = false;
     try {
-      if (isEnabled(level)) {
-        DROPPED.addAndGet(WRITER.getQueue().offer(line(level, text, values)) ? 0 : 1);
-        WRITER.prestartCoreThread();
-      }
-    } catch (Throwable e) { // for example, there is no memory for the line
-      DROPPED.incrementAndGet();
+      isQueued = WRITER.getQueue().offer(line(level, text, values));
+      WRITER.prestartCoreThread();
+    } catch (OutOfMemoryError e) {
+      return; // without a free thread, a queued line waits until a later line starts one
+    } finally {
+      DROPPED.addAndGet(isQueued ? 0 : 1);
     }
   }
 
@@ -182,7 +211,7 @@ public class BackgroundLogger {
         case INFO -> target.info(text, cause);
         default -> target.debug(text, cause);
       }
-    } catch (Throwable e) {
+    } catch (RuntimeException e) {
       DROPPED.incrementAndGet();
     }
   }

@@ -139,7 +139,7 @@ class BackgroundLoggerTest {
                 () -> {
                   if (fails[0]) {
                     fails[0] = false;
-                    throw new StackOverflowError("on purpose");
+                    throw new IllegalStateException("on purpose");
                   }
                 }));
     log.info("lost");
@@ -159,5 +159,20 @@ class BackgroundLoggerTest {
     } finally {
       BackgroundLogger.WRITER.setKeepAliveTime(1, TimeUnit.SECONDS);
     }
+  }
+
+  @Test
+  void tr05_limitedLoggerDropsRepetitionsAndFloods() {
+    BackgroundLogger log = new BackgroundLogger(new Target(() -> {})).limited("n1", () -> 0);
+    for (int i = 0; i < 100; i++) {
+      log.warn("closed {}", "10.0.0." + i);
+      log.warn("refused {}", "10.0.0.4:" + (40_000 + i));
+    }
+    log.warn("refused {}", "10.0.0.5:1");
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    assertThat(lines).filteredOn(line -> line.contains("closed")).hasSize(10);
+    assertThat(lines)
+        .filteredOn(line -> line.contains("refused"))
+        .containsExactly("WARN n1: refused 10.0.0.4:40000", "WARN n1: refused 10.0.0.5:1");
   }
 }

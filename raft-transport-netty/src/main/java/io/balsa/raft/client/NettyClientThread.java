@@ -8,7 +8,6 @@ import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.internal.NodeConnection;
-import io.balsa.raft.transport.netty.internal.RateLimitedLog;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -18,7 +17,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a client on the thread of a reactor. */
-record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimitedLog log)
+record NettyClientThread(Reactor reactor, CallbackThreads callbacks, BackgroundLogger log)
     implements ClientThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -37,10 +36,10 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, RateLimited
   }
 
   NettyClientThread(Reactor reactor) {
-    this(reactor, new RateLimitedLog(LOG, System::nanoTime, "client"));
+    this(reactor, LOG.limited("client", System::nanoTime));
   }
 
-  private NettyClientThread(Reactor reactor, RateLimitedLog log) {
+  private NettyClientThread(Reactor reactor, BackgroundLogger log) {
     this(
         reactor,
         new CallbackThreads(

@@ -4,6 +4,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.LogLimiter;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
@@ -66,7 +67,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     tickNanos = checkNanos / HostLink.TICKS;
     this.link = link;
     checkedAt = machine.nanoTime();
-    logLimiter = new LogLimiter(host, checkedAt);
+    logLimiter = new LogLimiter(20, Duration.ofMinutes(1), machine::nanoTime);
     String name = "balsa-" + host;
     log = new RunnerPool(machine, number -> machine.runner(name + "-log", 0), 1, () -> {});
     service =
@@ -101,10 +102,9 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     }
   }
 
-  /** A faulty machine can set its monotonic clock back. */
   private void tickIfDue() {
     long now = machine.nanoTime();
-    if (Math.abs(now - loops.tickedAt) >= tickNanos) {
+    if (now - loops.tickedAt >= tickNanos) {
       loops.tick(now);
       log.tick(now);
       service.tick(now);
@@ -115,7 +115,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   private void checkIfDue() {
     long now = machine.nanoTime();
-    if (Math.abs(now - checkedAt) >= checkNanos) {
+    if (now - checkedAt >= checkNanos) {
       checkedAt = now;
       check.run();
     }
@@ -162,9 +162,14 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     return machine.timeOfDay();
   }
 
+  /**
+   * Limits lines that begin alike, apart from numbers. Otherwise, each pause of the process and
+   * each lost host would cause a line for each group.
+   */
   @Override
   public boolean permitsLogLine(String text) {
-    return logLimiter.permits(text, nanoTime());
+    String words = text.replaceAll("\\d", "");
+    return logLimiter.permits(words.substring(0, Math.min(words.length(), 32)));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.balsa.raft.NodeMetrics.LeaderChanges;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.LogLimiter;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -51,12 +52,7 @@ public final class Measurements {
   private final long slowNanos;
 
   private final EventRecorder events;
-  private final long pauseNanos;
-
-  /** Separate pauses, so that slow requests do not hide failed ones. */
-  private final AtomicLong nextSlowAt;
-
-  private final AtomicLong nextFailureAt;
+  private final LogLimiter limiter;
 
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
@@ -72,9 +68,7 @@ public final class Measurements {
     this.nanoTime = nanoTime;
     slowNanos = electionTimeout.toNanos() / 2;
     this.events = events;
-    pauseNanos = PAUSE * electionTimeout.toNanos();
-    nextSlowAt = new AtomicLong(now());
-    nextFailureAt = new AtomicLong(now());
+    limiter = new LogLimiter(1, electionTimeout.multipliedBy(PAUSE), nanoTime);
   }
 
   /** Returns the value of the monotonic clock. */
@@ -233,10 +227,7 @@ public final class Measurements {
 
   /** Reports slow requests, with a pause after each report. The counter contains all of them. */
   private void report(Kind kind, long index, Supplier<String> text) {
-    long now = now();
-    AtomicLong nextReportAt = kind == Kind.SLOW_REQUEST ? nextSlowAt : nextFailureAt;
-    long due = nextReportAt.get();
-    if (now - due >= 0 && nextReportAt.compareAndSet(due, now + pauseNanos)) {
+    if (limiter.permits(kind)) {
       events.record(Level.WARN, kind, index, index, text.get());
     }
   }

@@ -61,7 +61,7 @@ final class RestingState {
           // the state machine and its decorators
           "RaftNode.modules",
           // the kinds of log lines of one minute
-          "LogLimiter.counts",
+          "LogLimiter.permitted",
           // snapshots of interrupted backups, for a minute
           "BackupSnapshots.keptUntil",
           "FileSnapshots.kept",

@@ -13,7 +13,6 @@ import io.balsa.raft.transport.netty.internal.ConnectionLimiter;
 import io.balsa.raft.transport.netty.internal.GroupLink;
 import io.balsa.raft.transport.netty.internal.GroupRegistry;
 import io.balsa.raft.transport.netty.internal.NameLookup;
-import io.balsa.raft.transport.netty.internal.RateLimitedLog;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import io.balsa.raft.transport.netty.internal.ReactorRunner;
 import io.balsa.raft.transport.netty.tls.Security;
@@ -59,8 +58,7 @@ public final class NettyTransport implements Transport {
   private NettyTransport(HostPort requested, Reactor reactor) throws IOException {
     this.reactor = reactor;
     this.groups =
-        new GroupRegistry(
-            reactor, new RateLimitedLog(LOG, System::nanoTime, "transport " + requested));
+        new GroupRegistry(reactor, LOG.limited("transport " + requested, System::nanoTime));
     ConnectionLimiter limiter = new ConnectionLimiter(groups, reactor);
     InetSocketAddress at = new InetSocketAddress(resolve(requested), requested.port());
     ChannelFuture bound = reactor.listen(at, limiter::accept).awaitUninterruptibly();

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Collects log lines, each as "level text". */
+/** Collects log lines above DEBUG, each as "level text". */
 public final class LogLines extends ArrayList<String> {
   private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,9 @@ public final class LogLines extends ArrayList<String> {
       @Override
       public void log(Level level, String text, Object... values) {
         String line = MessageFormatter.arrayFormat(text, values).getMessage();
-        add(level.name().toLowerCase(Locale.ROOT) + " " + line);
+        if (level != Level.DEBUG) {
+          add(level.name().toLowerCase(Locale.ROOT) + " " + line);
+        }
       }
     };
   }

@@ -68,7 +68,7 @@ final class Authorizations {
   private final BlockingCalls threads;
   private final Map<Question, Permission> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
-  private final RateLimitedLog log = new RateLimitedLog(LOG, System::nanoTime, "transport");
+  private final BackgroundLogger log = LOG.limited("transport", System::nanoTime);
   private final AtomicInteger slowCalls = new AtomicInteger();
   private volatile Long lateAt;
 

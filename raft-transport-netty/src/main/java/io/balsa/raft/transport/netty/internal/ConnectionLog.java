@@ -15,7 +15,7 @@ final class ConnectionLog {
   private final LongSupplier nanoTime;
   private final String self;
   private final String peer;
-  private volatile RateLimitedLog problems;
+  private volatile BackgroundLogger problems;
 
   /**
    * Creates a log without lines.
@@ -28,12 +28,12 @@ final class ConnectionLog {
     this.nanoTime = nanoTime;
     this.self = self;
     this.peer = peer;
-    this.problems = new RateLimitedLog(log, nanoTime, self);
+    this.problems = log.limited(self, nanoTime);
   }
 
   /** Also lets all problems be logged again at once. */
   void connected() {
-    problems = new RateLimitedLog(log, nanoTime, self);
+    problems = log.limited(self, nanoTime);
     log.info("{}: connected to {}", self, peer);
   }
 

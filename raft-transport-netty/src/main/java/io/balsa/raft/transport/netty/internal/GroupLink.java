@@ -104,7 +104,7 @@ public final class GroupLink implements Transport.Link {
     return id;
   }
 
-  RateLimitedLog rateLimitedLog() {
+  BackgroundLogger rateLimitedLog() {
     return groups.rateLimitedLog();
   }
 

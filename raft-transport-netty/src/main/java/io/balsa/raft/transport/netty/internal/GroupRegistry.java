@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -41,7 +42,7 @@ public final class GroupRegistry {
   volatile String acceptFailure = "";
 
   private final Reactor reactor;
-  private final RateLimitedLog rateLimitedLog;
+  private final BackgroundLogger rateLimitedLog;
   private final ClientAdmission clients;
   final RecentWarnings warnings = new RecentWarnings();
 
@@ -50,13 +51,13 @@ public final class GroupRegistry {
    *
    * @param rateLimitedLog logs problems with inbound connections
    */
-  public GroupRegistry(Reactor reactor, RateLimitedLog rateLimitedLog) {
+  public GroupRegistry(Reactor reactor, BackgroundLogger rateLimitedLog) {
     this.reactor = reactor;
     this.rateLimitedLog = rateLimitedLog;
     this.clients = new ClientAdmission(reactor, warnings);
   }
 
-  RateLimitedLog rateLimitedLog() {
+  BackgroundLogger rateLimitedLog() {
     return rateLimitedLog;
   }
 

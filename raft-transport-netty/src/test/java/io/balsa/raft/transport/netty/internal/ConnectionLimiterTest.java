@@ -136,9 +136,7 @@ class ConnectionLimiterTest {
       Security security = tls ? Security.tls(keys.tls(), lines.logger()) : Security.none();
       reactor =
           new Reactor("port", TestNode.QUICK, security, InetAddress::getAllByName, new Random(1));
-      groups =
-          new GroupRegistry(
-              reactor, new RateLimitedLog(lines.logger(), System::nanoTime, "localhost"));
+      groups = new GroupRegistry(reactor, lines.logger().limited("localhost", System::nanoTime));
       limiter = new ConnectionLimiter(groups, reactor);
       address =
           (InetSocketAddress)

@@ -48,7 +48,7 @@ class ConnectionLogTest {
       log.warn("two processes use the id of n3, at /10.0.0.3:{}", port);
       now += Duration.ofSeconds(1).toNanos();
     }
-    assertThat(lines).hasSize(4).allMatch(line -> line.startsWith("warn main/n1: two processes"));
+    assertThat(lines).hasSize(2).allMatch(line -> line.startsWith("warn main/n1: two processes"));
   }
 
   @Test
