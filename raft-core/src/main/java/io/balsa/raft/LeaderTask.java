@@ -9,6 +9,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  *       next run starts when the task has ended. After two election timeouts, the status and the
  *       log of the node name this problem.
  *   <li>A task that returns starts again when the node becomes the leader again.
- *   <li>A task that throws an exception or error starts again after a pause, during which the
- *       status of the node names this problem. The pause grows from 1 to 30 seconds within a term.
+ *   <li>A task that throws an exception starts again after a pause, during which the status of the
+ *       node names this problem. The pause grows from 1 to 30 seconds within a term. An {@link
+ *       Error} fails the node.
  *   <li>Two nodes can run the task at the same time, because an old leader may notice late that it
  *       was replaced. Use the term as a fencing token, as {@link RaftListener#leadershipGained}
  *       describes.
@@ -56,6 +58,9 @@ public final class LeaderTask implements TaskListener {
   private @Nullable Run latest;
   private volatile @Nullable Run running;
   private final AtomicBoolean isTaken = new AtomicBoolean();
+
+  /** Fails the node, once a node has this listener. */
+  volatile Consumer<Error> onError = error -> LOG.error("the leader task failed", error);
 
   /**
    * Creates a listener that runs the task. Each node and each group needs a new listener, also
@@ -88,17 +93,16 @@ public final class LeaderTask implements TaskListener {
 
   @Override
   public void leadershipGained(long term) {
-    if (latest != null) {
-      latest.isLost = true; // it may still wait, if there was no thread for it
-    }
+
     latest = new Run(term);
     thread.execute(latest.future);
   }
 
   @Override
   public void leadershipLost(long term) {
-    latest.isLost = true;
-    Interrupts.send(latest.runner, latest.cancel);
+    Run lost = latest;
+    lost.isLost = true;
+    Interrupts.send(lost.runner, () -> lost.future.cancel(true));
   }
 
   @Override
@@ -118,16 +122,13 @@ public final class LeaderTask implements TaskListener {
   /** Runs the task for one leadership, until the task returns. */
   private final class Run implements Runnable {
     private final long term;
-    private final String failure;
     private final FutureTask<Void> future = new FutureTask<>(this, null);
-    private final Runnable cancel = () -> future.cancel(true);
     private volatile @Nullable Thread runner;
     private volatile boolean isLost;
     private volatile boolean isPausing;
 
     Run(long term) {
       this.term = term;
-      failure = "the leader task of term " + term + " failed; it starts again if this node leads";
     }
 
     @Override
@@ -141,17 +142,21 @@ public final class LeaderTask implements TaskListener {
       running = null;
     }
 
-    /** Returns whether the task has returned. Needs no memory. */
+    /** Returns false if the task must start again. */
     private boolean attempt(long pauseMillis) {
       try {
         Thread.sleep(pauseMillis);
         isPausing = false;
         task.run(term);
         return true;
-      } catch (Throwable e) {
+      } catch (Error e) {
+        onError.accept(e);
+        return true;
+      } catch (Exception e) {
         isPausing = !isLost;
         if (!isLost || !(e instanceof InterruptedException)) {
-          LOG.error(failure, e);
+          LOG.error(
+              "the leader task of term {} failed; it starts again if this node leads", term, e);
         }
         return false;
       }

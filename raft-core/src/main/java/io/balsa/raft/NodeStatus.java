@@ -147,23 +147,22 @@ public record NodeStatus(
   public record DownloadProgress(NodeId from, long index, long received, long bytes) {}
 
   /**
-   * The health of a node.
+   * The health of a node: a state and the conditions that hold now. Metrics, the actuator and the
+   * command-line tool show the same names.
    *
    * @param state the kind of health
    * @param reason the reason for the state in a sentence; empty if the problems explain it
-   * @param warning a fact that will become a problem unless an operator acts, in a sentence; empty
-   *     if there is none. For example, the certificate of the node expires soon
-   * @param problems the conditions that hold now
+   * @param problems the conditions with their details
    */
-  public record Health(State state, String reason, String warning, List<Problem> problems) {
+  public record Health(State state, String reason, List<Problem> problems) {
     /**
-     * Creates a health without a warning and without conditions.
+     * Creates a health without conditions.
      *
      * @param state the kind of health
      * @param reason the reason, or an empty string
      */
     public Health(State state, String reason) {
-      this(state, reason, "", List.of());
+      this(state, reason, List.of());
     }
 
     /**
@@ -177,16 +176,37 @@ public record NodeStatus(
     }
 
     /**
-     * Returns the reason and all problems, for people.
+     * Returns the conditions that hold now.
      *
-     * @return an empty string if the node has no problem
+     * @return the condition of each problem
+     */
+    public List<Condition> conditions() {
+      return problems.stream().map(Problem::condition).toList();
+    }
+
+    /**
+     * Describes the reason and the conditions that are no warnings, for people.
+     *
+     * @return an empty string if there is neither
      */
     public String problem() {
-      return problems.isEmpty()
-          ? reason
-          : Stream.concat(Stream.of(reason), problems.stream().map(Problem::detail))
-              .filter(text -> !text.isEmpty())
-              .collect(Collectors.joining("; "));
+      return problems.isEmpty() ? reason : describe(reason, false);
+    }
+
+    /**
+     * Describes the conditions that are {@linkplain Condition#isWarning warnings}, for people.
+     *
+     * @return an empty string if there are none
+     */
+    public String warning() {
+      return describe("", true);
+    }
+
+    private String describe(String first, boolean warnings) {
+      Stream<Problem> chosen = problems.stream().filter(p -> p.condition.isWarning() == warnings);
+      return Stream.concat(Stream.of(first), chosen.map(Problem::toString))
+          .filter(text -> !text.isEmpty())
+          .collect(Collectors.joining("; "));
     }
   }
 
@@ -196,10 +216,17 @@ public record NodeStatus(
    * @param condition the condition, for programs
    * @param detail the cause and the next step, for people. The text can change with each release
    */
-  public record Problem(Condition condition, String detail) {}
+  public record Problem(Condition condition, String detail) {
+    @Override
+    public String toString() {
+      return condition + ": " + detail;
+    }
+  }
 
   /** All conditions that a node reports. Rates and latencies are in {@link NodeMetrics}. */
   public enum Condition {
+    /** A condition of a later release, as an older tool reads it. The detail describes it. */
+    UNKNOWN,
     /** The event loop has not run for two election timeouts. */
     LOOP_SILENT,
     /** The event loop has not run for 30 election timeouts and 30 seconds. The node is not live. */
@@ -208,7 +235,7 @@ public record NodeStatus(
     APPLY_BLOCKED,
     /** The results of voters differ, and no majority decides. */
     RESULTS_DIFFER,
-    /** Callbacks block, or wait for two election timeouts. */
+    /** A callback or listener has blocked a thread of the node for two election timeouts. */
     CALLBACKS_BLOCKED,
     /** A listener, or the task of a leadership or lock, has failed or does not stop. */
     TASK_FAILED,
@@ -227,7 +254,26 @@ public record NodeStatus(
     /** The state or its timers have been behind for five election timeouts. */
     LAGGING,
     /** A command has called {@link CommandContext#reportProblem}. */
-    REPORTED
+    REPORTED,
+    /**
+     * The certificate of the node expires soon, or it or that of a peer or client is out of date.
+     */
+    CERTIFICATE,
+    /** The key files have changed and are invalid, so the old keys stay in use. */
+    KEYS,
+    /** In the last 15 s, the {@code Authorizer} was slow, threw an exception, or refused a peer. */
+    AUTHORIZER,
+    /** In the last 15 s, a connection found no file descriptor, or exceeded a limit of the node. */
+    CONNECTIONS;
+
+    /**
+     * Returns whether this condition is only a warning, which does not fail {@code balsa status}.
+     *
+     * @return true for the conditions of the transport
+     */
+    public boolean isWarning() {
+      return this == CERTIFICATE || this == KEYS || this == AUTHORIZER || this == CONNECTIONS;
+    }
   }
 
   /** The kinds of health. */
@@ -272,7 +318,8 @@ public record NodeStatus(
     STORAGE_FAILED,
     /**
      * The node has stopped for good: the state machine threw an exception, the data is corrupt, or
-     * an invariant of Raft is broken. Solve the problem, then restart the process.
+     * an {@code Error} or unexpected exception has reached one of its threads. Solve the problem,
+     * then restart the process.
      */
     FAILED,
     /** The node was closed. */

@@ -74,7 +74,7 @@ public final class RaftHost implements AutoCloseable {
   }
 
   private void check() {
-    nodes.values().forEach(RaftNode::checkListeners);
+    nodes.values().forEach(RaftNode::watch);
   }
 
   /**
@@ -296,7 +296,7 @@ public final class RaftHost implements AutoCloseable {
                   .formatted(id, storage == null ? "storage" : "transport"));
         }
         return new RaftHost(id, storage, transport, this);
-      } catch (Throwable e) { // for example, the machine has no thread left
+      } catch (Throwable e) {
         RaftNode.Builder.closeAfter(e, storage);
         RaftNode.Builder.closeAfter(e, transport);
         throw e;

@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a listener blocks, the node still calls the other listeners. If a listener throws an
  *       exception, the node logs it and continues. After an exception in {@link #leadershipGained},
  *       the status names a problem until the leadership ends.
- *   <li>After an {@link OutOfMemoryError}, for example because no thread can be started, the node
- *       fails.
+ *   <li>If a listener throws an {@link Error}, the node fails.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.
  * </ul>
  */

@@ -121,7 +121,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *     NotExecutedException} if the state of the node has diverged, or if the node is outdated.
    */
   public CompletableFuture<Void> ready() {
-    return forService(runtime.loop.ready);
+    return forService(runtime.status.ready);
   }
 
   /**
@@ -506,7 +506,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @return the latest status
    */
   public NodeStatus status() {
-    return runtime.loop.status();
+    return runtime.status.current();
   }
 
   /**
@@ -572,7 +572,14 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     if (listener instanceof LeaderTask task) {
       task.take();
     }
-    runtime.loop.addListener(Objects.requireNonNull(listener, "listener"));
+    register(Objects.requireNonNull(listener, "listener"));
+  }
+
+  private void register(RaftListener listener) {
+    if (listener instanceof LeaderTask task) {
+      task.onError = runtime.status::failWith;
+    }
+    runtime.loop.addListener(listener);
   }
 
   boolean isClosing() {
@@ -580,8 +587,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /** Called periodically by a host; without a host, a thread for callbacks does the same. */
-  void checkListeners() {
-    runtime.loop.checkListeners();
+  void watch() {
+    runtime.loop.watch();
   }
 
   /** Starts to transfer the leadership, and refuses new requests. */
@@ -615,9 +622,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       shutdown.lock.lock();
     }
     try {
-      if (!shutdown.isComplete && shutdown.lock.getHoldCount() == 1) {
+      if (!shutdown.hasBegun) {
+        shutdown.hasBegun = true;
         runtime.close();
-        shutdown.isComplete = true; // after an error, the next call tries again
         BackgroundLogger.flush(FLUSH_MILLIS);
       }
     } finally {
@@ -628,7 +635,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /** The end of a node, which all objects for this node share. */
   private static final class Shutdown {
     private final ReentrantLock lock = new ReentrantLock();
-    private boolean isComplete;
+    private boolean hasBegun;
   }
 
   /**
@@ -931,7 +938,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         started = true;
         RaftNode<M> node = new RaftNode<>(stateMachine, modules, runtime, new Shutdown(), null);
         taken.clear();
-        listeners.forEach(runtime.loop::addListener);
+        listeners.forEach(node::register);
         if (host != null) {
           host.started(group, node);
         }

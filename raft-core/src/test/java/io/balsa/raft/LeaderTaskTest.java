@@ -83,7 +83,7 @@ class LeaderTaskTest {
             term -> {
               events.add("begin " + term);
               if (runs.incrementAndGet() == 1) {
-                throw new OutOfMemoryError("on purpose");
+                throw new IllegalStateException("on purpose");
               }
             });
     listener.leadershipGained(1);

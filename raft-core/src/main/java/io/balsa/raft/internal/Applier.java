@@ -237,10 +237,7 @@ final class Applier {
       if (image != null) {
         restoreFrom(snapshot, image);
       }
-    } catch (Throwable e) {
-      if (failure != null && e instanceof Error unreported) {
-        throw unreported; // fails the node
-      }
+    } catch (Exception e) {
       loop.put(new LoopEvent.StorageFailed(log, e));
     }
   }
@@ -274,7 +271,7 @@ final class Applier {
     userCode.begin("snapshot", appliedIndex());
     try {
       loop.put(new LoopEvent.Captured(log, appliedIndex(), state.capture(withImage)));
-    } catch (Throwable e) {
+    } catch (Exception e) {
       loop.put(new LoopEvent.SnapshotFailed(log, e));
     } finally {
       userCode.end();
@@ -286,7 +283,7 @@ final class Applier {
     for (int i = 0; i < entries.size(); i++) {
       apply(entries.get(i), waiting == null ? null : waiting[i]);
     }
-    replayNanos = replayNanos + Math.max(0, measurements.now() - start);
+    replayNanos = replayNanos + measurements.now() - start;
     bytesAhead.addAndGet(-bytes);
     if (loopWaits) {
       loopWaits = false;

@@ -31,7 +31,7 @@ record ClientRequestExecutor(
     if (request instanceof ClientRequest.Read read) {
       return read(read, () -> stateMachine.query(read.query()));
     } else if (request instanceof ClientRequest.Report) {
-      return now(new ClientResponse.Report(runtime.loop.status()));
+      return now(new ClientResponse.Report(runtime.status.current()));
     } else if (request instanceof ClientRequest.Events) {
       return now(new ClientResponse.Events(runtime.events.latest()));
     } else if (request instanceof ClientRequest.Metrics) {

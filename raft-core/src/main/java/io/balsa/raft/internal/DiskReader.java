@@ -142,7 +142,7 @@ final class DiskReader {
                 "the node no longer has this snapshot, because it was not read for a minute, other"
                     + " clients took snapshots, or the node has restarted: start the backup again"));
       }
-    } catch (Throwable e) {
+    } catch (Exception e) {
       events.warn(Kind.SNAPSHOT, "could not read a snapshot for " + task.receiver + ": " + e);
       if (!(e instanceof CorruptDataException)) { // a new snapshot follows
         disk.setReadFailure("other nodes and backups cannot load the snapshot of this node: " + e);
@@ -240,7 +240,7 @@ final class DiskReader {
       }
       // This node has lost its leadership meanwhile, and the new leader truncated the log.
       return result(task, List.of());
-    } catch (Throwable e) {
+    } catch (Exception e) {
       return new LoopEvent.StorageFailed(task.log, e);
     }
   }

@@ -189,7 +189,7 @@ final class GroupRest {
 
   /** Wakes this node if it has rested for long enough. Returns whether it has woken. */
   boolean endsByTime(long nanoTime, LogState log) {
-    return resting && Math.abs(nanoTime - restsSince) >= restNanos && end(log);
+    return resting && nanoTime - restsSince >= restNanos && end(log);
   }
 
   private boolean end(LogState log) {

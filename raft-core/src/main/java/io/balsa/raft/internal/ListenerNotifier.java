@@ -83,16 +83,8 @@ public final class ListenerNotifier {
             status.health());
     if (!next.equals(latest)) {
       latest = next;
-      repeat();
+      recipients.forEach(Recipient::notifySoon);
     }
-  }
-
-  /**
-   * Calls the listeners that do not know the latest state, because there was no memory or no thread
-   * for an earlier call. Thread-safe; called periodically.
-   */
-  void repeat() {
-    recipients.forEach(Recipient::notifySoon);
   }
 
   /**
@@ -164,12 +156,7 @@ public final class ListenerNotifier {
 
     void notifySoon() {
       if (known != latest && isScheduled.compareAndSet(false, true)) {
-        try {
-          callbacks.execute(this::notifyNow);
-        } catch (Throwable e) {
-          isScheduled.set(false);
-          throw e;
-        }
+        callbacks.execute(this::notifyNow);
       }
     }
 
@@ -211,26 +198,19 @@ public final class ListenerNotifier {
       return true;
     }
 
-    /**
-     * Returns whether the call has succeeded. If it throws, the node fails, and the call is
-     * repeated.
-     */
+    /** Returns whether the call has succeeded. An error fails the node. */
     private boolean call(Runnable method) {
       try {
         method.run();
         return true;
-      } catch (Throwable e) {
-        if (task != null || e instanceof OutOfMemoryError) {
+      } catch (Exception e) {
+        if (task != null) {
           throw e;
         }
-        warn(e);
+        String name = listener.getClass().getName();
+        events.warn(Kind.STATE_MACHINE, "listener " + name + " threw an exception", e);
         return false;
       }
-    }
-
-    private void warn(Throwable e) {
-      String name = listener.getClass().getName();
-      events.warn(Kind.STATE_MACHINE, "listener " + name + " threw an exception", e);
     }
   }
 }

@@ -171,7 +171,7 @@ final class LogWriter {
   private void markDiverged(String problem) {
     try {
       store.markDiverged(problem);
-    } catch (Throwable e) {
+    } catch (Exception e) {
       events.error(
           Kind.STORAGE,
           "could not record that the state of this node has diverged, so a restart does not keep it"
@@ -186,13 +186,16 @@ final class LogWriter {
     void run() throws IOException;
   }
 
-  /** After any error, the storage is opened again. */
+  /** After an exception, the storage is opened again. An error fails the node. */
   private void attempt(Operation operation) {
     try {
       operation.run();
-    } catch (Throwable e) {
+    } catch (Exception e) {
       failed = true;
       loop.put(new LoopEvent.StorageFailed(store, e));
+    } catch (Error e) {
+      failed = true; // in a host, the sync runs after the poll
+      throw e;
     }
   }
 
@@ -252,7 +255,7 @@ final class LogWriter {
       lostWriteDetector = new LostWriteDetector(store.recovered());
       failed = false;
       loop.put(new LoopEvent.StorageOpened(store));
-    } catch (Throwable e) {
+    } catch (Exception e) {
       failed = true;
       loop.put(new LoopEvent.ReopenFailed(e));
     }

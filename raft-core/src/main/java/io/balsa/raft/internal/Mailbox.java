@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.spi.Runner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A queue from any thread to one reader.
@@ -25,6 +26,11 @@ public final class Mailbox<T> {
 
   private boolean closed;
   private boolean gathering;
+
+  /** Confined to the reader: the items of {@link #drain}, and the position of the next one. */
+  private List<T> batch = List.of();
+
+  private int next;
 
   Mailbox(Runner reader) {
     this.reader = reader;
@@ -104,6 +110,21 @@ public final class Mailbox<T> {
     List<T> taken = items == null ? List.of() : items;
     items = null;
     return taken;
+  }
+
+  /** Handles all waiting items. If the handler throws, the next call continues after that item. */
+  void drain(Consumer<T> handler) {
+    finishBatch(handler);
+    batch = take();
+    finishBatch(handler);
+  }
+
+  private void finishBatch(Consumer<T> handler) {
+    while (next < batch.size()) {
+      handler.accept(batch.get(next++));
+    }
+    batch = List.of();
+    next = 0;
   }
 
   synchronized void close() {

@@ -280,9 +280,9 @@ final class Membership {
       startsAlone = false; // one warning is enough
       events.warn(
           Kind.MEMBERS,
-          "members(...) names only this node, but the cluster has grown. After a loss of its"
-              + " directory, this node would start a second cluster: use joinExistingCluster(...)"
-              + " from its next start on");
+          "this node was started as the only member, but the cluster has grown. After a loss of its"
+              + " directory, it would start a second cluster. Before its next start, switch to"
+              + " joinExistingCluster(...), or with Spring, list all replicas in balsa.members");
     }
   }
 

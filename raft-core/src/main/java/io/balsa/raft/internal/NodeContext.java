@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.Transport;
 

@@ -5,7 +5,6 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.core.Effects;
@@ -17,25 +16,22 @@ import io.balsa.raft.internal.monitor.DecisionLogger;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.JfrPublisher;
-import io.balsa.raft.internal.monitor.LeaderLoss;
+import io.balsa.raft.internal.monitor.LeaderTracker;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
-import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The event loop of a node, and the only caller of the algorithm. It has no thread of its own and
@@ -53,17 +49,6 @@ public final class NodeLoop {
   private static final LoopEvent WAKE = new LoopEvent.Wake();
 
   private static final Event TICK = new Event.Tick();
-
-  /** The time without a poll after which the event loop counts as blocked, in election timeouts. */
-  private static final int SILENCE = 2;
-
-  /** The silence after which the node is not live, in election timeouts and at least in seconds. */
-  private static final int STOPPED = 30;
-
-  private static final String SILENT =
-      "the event loop of the node does not run: its thread is blocked, or the process has no"
-          + " memory or processor time left. Restart the"
-          + " process if this continues";
 
   private static final NodeStatus.Health UNKNOWN_ROLES =
       new NodeStatus.Health(
@@ -89,6 +74,8 @@ public final class NodeLoop {
   private final JfrPublisher jfr;
   private final ListenerNotifier listeners;
   private final HealthMonitor health;
+  private final LeaderTracker leader;
+  final StatusPublisher status;
   private final GroupRest rest;
   private final ClosingNotice closing;
   private final boolean isInHost;
@@ -100,9 +87,6 @@ public final class NodeLoop {
   /** The duration of a call of user code from which on the call counts as blocked. */
   private final long blockedTicks;
 
-  /** The future that completes when the node can serve requests for the first time. */
-  public final CompletableFuture<Void> ready = new CompletableFuture<>();
-
   private LogState log;
   private long lastTickAt;
 
@@ -113,28 +97,14 @@ public final class NodeLoop {
   private long now;
 
   private long reopenAt = Long.MAX_VALUE;
-  private NodeId lastLeader;
   private Configuration lastConfiguration;
-  private boolean lostConnectionToLeader;
-  private long leaderKnownAt;
   private CompletableFuture<Void> drained;
   private RequestFuture.OfOperation handover;
   private long leaveLeadershipAt;
 
-  /** The events that were taken from the mailbox. An error can interrupt them. */
-  private List<LoopEvent> arrived = List.of();
-
-  private int nextArrived;
-
-  /** An unexpected error, until the node has failed because of it. */
-  private volatile Throwable error;
-
-  private boolean hasFailedAgain;
+  private boolean isErrorHandled;
 
   private volatile LogStore openStore;
-  private volatile NodeStatus status;
-  private volatile long publishedAt;
-  private volatile boolean isSilenceLogged;
 
   /**
    * Creates the event loop for an open log.
@@ -172,9 +142,11 @@ public final class NodeLoop {
             events,
             context.applier().userCode,
             context.disk(),
-            context.link()::warning,
+            context.link()::problems,
             options.electionTicks());
     rest = new GroupRest(context, clock, requests.openRequests, health);
+    leader = new LeaderTracker(events, measurements);
+    status = new StatusPublisher(context, listeners, rest, mailbox);
     closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
@@ -185,176 +157,37 @@ public final class NodeLoop {
       context.applier().suspend(diverged);
       health.onSuspended(diverged);
     }
-    publish();
+    status.publish(log, currentHealth());
   }
 
-  /**
-   * Returns the latest status. After an unexpected error, and while the event loop is silent, the
-   * caller determines the health, because the event loop may be unable to. Thread-safe.
-   */
-  public NodeStatus status() {
-    Throwable thrown = error;
-    if (thrown != null && status.role() != Role.STOPPED) {
-      return statusWith(new NodeStatus.Health(NodeStatus.State.FAILED, describe(thrown)));
-    }
-    if (status.health().state() == NodeStatus.State.OK && hasMissedProblem()) {
-      mailbox.put(WAKE); // the periodic check needs a clock and a free thread
-    }
-    if (!isSilent()) {
-      return status;
-    }
-    if (!isSilenceLogged) { // here, because the threads for callbacks may be blocked too
-      isSilenceLogged = true;
-      events.warn(Kind.PAUSE, SILENT);
-    }
-    long unit = Math.max(settings.electionTimeout().toNanos(), TimeUnit.SECONDS.toNanos(1));
-    Condition condition =
-        silentNanos() > STOPPED * unit ? Condition.LOOP_STOPPED : Condition.LOOP_SILENT;
-    List<NodeStatus.Problem> problems = List.of(new NodeStatus.Problem(condition, SILENT));
-    return statusWith(new NodeStatus.Health(NodeStatus.State.BLOCKED, "", "", problems));
-  }
-
-  private boolean hasMissedProblem() {
-    return rest.isResting() && listeners.needsTicks()
-        || !context.link().warning().equals(status.health().warning());
-  }
-
-  private NodeStatus statusWith(NodeStatus.Health now) {
-    return ClosedLog.forNow(context, now).status(status, now);
-  }
-
-  private static String describe(Throwable unexpected) {
-    return unexpected instanceof Error
-        ? "an error has ended the node: " + unexpected + ". Restart the process"
-        : "internal error, please report: " + unexpected;
-  }
-
-  private boolean isSilent() {
-    return silentNanos() > SILENCE * settings.electionTimeout().toNanos()
-        && status.role() != Role.STOPPED;
-  }
-
-  /** The rest comes first, because the last status is old until the rest ends. */
-  private long silentNanos() {
-    return Math.abs(
-        rest.isResting() ? mailbox.silentNanos() : environment.nanoTime() - publishedAt);
-  }
-
-  /**
-   * Informs the listeners that do not know the latest state. Ends the leadership for them, and old
-   * sessions, while the event loop is silent, because other nodes have taken over by then. When the
-   * event loop continues, it publishes its own state again. Called periodically by a thread for
-   * callbacks.
-   */
-  public void checkListeners() {
-    boolean isSilent = isSilent();
-    if (isSilent || error != null) {
-      listeners.update(0, status());
-      context.sessions().endUnconfirmed();
-      mailbox.wakeReader(); // a node at rest has no ticks
-    }
-    listeners.repeat();
-    if (rest.isResting()) {
-      checkAtRest();
-    }
-    if (!isSilent) {
-      isSilenceLogged = false;
-    }
-  }
-
-  /** Adds a listener, and ends the rest, because its first calls may block. Thread-safe. */
-  public void addListener(RaftListener listener) {
-    listeners.add(listener);
-    mailbox.put(WAKE);
-  }
-
-  /** A node at rest has no ticks, so it would not notice these problems. */
-  private void checkAtRest() {
-    clock.tick();
-    if (openStore.hasFailed()) {
-      context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
-    } else if (hasMissedProblem()
-        || context.disk().hasRecovered()
-        || status.health().problem().isEmpty() && !openStore.warning().isEmpty()) {
-      mailbox.put(WAKE);
-    }
-  }
-
-  /** Returns whether this node needs no ticks until the next event; thread-safe. */
-  public boolean isResting() {
-    return rest.isResting();
-  }
-
-  public UUID clusterId() {
-    return membership.clusterId();
-  }
-
+  /** Runs one round. Events, requests and ticks step the algorithm, which collects its effects. */
   void poll() {
-    if (!isRoutine && rest.isResting()) {
-      publishedAt = environment.nanoTime(); // the rest, which may end now, was no silence
-    }
-    Throwable thrown = error;
-    boolean hasEnded = log.hasEnded();
-    isRoutine &= thrown == null;
-    if (thrown != null && !hasEnded) {
-      fail(describe(thrown), thrown);
-    }
-    handleEvents();
-    if (!isRoutine) {
-      leaveServiceIfDiverged();
-    }
+    takeEvents();
     requests.route(log);
     tick();
-    perform();
+    performEffects();
     context.outcomes().send();
     mailbox.setGathering(log.gathers());
     if (!isRoutine) {
-      endPoll(thrown, hasEnded);
+      publish();
+      planNextPoll();
     }
-  }
-
-  private void endPoll(Throwable thrown, boolean hasEnded) {
-    publish();
-    if (thrown != null) {
-      if (hasEnded) {
-        fail(describe(thrown), thrown);
-      }
-      error = null; // only now, because the status names it
-    }
-    if (log.leads()) {
-      closing.onLeading(now);
-    }
-    if (drained != null && isDrained()) {
-      drained.complete(null);
-    }
-    if (rest.isResting()) {
-      mailbox.rest(rest.nanos());
-    } else {
-      isRoutine = isInHost && drained == null && log instanceof OpenLog open && isStable(open);
-    }
-  }
-
-  /** Returns whether a commit changes neither the members nor the leadership. */
-  private static boolean isStable(OpenLog open) {
-    return open.raft.commitIndex() >= open.raft.configurationIndex()
-        && (!open.leads() || open.leadershipTerm() > 0);
   }
 
   // ---- events
 
-  /** Also handles the events that an error has interrupted. */
-  private void handleEvents() {
-    handleArrived();
-    arrived = mailbox.take();
-    handleArrived();
-  }
-
-  private void handleArrived() {
-    while (nextArrived < arrived.size()) {
-      handle(arrived.get(nextArrived++));
+  private void takeEvents() {
+    if (!isRoutine && rest.isResting()) {
+      status.markActive(); // the rest, which may end now, was no silence
     }
-    arrived = List.of();
-    nextArrived = 0;
+    if (!isErrorHandled && status.failure() != null) { // first: the algorithm may be inconsistent
+      handle(status.failure());
+      isErrorHandled = true;
+    }
+    mailbox.drain(this::handle);
+    if (!isRoutine) {
+      leaveServiceIfDiverged();
+    }
   }
 
   private void handle(LoopEvent event) {
@@ -403,12 +236,7 @@ public final class NodeLoop {
     } else if (event instanceof LoopEvent.Suspended m) {
       health.onSuspended(m.health());
     } else if (event instanceof LoopEvent.Drain m) {
-      drained = m.drained();
-      rest.forbid();
-      if (log.leads()) {
-        handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
-        leaveLeadership(null, handover);
-      }
+      drain(m.drained());
     } else if (event instanceof LoopEvent.Close) {
       close();
     } else {
@@ -444,7 +272,7 @@ public final class NodeLoop {
   }
 
   private void onDisconnected(NodeId peer) {
-    lostConnectionToLeader |= peer.equals(lastLeader);
+    leader.onDisconnected(peer);
     membership.disconnected(peer);
     replicas.onDisconnected(peer);
     requests.onDisconnected(peer);
@@ -455,12 +283,11 @@ public final class NodeLoop {
 
   /**
    * After a pause of the process or the machine, the missed ticks are limited to a heartbeat
-   * interval. They are enough to end old leases and promises. A clock that went far back counts as
-   * a pause, too.
+   * interval. They are enough to end old leases and promises.
    */
   private void tick() {
     long nanoTime = environment.nanoTime();
-    if (isRoutine && Math.abs(nanoTime - lastTickAt) < ticksAtOnce * tickNanos) {
+    if (isRoutine && nanoTime - lastTickAt < ticksAtOnce * tickNanos) {
       return;
     }
     isRoutine = false;
@@ -472,11 +299,11 @@ public final class NodeLoop {
     }
     long passed = nanoTime - lastTickAt;
     long behind = passed / tickNanos;
-    if (Math.abs(behind) < ticksAtOnce || LogClock.isJitter(passed)) {
+    if (behind < ticksAtOnce) {
       return;
     }
     lastTickAt += behind * tickNanos;
-    long ticks = Math.min(Math.abs(behind), options.heartbeatTicks());
+    long ticks = Math.min(behind, options.heartbeatTicks());
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (log.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
@@ -487,7 +314,9 @@ public final class NodeLoop {
       measurements.resumed(passed);
     }
     clock.tick();
-    check(nanoTime, ticks, callbackProblem);
+    health.set(Condition.CALLBACKS_BLOCKED, callbackProblem);
+    checkHealth(ticks);
+    checkDeadlines(nanoTime);
     requests.retry(log);
     rest.tick(log, now); // after everything that can append entries, and before the next heartbeat
     for (long i = 0; i < ticks && !rest.isResting(); i++) {
@@ -496,32 +325,36 @@ public final class NodeLoop {
     }
   }
 
-  /** Looks for everything that depends on the time, or that no event reports. */
-  private void check(long nanoTime, long ticks, String callbackProblem) {
-    jfr.tick(nanoTime, status);
+  /** Looks for the conditions that no event reports. */
+  private void checkHealth(long ticks) {
+    ReplicatedStateMachine state = context.applier().state;
     ReadRequest<?> query = context.applier().running; // first, because it may end meanwhile
     health.tick(ticks);
-    health.set(Condition.CALLBACKS_BLOCKED, callbackProblem);
-    health.set(Condition.TASK_FAILED, listeners.tick(ticks, blockedTicks));
-    health.set(Condition.SESSIONS_FULL, context.applier().state.sessions().problem());
-    health.set(Condition.SNAPSHOT_FAILED, log.snapshotProblem());
-    if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
-      context.disk().tick(ticks, openStore.hasFailed());
-    }
     if (query != null && !health.canApply()) {
       query.blocksNode();
     }
-    log.tick(now);
+    health.set(Condition.TASK_FAILED, listeners.tick(ticks, blockedTicks));
+    health.set(Condition.SESSIONS_FULL, state.sessions().problem());
+    health.set(Condition.SNAPSHOT_FAILED, log.snapshotProblem());
     health.set(Condition.RESULTS_DIFFER, replicas.disagreement());
-    leaveLeadershipIfStuck();
-    measurements.timedOut(requests.expire(nanoTime, now, log, health.isDiverged()), status);
-    String reported = context.applier().state.takeProblem();
-    if (reported != null && status.ready().ok()) { // else the command may be old
+    if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
+      context.disk().tick(ticks, openStore.hasFailed());
+    }
+    String reported = state.takeProblem();
+    if (reported != null && status.published().ready().ok()) { // else the command may be old
       health.report(reported);
     }
     health.checkProgress(
-        ticks, status, context.applier().state.timerDelay(), requests.cutOffReason(log, now));
-    context.sessions().tick(); // last, because an expired request names the reason
+        ticks, status.published(), state.timerDelay(), requests.cutOffReason(log, now));
+  }
+
+  private void checkDeadlines(long nanoTime) {
+    jfr.tick(nanoTime, status.published());
+    log.tick(now);
+    leaveLeadershipIfStuck();
+    int expired = requests.expire(nanoTime, now, log, health.isDiverged());
+    measurements.timedOut(expired, status.published());
+    context.sessions().tick(); // afterwards, because an expired request has the better reason
     if (now >= reopenAt) {
       reopenAt = Long.MAX_VALUE;
       context.writer().put(new LogWriter.Task.Reopen());
@@ -550,18 +383,15 @@ public final class NodeLoop {
 
   // ---- effects
 
-  private void perform() {
-    if (log instanceof OpenLog open) {
-      perform(open);
+  private void performEffects() {
+    if (!(log instanceof OpenLog open)) {
+      return;
     }
-  }
-
-  private void perform(OpenLog open) {
     Effects effects = open.perform(now);
     isRoutine &=
         effects.isRoutine()
             && open.configuration() == lastConfiguration
-            && Objects.equals(open.leader(), lastLeader);
+            && leader.is(open.leader());
     if (isRoutine) {
       return;
     }
@@ -569,46 +399,71 @@ public final class NodeLoop {
       open.advanceSnapshots(now);
     }
     membership.update(open.raft, now);
+    lastConfiguration = open.configuration();
     effects.notable().forEach(d -> decisions.write(d, open.leader()));
-    NodeId leader = open.leader();
-    events.setTerm(open.raft.term(), leader);
+    events.setTerm(open.raft.term(), open.leader());
     if (effects.failure() != null) {
       fail(effects.failure(), null);
-      return;
-    }
-    boolean isNew = leader != null && !leader.equals(lastLeader);
-    if (isNew) {
-      measurements.foundLeader(open.leads());
-      events.debug(Kind.LEADER, "the leader is node " + leader);
-    } else if (leader == null && lastLeader != null) {
-      requests.onLeaderLost(now);
-      measurements.lostLeader(lostConnectionToLeader ? LeaderLoss.CONNECTION : LeaderLoss.SILENCE);
-      events.debug(Kind.LEADER, "lost the leader, node " + lastLeader);
-    }
-    lastLeader = leader;
-    lastConfiguration = open.configuration();
-    lostConnectionToLeader = false;
-    if (isNew) {
-      leaderKnownAt = now;
-      open.read(List.of(), false); // asks for the commit index
-      requests.onNewLeader(open);
-      perform();
+    } else if (leader.update(open.leader(), open.leads(), now)) {
+      onLeaderChanged();
     }
   }
 
-  /**
-   * The version of the state machine becomes active soon after the first election of a new cluster.
-   * Callers of {@code ready()} wait for it for up to an election timeout.
-   */
-  private void completeReady() {
-    boolean isActive = context.applier().state.version() >= settings.version();
-    boolean hasWaited = now - leaderKnownAt >= options.electionTicks();
-    if (status.ready().ok() && (isActive || hasWaited)) {
-      ready.complete(null);
-    } else if (status.health().state() == NodeStatus.State.OUTDATED) {
-      ready.completeExceptionally(new NotExecutedException(status.health().problem()));
+  private void onLeaderChanged() {
+    if (log.leader() == null) {
+      requests.onLeaderLost(now);
+    } else {
+      log.read(List.of(), false); // asks for the commit index
+      requests.onNewLeader(log);
+      performEffects();
     }
   }
+
+  // ---- status
+
+  private void publish() {
+    status.publish(log, currentHealth());
+    if (!status.ready.isDone()) {
+      status.completeReady(now - leader.foundAt() >= options.electionTicks());
+    }
+    if (log.leads()) {
+      closing.onLeading(now);
+    }
+    if (drained != null && isDrained()) {
+      drained.complete(null);
+    }
+  }
+
+  private NodeStatus.Health currentHealth() {
+    String waitingFor = membership.waitingFor();
+    if (!waitingFor.isEmpty()) {
+      NodeStatus.Health own = health.current(); // for example, a new node cannot store a snapshot
+      String next =
+          log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
+      String reason = HealthMonitor.both(own.reason(), next + requests.missingConnections());
+      return new NodeStatus.Health(NodeStatus.State.WAITING, reason, own.problems());
+    }
+    if (membership.isRemoved()) {
+      return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);
+    }
+    return membership.hasUnknownRoles() ? UNKNOWN_ROLES : health.current();
+  }
+
+  private void planNextPoll() {
+    if (rest.isResting()) {
+      mailbox.rest(rest.nanos());
+    } else {
+      isRoutine = isInHost && drained == null && log instanceof OpenLog open && isStable(open);
+    }
+  }
+
+  /** Returns whether a commit changes neither the members nor the leadership. */
+  private static boolean isStable(OpenLog open) {
+    return open.raft.commitIndex() >= open.raft.configurationIndex()
+        && (!open.leads() || open.leadershipTerm() > 0);
+  }
+
+  // ---- opening and closing the log
 
   /**
    * Stops the algorithm, because an entry that only this node and a lost leader have stored would
@@ -618,12 +473,10 @@ public final class NodeLoop {
     if (health.isDiverged() && log instanceof OpenLog open) {
       open.transferLeadership(now);
       membership.update(open.raft, now);
-      ready.completeExceptionally(close(health.current()));
+      status.ready.completeExceptionally(closeLog(health.current()));
       context.writer().put(new LogWriter.Task.MarkDiverged(health.current().problem()));
     }
   }
-
-  // ---- storage
 
   private void open(LogStore store) {
     openStore = store;
@@ -658,7 +511,7 @@ public final class NodeLoop {
   private void onStorageFailed(Throwable cause) {
     if (!(cause instanceof CorruptDataException)) {
       measurements.storageFailed();
-      events.setTerm(status.term(), null);
+      events.setTerm(status.published().term(), null);
       events.error(
           Kind.STORAGE,
           ("the storage failed: %s. The node does not vote or acknowledge entries until the storage"
@@ -678,12 +531,12 @@ public final class NodeLoop {
       return;
     }
     String problem = "the storage failed: " + Throwables.message(cause);
-    close(new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
+    closeLog(new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
     reopenAt = now + options.electionTicks();
   }
 
   /** Closes the log for now. Returns the failure of its requests. */
-  private RaftException close(NodeStatus.Health why) {
+  private RaftException closeLog(NodeStatus.Health why) {
     ClosedLog closed = ClosedLog.forNow(context, why);
     log.end(closed.refusal);
     log = closed;
@@ -700,6 +553,15 @@ public final class NodeLoop {
 
   // ---- shutdown
 
+  private void drain(CompletableFuture<Void> done) {
+    drained = done;
+    rest.forbid();
+    if (log.leads()) {
+      handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
+      leaveLeadership(null, handover);
+    }
+  }
+
   private boolean isDrained() {
     return log instanceof ClosedLog
         || context.budget().taken() == 0
@@ -707,44 +569,18 @@ public final class NodeLoop {
             && closing.askMembers(log, now);
   }
 
-  /**
-   * Lets the node fail at the next poll, because the state of the algorithm may be inconsistent.
-   * Thread-safe, and needs no memory. Each poll tries again until the requests have ended.
-   */
-  void failWith(Throwable thrown) {
-    error = error == null ? thrown : error;
-  }
-
-  /** Ends the requests that are left. Called after the end of the event loop and the applier. */
-  void endLostRequests() {
-    requests.openRequests.close(
-        "node " + settings.id() + " was closed before the request had a result");
-    context.sessions().abandon();
-  }
-
-  /** Closes the link even if another error follows, because followers at rest wait for that. */
   private void fail(String problem, Throwable cause) {
-    try {
-      endByFailure(problem, cause);
-    } finally {
-      context.link().close(problem);
-    }
-  }
-
-  private void endByFailure(String problem, Throwable cause) {
-    if (log instanceof ClosedLog ended && ended.hasEnded()) {
-      endRequests(ended.refusal); // an error may have interrupted this
-      if (!hasFailedAgain) { // each tick can repeat an error
-        events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
-      }
-      hasFailedAgain = true;
+    if (log.hasEnded()) {
+      context.link().close(problem); // followers at rest wait for this, so no error may skip it
+      events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
       return;
     }
-    events.error(Kind.NODE, "the node has failed: " + problem, cause);
+
     end(
         NodeStatus.State.FAILED,
         problem,
         new ClosedException("node " + settings.id() + " has failed: " + problem, cause));
+    events.error(Kind.NODE, "the node has failed: " + problem, cause);
   }
 
   private void close() {
@@ -762,42 +598,54 @@ public final class NodeLoop {
     LogState ended = log;
     log = new ClosedLog(context, new NodeStatus.Health(state, problem), why);
     ended.end(why);
-    endRequests(why);
-  }
-
-  /** Idempotent, because an error may interrupt it. */
-  private void endRequests(RaftException why) {
     requests.close(why);
-    ready.completeExceptionally(why);
+    status.ready.completeExceptionally(why);
     context.sessions().close(why);
     context.outcomes().send();
     context.link().close(why.getMessage());
   }
 
-  private void publish() {
-    status = log.status(status, currentHealth());
-    publishedAt = environment.nanoTime();
-    listeners.update(log.leadershipTerm(), status);
-    if (!ready.isDone()) {
-      completeReady();
+  // ---- calls of other threads
+
+  /** Watches an event loop that is silent or at rest. Called periodically. */
+  public void watch() {
+    status.watch();
+    if (rest.isResting()) {
+      clock.tick();
+      if (openStore.hasFailed()) {
+        context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
+      } else if (hasHealthChanged()) {
+        mailbox.put(WAKE);
+      }
     }
   }
 
-  private NodeStatus.Health currentHealth() {
-    String waitingFor = membership.waitingFor();
-    if (!waitingFor.isEmpty()) {
-      NodeStatus.Health own = health.current(); // for example, a new node cannot store a snapshot
-      String next =
-          log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
-      return new NodeStatus.Health(
-          NodeStatus.State.WAITING,
-          HealthMonitor.both(own.reason(), next + requests.missingConnections()),
-          context.link().warning(),
-          own.problems());
-    }
-    if (membership.isRemoved()) {
-      return new NodeStatus.Health(NodeStatus.State.REMOVED, Membership.REMOVED);
-    }
-    return membership.hasUnknownRoles() ? UNKNOWN_ROLES : health.current();
+  private boolean hasHealthChanged() {
+    return listeners.needsTicks()
+        || health.hasTransportChanged()
+        || context.disk().hasRecovered()
+        || status.published().health().problem().isEmpty() && !openStore.warning().isEmpty();
+  }
+
+  /** Adds a listener, and ends the rest, because its first calls may block. */
+  public void addListener(RaftListener listener) {
+    listeners.add(listener);
+    mailbox.put(WAKE);
+  }
+
+  /** Returns whether this node needs no ticks until the next event. */
+  public boolean isResting() {
+    return rest.isResting();
+  }
+
+  public UUID clusterId() {
+    return membership.clusterId();
+  }
+
+  /** Ends the requests that still wait for the state machine. Called after the last poll. */
+  void abandonRequests() {
+    requests.openRequests.close(
+        "node " + settings.id() + " was closed before the request had a result");
+    context.sessions().abandon();
   }
 }

@@ -14,6 +14,7 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
@@ -81,6 +82,7 @@ public final class NodeRuntime {
   private final SessionService sessionRequests;
   public final ProcessSessions sessions;
   public final NodeLoop loop;
+  public final StatusPublisher status;
   private volatile ClientRequestHandler clientRequestHandler;
 
   /** Refuses new requests, while those in progress end. */
@@ -88,9 +90,6 @@ public final class NodeRuntime {
 
   /** Completes when the closing node has no requests in progress. Null before. */
   private CompletableFuture<Void> drained;
-
-  /** An exception of a step of {@link #close}, or null. */
-  private Throwable closeError;
 
   /**
    * Opens the storage, joins the transport and starts the threads.
@@ -119,7 +118,8 @@ public final class NodeRuntime {
 
     LogStore store = openStorage();
     link = join(store);
-    callbacks = new CallbackExecutor(settings, events, this::runAsOwn);
+    callbacks =
+        new CallbackExecutor(this::callbackRunner, settings.callbackExecutor(), this::runAsOwn);
     clock = new RequestClock(environment::nanoTime, settings.requestTimeout());
     serviceRequests = new RequestContext(budget, readTokenIndex, callbacks, measurements);
     ownRequests = new RequestContext(budget, readTokenIndex, ServiceFuture.IN_PLACE, measurements);
@@ -180,19 +180,25 @@ public final class NodeRuntime {
             sessions,
             callbacks);
     loop = new NodeLoop(context, mailbox, store);
+    status = loop.status;
     clientRequestHandler = newClientRequestHandler();
     start(reader);
   }
 
+  private Runner callbackRunner(int number) {
+    String name = settings.threadName("callbacks-" + number);
+    return settings.environment().serviceRunner(name, settings.electionTimeout().toNanos());
+  }
+
   private ClientRequestHandler newClientRequestHandler() {
     return new ClientRequestHandler(
-        loop::status,
+        status::current,
         sessionRequests,
         new ClientRequestExecutor(this, settings.stateMachine(), ownRequests)::execute,
         budget,
         limits.commandBytes(),
         measurements::refused,
-        loop::failWith);
+        status::failWith);
   }
 
   private LogStore openStorage() throws IOException {
@@ -226,10 +232,10 @@ public final class NodeRuntime {
     }
   }
 
-  /** Starts all threads, or none if the machine has no thread left. */
+  /** Starts all threads, or none. */
   private void start(DiskReader reader) {
     try {
-      callbacks.start(loop::checkListeners);
+      callbacks.start(loop::watch);
       writerRunner.start(ownTask(writer::poll));
       readerRunner.start(ownTask(reader::poll));
       applierRunner.start(ownTask(applier::poll));
@@ -252,8 +258,8 @@ public final class NodeRuntime {
   }
 
   /**
-   * Runs a task of this node, on a thread for which {@link #close} waits. Whatever the task throws
-   * fails the node.
+   * Runs a task of this node, on a thread for which {@link #close} waits. If the task throws, the
+   * node fails.
    */
   private void runAsOwn(Runnable task) {
     try {
@@ -265,9 +271,11 @@ public final class NodeRuntime {
         SERVED.set(before);
       }
     } catch (Throwable e) {
-      loop.failWith(e);
+      status.failWith(e);
     }
   }
+
+  // ---- requests
 
   /** Counts the failures that a shortage of this node causes. */
   private void onSessionRequestFailed(Throwable failure) {
@@ -435,6 +443,8 @@ public final class NodeRuntime {
     return future;
   }
 
+  // ---- state
+
   /**
    * Returns true if the current thread belongs to this node, so that {@link #close} would wait for
    * it.
@@ -467,6 +477,8 @@ public final class NodeRuntime {
         connections.certificateExpiry());
   }
 
+  // ---- shutdown
+
   /**
    * Refuses new requests, and transfers the leadership. The future completes when there are no
    * requests in progress.
@@ -483,34 +495,43 @@ public final class NodeRuntime {
 
   /**
    * Waits for the requests in progress. After an election timeout, those without a result end with
-   * an unknown outcome. Then stops the event loop, which ends all requests, then the other threads,
-   * the storage and the transport. Takes each step, even if an earlier one fails.
+   * an unknown outcome. Then stops the threads, the storage and the transport.
    */
   public void close() {
-    closeError = null;
-    take(
-        () -> {
-          if (!isOwnThread()) {
-            settings.environment().await(drain(), settings.electionTimeout());
-          }
-        });
+    try {
+      if (!isOwnThread()) {
+        settings.environment().await(drain(), settings.electionTimeout());
+      }
+      endRequests();
+    } finally {
+      callbacks.stop();
+      closeStorage();
+      closeTransport();
+    }
+  }
+
+  private void endRequests() {
     endLoop();
     mailbox.close();
-    take(loopRunner::stop);
-    take(loop::poll); // an error may have ended the last poll
-    take(applierRunner::stop);
-    take(loop::endLostRequests);
-    take(callbacks::stop);
+    loopRunner.stop();
+    applierRunner.stop();
+    loop.abandonRequests();
+  }
+
+  private void closeStorage() {
     snapshots.stop();
-    take(snapshotRunner::stop);
-    take(snapshots::closeReceiver);
-    take(readerRunner::stop);
+    snapshotRunner.stop();
+    snapshots.closeReceiver();
+    readerRunner.stop();
     writer.end();
-    take(writerRunner::stop);
-    take(settings.transport()::close);
-    if (closeError != null) {
-      events.warn(
-          Kind.NODE, "an error occurred while the node was closing: " + closeError, closeError);
+    writerRunner.stop();
+  }
+
+  private void closeTransport() {
+    try {
+      settings.transport().close();
+    } catch (IOException e) {
+      events.warn(Kind.NODE, "could not close the transport: " + e, e);
     }
   }
 
@@ -520,25 +541,12 @@ public final class NodeRuntime {
 
   /** Lets the event loop end all requests and notify the listeners. Does not wait for it. */
   public void endLoop() {
-    take(() -> refuseRequests(new LoopEvent.Close()));
+    refuseRequests(new LoopEvent.Close());
   }
 
   /** The event loop must learn the reason, or the status would stay OK. False if it has ended. */
   private boolean refuseRequests(LoopEvent reason) {
     isClosing = true;
     return mailbox.put(reason);
-  }
-
-  /** A step of {@link #close}. */
-  private interface Step {
-    void take() throws IOException;
-  }
-
-  private void take(Step step) {
-    try {
-      step.take();
-    } catch (Throwable e) {
-      closeError = e;
-    }
   }
 }

@@ -25,10 +25,8 @@ class RequestFuture<T> extends ServiceFuture<T> {
    */
   private boolean hasReason;
 
-  /** Used by {@link OpenRequests}. */
-  RequestFuture<?> previous;
-
-  boolean isOpen;
+  /** Whether {@link OpenRequests} knows this future. */
+  boolean isRegistered;
 
   /**
    * Creates a future.

@@ -79,9 +79,7 @@ final class SnapshotRateLimiter {
 
   void tick() {
     long now = nanoTime.getAsLong();
-    if (nextAt - now > AHEAD + pieceBytes * SECOND / MIN_RATE) {
-      nextAt = now; // the clock has gone back
-    }
+
     while (!waiting.isEmpty() && nextAt - now <= AHEAD) {
       Object receiver = waiting.keySet().iterator().next();
       Queue<DiskReader.Piece> pieces = waiting.remove(receiver);

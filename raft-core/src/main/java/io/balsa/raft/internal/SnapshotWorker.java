@@ -4,10 +4,10 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
-import io.balsa.raft.internal.monitor.ThreadState;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.SnapshotStore;
+import io.balsa.raft.spi.ThreadState;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -107,7 +107,7 @@ final class SnapshotWorker {
         receiver.write(piece.bytes);
       }
       return progress(task.log(), piece.snapshot);
-    } catch (Throwable e) {
+    } catch (Exception e) {
       closeReceiver();
       return task instanceof Task.Take
           ? new LoopEvent.SnapshotFailed(task.log(), e)

@@ -53,7 +53,7 @@ final class KeepAliveSchedule {
    * @return false if the cluster may have ended the session
    */
   boolean isConfirmed(long now) {
-    return Math.abs(now - prolongedAt) < 2 * intervalNanos; // a faulty clock can go back
+    return now - prolongedAt < 2 * intervalNanos;
   }
 
   /**

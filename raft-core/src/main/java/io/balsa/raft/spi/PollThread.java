@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link Runner} with its own thread. The thread inherits nothing from the thread that starts it.
- * If a poll throws an exception or error, the thread survives, and the next poll follows after a
- * short pause.
+ * The thread outlives an error, because a failed node must still end its requests.
  */
 final class PollThread implements Runner {
   private static final BackgroundLogger LOG = new BackgroundLogger(PollThread.class);
@@ -20,6 +19,7 @@ final class PollThread implements Runner {
   private final String problem;
   private final long periodNanos;
   private final int spins;
+  private boolean isDaemon;
   private volatile @Nullable Thread thread;
   private volatile boolean stopped;
 
@@ -35,10 +35,17 @@ final class PollThread implements Runner {
     this.spins = spins;
   }
 
+  /** Creates a daemon thread that polls only when woken. */
+  static PollThread daemon(String name) {
+    PollThread created = new PollThread(name, 0, 0);
+    created.isDaemon = true;
+    return created;
+  }
+
   @Override
   public void start(Runnable poll) {
     Thread created = new Thread(null, () -> run(poll), name, 0, false);
-    created.setDaemon(false);
+    created.setDaemon(isDaemon);
     created.setPriority(Thread.NORM_PRIORITY);
     created.setContextClassLoader(PollThread.class.getClassLoader());
     thread = created;

@@ -10,7 +10,6 @@ import io.balsa.raft.model.SessionKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -28,8 +27,7 @@ import java.util.function.Predicate;
  *   <li>A command keeps its number however often it is sent. A completed command is never sent
  *       again.
  *   <li>A closed or ended session stays in use until all its commands have a result.
- *   <li>Memory can be exhausted at any step. So a command leaves its collection only together with
- *       its result, and a tick ends each command at its deadline.
+ *   <li>A tick ends each command at its deadline, because futures swallow errors.
  * </ul>
  */
 final class ProcessSession implements Session {
@@ -65,12 +63,11 @@ final class ProcessSession implements Session {
   /** The service may hold the monitor of the session itself while it waits for a result. */
   private final Object monitor = new Object();
 
-  /** An {@link ArrayDeque} loses its content if it has no memory to grow. */
-  private final Queue<Command> unsent = new LinkedList<>();
+  private final Queue<Command> unsent = new ArrayDeque<>();
 
   /**
    * The other commands without a result, by their sequence numbers modulo the length. The numbers
-   * start at 1, rise by one and are never reused. A change needs neither memory nor stack.
+   * start at 1, rise by one and are never reused.
    */
   private final Command[] sent = new Command[ClientRequest.Propose.MAX_PENDING];
 
@@ -323,7 +320,7 @@ final class ProcessSession implements Session {
       closeInCluster();
     }
     if (isIdle) {
-      process.remove(this); // last, so that a tick continues after an error
+      process.remove(this);
     }
   }
 
@@ -426,7 +423,7 @@ final class ProcessSession implements Session {
   private void finish(Command command, ClientResponse response, Throwable failure) {
     byte[] value = failure == null ? ((ClientResponse.Executed) response).response() : null;
     Throwable why = explain(command, failure);
-    synchronized (monitor) { // only now, because an error may have occurred
+    synchronized (monitor) {
       int place = (int) (command.sequence % sent.length);
       if (sent[place] != command) {
         return;

@@ -181,7 +181,7 @@ public class ServiceFuture<T> extends CompletableFuture<T> {
         || receiver != null) {
       return;
     }
-    if (!wakesReceiver) { // first, because a thread that leaves with an error must get no result
+    if (!wakesReceiver) {
       whenComplete((value, failure) -> wakeReceiver());
       wakesReceiver = true;
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.spi;
 
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
@@ -165,13 +166,13 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Returns a fact that will end the connections of this node unless an operator acts, for
-     * example that its certificate expires soon. Thread-safe.
+     * Returns the conditions of the transport that hold now, for the health of the node.
+     * Thread-safe. Must not block, because the event loop calls it at each tick.
      *
-     * @return the fact and the next step in a sentence, or an empty string
+     * @return at most one problem for each condition; by default none
      */
-    default String warning() {
-      return "";
+    default List<NodeStatus.Problem> problems() {
+      return List.of();
     }
 
     /**
@@ -244,8 +245,7 @@ public interface Transport extends AutoCloseable {
     void disconnected(NodeId peer);
 
     /**
-     * Reports that an error has ended the transport, which never sends or receives again. The
-     * transport repeats this call after an {@link OutOfMemoryError}.
+     * Reports that an error has ended the transport, which never sends or receives again.
      *
      * @param reason the reason, for the operator
      */
@@ -259,8 +259,7 @@ public interface Transport extends AutoCloseable {
      *     limits of the node
      * @param request the request
      * @param reply receives the response, exactly once: before this method returns, or later on any
-     *     thread. This callback must not block. If it throws an {@link OutOfMemoryError}, it gets a
-     *     failure instead
+     *     thread. This callback must not block.
      */
     default void clientRequested(
         String client, ClientRequest request, Consumer<ClientResponse> reply) {

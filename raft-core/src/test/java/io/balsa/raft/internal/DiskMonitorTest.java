@@ -125,16 +125,4 @@ class DiskMonitorTest {
     pass(5_000);
     assertThat(disk.problem()).startsWith("the disk is slow");
   }
-
-  @Test
-  void continuesAfterTheClockHasGoneBack() {
-    pass(40);
-    disk.beginWrite();
-    pass(1_000);
-    disk.endWrite();
-    nanos -= 3_600_000_000_000L;
-    pass(11_000);
-    assertThat(disk.problem()).isEmpty();
-    assertThat(inspections).isEqualTo(4);
-  }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.core.Effects;
@@ -77,10 +78,9 @@ class DiskReaderTest {
   }
 
   @Test
-  void rt01_reportsErrorOfRead() {
-    OutOfMemoryError error = new OutOfMemoryError("no heap");
-    LogStore log = new Unreadable(error);
-    assertThat(read(log, null)).isEqualTo(new LoopEvent.StorageFailed(log, error));
+  void rt01_errorOfReadFailsTheNode() {
+    Error error = new OutOfMemoryError("test");
+    assertThatThrownBy(() -> read(new Unreadable(error), null)).isSameAs(error);
   }
 
   @Test
@@ -89,7 +89,7 @@ class DiskReaderTest {
         new Corrupt() {
           @Override
           public byte[] read(UUID id, long offset, int maxBytes) {
-            throw new OutOfMemoryError("no heap");
+            throw new IllegalStateException("on purpose");
           }
         };
     Packet.SnapshotRequest first = new Packet.SnapshotRequest(store.latest().id(), 0);
@@ -100,12 +100,12 @@ class DiskReaderTest {
   }
 
   @Test
-  void rt01_survivesErrorOfSnapshotRead() {
+  void rt01_survivesFailureOfSnapshotRead() {
     request(
         new Corrupt() {
           @Override
           public byte[] read(UUID id, long offset, int maxBytes) {
-            throw new OutOfMemoryError("no heap");
+            throw new IllegalStateException("on purpose");
           }
         },
         "n2",
@@ -113,7 +113,7 @@ class DiskReaderTest {
     reader.poll();
     assertThat(loop.take()).isEmpty(); // the follower repeats its request
     assertThat(served).isEmpty();
-    assertThat(problemAfter(1)).contains("cannot load the snapshot", "no heap");
+    assertThat(problemAfter(1)).contains("cannot load the snapshot", "on purpose");
     request(new Corrupt(), "n2", 1);
     reader.poll();
     assertThat(problemAfter(1)).isEmpty();

@@ -12,6 +12,7 @@ import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
@@ -74,8 +75,7 @@ class HandOverTest {
     Race.run(
         () -> {
           CallbackExecutor callbacks =
-              new CallbackExecutor(
-                  TestSettings.of(PollsOnce::new), TestSettings.events(), Runnable::run);
+              new CallbackExecutor(number -> new PollsOnce(), null, Runnable::run);
           callbacks.start(() -> {});
           AtomicInteger completions = new AtomicInteger();
           Thread[] completedBy = {null};

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A call of the state machine counts as blocked after 10 ticks. */
@@ -21,9 +23,9 @@ class HealthMonitorTest {
   private final UserCodeMonitor userCode =
       new UserCodeMonitor(getClass().getClassLoader(), () -> waits);
   private final DiskMonitor disk = TestSettings.disk(() -> nanos);
-  private String warning = "";
+  private List<Problem> ofTransport = List.of();
   private final HealthMonitor monitor =
-      new HealthMonitor(events, userCode, disk, () -> warning, BLOCKED / 2);
+      new HealthMonitor(events, userCode, disk, () -> ofTransport, BLOCKED / 2);
 
   private NodeStatus.Health healthAfter(int ticks) {
     for (int i = 0; i < ticks; i++) {
@@ -94,18 +96,20 @@ class HealthMonitorTest {
   @Test
   void namesAllProblemsOfWorkingNode() {
     monitor.set(Condition.SESSIONS_FULL, "too many sessions");
-    assertThat(monitor.current().problem()).isEqualTo("too many sessions");
+    assertThat(monitor.current().problem()).isEqualTo("SESSIONS_FULL: too many sessions");
     disk.beginWrite();
     for (int i = 0; i < 100; i++) {
       disk.tick(1, false);
     }
-    assertThat(monitor.current().problem()).startsWith("the disk is slow");
+    assertThat(monitor.current().conditions()).contains(Condition.DISK);
     monitor.set(Condition.CALLBACKS_BLOCKED, "a callback blocks thread callbacks-1");
     assertThat(monitor.current().problem()).contains("callbacks-1", "disk is slow", "sessions");
     monitor.set(Condition.CALLBACKS_BLOCKED, "a callback blocks thread callbacks-2");
     assertThat(events.latest().toString()).containsOnlyOnce("blocks thread callbacks-");
-    warning = "a certificate expires";
-    assertThat(monitor.current().warning()).isEqualTo(warning);
+    ofTransport = List.of(new Problem(Condition.CERTIFICATE, "expires"));
+    monitor.tick(1);
+    assertThat(monitor.current().warning()).isEqualTo("CERTIFICATE: expires");
+    assertThat(monitor.current().problem()).doesNotContain("CERTIFICATE");
     assertThat(monitor.current().state()).isEqualTo(NodeStatus.State.OK);
   }
 }

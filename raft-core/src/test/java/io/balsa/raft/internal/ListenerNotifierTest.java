@@ -28,18 +28,10 @@ class ListenerNotifierTest {
 
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final EventRecorder events = TestSettings.events();
-  private final ListenerNotifier notifier = new ListenerNotifier(events, this::execute);
+  private final ListenerNotifier notifier = new ListenerNotifier(events, tasks::add);
   private final List<String> calls = new ArrayList<>();
   private Consumer<String> onCall = call -> {};
   private Error error;
-  private boolean hasMemory = true;
-
-  private void execute(Runnable task) {
-    if (!hasMemory) {
-      throw new OutOfMemoryError("test");
-    }
-    tasks.add(task);
-  }
 
   private final class Recorder implements RaftListener {
     @Override
@@ -146,41 +138,23 @@ class ListenerNotifierTest {
 
   @Test
   void continuesAfterExceptions() {
-    error = new AssertionError("a listener of the user");
+    onCall =
+        call -> {
+          throw new IllegalStateException("a listener of the user");
+        };
     update(5, N1, NodeStatus.State.OK);
     assertThat(newCalls()).containsExactly("leader n1", "gained 5", "1 members", "OK");
     update(0, N1, NodeStatus.State.OK);
     assertThat(newCalls()).containsExactly("lost 5");
   }
 
-  /** Otherwise, a task of the leader would run for ever, or never. */
-  @Test
-  void repeatsCallsThatHadNoMemory() {
-    update(5, N1, NodeStatus.State.OK);
-    newCalls();
-    hasMemory = false;
-    assertThatThrownBy(() -> update(0, N2, NodeStatus.State.OK))
-        .isInstanceOf(OutOfMemoryError.class);
-    assertThatThrownBy(notifier::repeat).isInstanceOf(OutOfMemoryError.class);
-    hasMemory = true;
-    notifier.repeat();
-    assertThat(newCalls()).containsExactly("lost 5", "leader n2");
-    notifier.repeat();
-    assertThat(newCalls()).isEmpty();
-  }
-
   /** For example, a {@code LeaderTask} cannot start its thread. */
   @Test
-  void repeatsCallAfterErrorWithoutMemory() {
+  void errorOfAListenerFailsTheNode() {
     newCalls();
     error = new OutOfMemoryError("unable to create native thread");
     update(5, null, NodeStatus.State.WAITING);
-    assertThatThrownBy(this::newCalls).as("fails the node").isSameAs(error);
-    error = null;
-    notifier.repeat();
-    assertThat(newCalls()).containsExactly("gained 5");
-    notifier.repeat();
-    assertThat(newCalls()).isEmpty();
+    assertThatThrownBy(this::newCalls).isSameAs(error);
   }
 
   /** An update may arrive at the moment at which the last task finds nothing to report. */

@@ -262,7 +262,7 @@ class LogWriterTest {
     assertThat(loop.take()).as("the log still works").isEmpty();
   }
 
-  /** The event loop may not know that the save is durable, so the log must be opened again. */
+  /** The event loop may not know that the save is durable. */
   @Test
   void writesNothingAfterAnUnreportedSync() {
     save(1, null, null, 0, entry(1, 1, 1));
@@ -273,10 +273,6 @@ class LogWriterTest {
     save(2, null, null, 0, entry(1, 2, 1));
     writer.poll();
     assertThat(calls).isEmpty();
-    loop.take();
-    tasks.put(new LogWriter.Task.Reopen());
-    writer.poll();
-    assertThat(loop.take()).hasSize(1);
   }
 
   /**

@@ -51,6 +51,7 @@ class MeasurementsTest {
 
   @Test
   void slowCommandIsReportedWithItsTimes() {
+    measurements.onReady();
     Proposal command = commit(12, 1912, 2312);
     millis = 2340;
     measurements.executed(true, command.startedAt, command.times, 17);
@@ -64,6 +65,7 @@ class MeasurementsTest {
   /** The command is durable on a quorum without this node. */
   @Test
   void diskTimeEndsWithCommit() {
+    measurements.onReady();
     Proposal command = commit(0, 5000, 600);
     millis = 700;
     measurements.executed(true, command.startedAt, command.times, 17);
@@ -72,6 +74,7 @@ class MeasurementsTest {
 
   @Test
   void onlySlowRequestsAreReported() {
+    measurements.onReady();
     Proposal command = commit(1, 2, 3);
     millis = 500;
     measurements.executed(true, command.startedAt, command.times, 17);
@@ -91,6 +94,7 @@ class MeasurementsTest {
 
   @Test
   void reportsAreLimited() {
+    measurements.onReady();
     millis = 1000;
     for (int i = 0; i < 100; i++) {
       measurements.completedRead(measurements.read, 0, 17);
@@ -111,6 +115,7 @@ class MeasurementsTest {
 
   @Test
   void slowRequestsHideNoFailure() {
+    measurements.onReady();
     millis = 1000;
     measurements.completedRead(measurements.read, 0, 17);
     measurements.refused("overloaded");
@@ -173,5 +178,15 @@ class MeasurementsTest {
     assertThat(metrics.elections()).isEqualTo(2);
     assertThat(metrics.rejectedRequests()).isEqualTo(1);
     assertThat(texts()).containsExactly("a request failed: overloaded");
+  }
+
+  @Test
+  void waitForTheStartIsNotSlow() {
+    millis = 1000;
+    measurements.completedRead(measurements.read, 0, 2);
+    measurements.onReady();
+    measurements.completedRead(measurements.read, 0, 2);
+    assertThat(texts()).isEmpty();
+    assertThat(measurements.read().slowRequests()).isZero();
   }
 }

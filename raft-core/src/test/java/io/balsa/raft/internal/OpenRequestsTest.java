@@ -41,7 +41,7 @@ class OpenRequestsTest {
   }
 
   @Test
-  void newRequestRemovesCompleteOnes() {
+  void completeRequestsDoNotExpire() {
     OpenRequests open = new OpenRequests();
     RequestFuture<Void> timedOut = new RequestFuture<>(Runnable::run, 10, false);
     RequestFuture<Void> successful = new RequestFuture<>(Runnable::run, 10, false);
@@ -50,7 +50,7 @@ class OpenRequestsTest {
     timedOut.completeExceptionally(new TimeoutException());
     successful.succeed(null);
     open.add(new RequestFuture<>(Runnable::run, 10, false));
-    assertThat(successful.isOpen).isFalse();
+
     assertThat(open.expire(0)).isZero();
     assertThat(open.expire(10)).isEqualTo(1);
   }

@@ -7,7 +7,6 @@ import io.balsa.raft.spi.ServiceFuture;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -78,21 +77,6 @@ class ServiceFutureTest {
       urgent.succeed(1);
     }
     assertThat(urgent).isCompletedWithValue(1);
-  }
-
-  /** A thread that has left with an error must not get the result. */
-  @Test
-  void futureCompletesAfterAWaitWithoutMemory() {
-    ServiceFuture<Integer> awaited =
-        new ServiceFuture<>(Runnable::run) {
-          @Override
-          public <U> CompletableFuture<U> newIncompleteFuture() {
-            throw new OutOfMemoryError("test");
-          }
-        };
-    assertThatThrownBy(awaited::join).isInstanceOf(OutOfMemoryError.class);
-    awaited.succeed(1);
-    assertThat(awaited.getNow(0)).isOne();
   }
 
   @Test

@@ -43,7 +43,6 @@ class SessionServiceTest {
   private Executor callbacks = Runnable::run;
   private final ByteBudget budget = new ByteBudget(1 << 20);
   private boolean full;
-  private boolean hasMemory = true;
   private long nanos;
   private final List<Throwable> failures = new ArrayList<>();
   private final RequestClock clock = TestSettings.clock(() -> nanos);
@@ -58,9 +57,7 @@ class SessionServiceTest {
 
   /** Proposes like a node that may be overloaded. */
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
-    if (!hasMemory) {
-      throw new OutOfMemoryError("test");
-    }
+
     Proposal proposal =
         new Proposal(
             EntryType.SESSION,

@@ -96,11 +96,4 @@ class SnapshotRateLimiterTest {
         .isThrownBy(() -> limiter.limit(20))
         .withMessage("the rate for snapshots must be at least 1048576 bytes per second: 20");
   }
-
-  @Test
-  void continuesAfterTheClockHasGoneBack() {
-    read();
-    now -= 1_000_000 * TICK;
-    assertThat(read()).isBetween(630, 650);
-  }
 }

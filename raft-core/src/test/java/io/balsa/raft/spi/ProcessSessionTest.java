@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** In most tests, a lack of memory interrupts the sending of a request, or loses its response. */
+/** Futures swallow errors, so a session must not rely on a response to each request. */
 class ProcessSessionTest {
   private enum Fault {
     NONE,
@@ -22,14 +22,13 @@ class ProcessSessionTest {
 
   private long now;
   private Thread closedBy;
-  private int failingCallbacks;
   private Fault fault = Fault.NONE;
   private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
   private final ProcessSessions sessions =
       new ProcessSessions(
           this::execute,
           clock,
-          this::runCallback,
+          Runnable::run,
           new SplittableRandom(1),
           Duration.ofMinutes(1),
           new RequestLimits(1 << 20, 1 << 10, 1 << 10));
@@ -48,13 +47,6 @@ class ProcessSessionTest {
         request instanceof ClientRequest.OpenSession
             ? new ClientResponse.Opened(7)
             : new ClientResponse.Executed(8, new byte[0]));
-  }
-
-  private void runCallback(Runnable callback) {
-    if (failingCallbacks-- > 0) {
-      throw new OutOfMemoryError("test");
-    }
-    callback.run();
   }
 
   private CompletableFuture<byte[]> propose(Fault during) {
@@ -80,7 +72,7 @@ class ProcessSessionTest {
     assertThat(propose(Fault.NONE)).isCompleted();
   }
 
-  /** For example, the event loop of the node has no memory, while a task has a lock. */
+  /** For example, the event loop of the node is blocked, while a task has a lock. */
   @Test
   void sessionEndsWithoutTicks() {
     CompletableFuture<Void> ended = new CompletableFuture<>();

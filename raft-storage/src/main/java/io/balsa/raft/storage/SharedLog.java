@@ -309,7 +309,11 @@ final class SharedLog implements Closeable {
     return failed("could not " + what, cause);
   }
 
+  /** An {@code Error} is no fault of the disk, so it fails each node that uses the log. */
   private StorageException failed(String what, Throwable cause) {
+    if (cause instanceof Error error) {
+      throw error;
+    }
     return new StorageException(
         (directory.path() + ": " + what + ": " + cause)
             + ". The log of this host accepts no more writes. Fix the cause; the running groups"
@@ -528,6 +532,8 @@ final class SharedLog implements Closeable {
       if (!closed) {
         LOG.error("{}: could not write to the log", directory.path(), e);
       }
+    } catch (RuntimeException | Error e) {
+      failure = failure == null ? e : failure; // the nodes report it
     } finally {
       isWorking = false;
     }
@@ -567,7 +573,7 @@ final class SharedLog implements Closeable {
   /** All groups share one look a second, because a network file system responds slowly. */
   private void inspectDiskIfDue() throws IOException {
     Long before = spaceCheckedAt;
-    if (before == null || Math.abs(environment.nanoTime() - before) >= SPACE_NANOS) {
+    if (before == null || environment.nanoTime() - before >= SPACE_NANOS) {
       exclusively("find the log", appender::checkExists);
       checkSpace();
       freeBytes = disk.free();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.HangingFileChannel;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -117,7 +118,7 @@ class CoordinationFailuresTest {
     Grant.Task ignores =
         grant -> {
           grant.limit(Duration.ofMillis(1));
-          while (!node.status().health().problem().startsWith("a task still runs")) {
+          while (!node.status().health().has(Condition.TASK_FAILED)) {
             Thread.interrupted();
             LockSupport.parkNanos(10_000_000);
           }
@@ -146,7 +147,7 @@ class CoordinationFailuresTest {
     elected.join().limit(Duration.ofMillis(1));
     file.interrupted.join();
     nextAction.join();
-    while (!nodes.get(one).status().health().problem().startsWith("a task still runs")) {
+    while (!nodes.get(one).status().health().has(Condition.TASK_FAILED)) {
       LockSupport.parkNanos(10_000_000);
     }
     file.repaired.complete(null);

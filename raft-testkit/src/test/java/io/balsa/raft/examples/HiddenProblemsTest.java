@@ -161,7 +161,7 @@ class HiddenProblemsTest {
     start();
     String leader = leader();
     slowDown(leader);
-    awaitProblem(leader + ": the disk is slow");
+    awaitProblem(leader + ": DISK: the disk is slow");
     nodes.get(follower()).close(); // each command now needs the disk of the leader
     await(0, "(?s)  the command at index .*  " + leader + "  the disk is slow", "explain");
   }
@@ -171,16 +171,16 @@ class HiddenProblemsTest {
     start();
     String follower = follower();
     slowDown(follower);
-    awaitProblem(follower + ": the disk is slow");
-    await(0, "has a problem: the disk is slow", "explain", "--node=" + follower);
+    awaitProblem(follower + ": DISK: the disk is slow");
+    await(0, "has a problem: DISK: the disk is slow", "explain", "--node=" + follower);
   }
 
   @Test
   void diskThatIsAlmostFull() throws Exception {
     start();
     disks.get("n2").limitSpace(1 << 20);
-    awaitProblem("n2: the disk is almost full");
-    await(0, "has a problem: the disk is almost full", "explain", "--node=n2");
+    awaitProblem("n2: DISK: the disk is almost full");
+    await(0, "has a problem: DISK: the disk is almost full", "explain", "--node=n2");
   }
 
   @Test
@@ -221,13 +221,13 @@ class HiddenProblemsTest {
     start();
     String leader = leader();
     counters.get(leader).gate = new CountDownLatch(1);
-    awaitProblem(leader + ": the state machine"); // another node leads now
+    awaitProblem(leader + ": APPLY_BLOCKED"); // another node leads now
     await(
         0,
         leader
             + ",.* transferred the leadership. "
             + leader
-            + " reported: the state machine has not",
+            + " reported: APPLY_BLOCKED: the state machine has not",
         "explain");
     counters.get(leader).gate.countDown();
     awaitNoProblem();
@@ -240,8 +240,8 @@ class HiddenProblemsTest {
     String leader = leader();
     String broken = follower();
     counters.get(broken).gate = new CountDownLatch(1);
-    awaitProblem(broken + ": the state machine");
-    await(0, "has a problem: the state machine", "explain", "--node=" + broken);
+    awaitProblem(broken + ": APPLY_BLOCKED");
+    await(0, "has a problem: APPLY_BLOCKED", "explain", "--node=" + broken);
     await(1, "no majority without this node: " + broken + " is not ready", "can-stop", leader);
     await(0, "yes: ", "can-stop", broken);
   }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +60,9 @@ class HostMetricsTest {
     startGroup("b", "h1=memory:1").ready().get(2, TimeUnit.MINUTES);
     startGroup("without-majority", "h1=memory:1", "h2=memory:2", "h3=memory:3");
     assertThat(groups("groups")).isEqualTo(3);
+    assertThat(registry.get("balsa.host.state").tag("state", "WAITING").gauge().value()).isOne();
+    assertThat(registry.get("balsa.host.condition").tag("condition", "KEYS").gauge().value())
+        .isZero();
     assertThat(groups("groups.leading")).isEqualTo(2);
     assertThat(groups("groups.without.leader")).isEqualTo(1);
     assertThat(groups("groups.not.ready")).isEqualTo(1);
@@ -87,28 +89,5 @@ class HostMetricsTest {
     host.delete("deleted");
     propose(startGroup("next", "h1=memory:1"));
     assertThat(commands()).isEqualTo(3);
-  }
-
-  @Test
-  void totalIsCorrectAfterAnErrorOfAnEarlierRead() throws Exception {
-    AtomicInteger readsUntilError = new AtomicInteger(Integer.MAX_VALUE);
-    GroupTotal total =
-        new GroupTotal(
-            host,
-            metrics -> {
-              if (readsUntilError.getAndDecrement() == 0) {
-                throw new OutOfMemoryError("test");
-              }
-              return metrics.commit().count();
-            });
-    for (String name : List.of("a", "b")) {
-      propose(startGroup(name, "h1=memory:1"));
-    }
-    assertThat(total.get()).isEqualTo(2);
-    host.delete("a");
-    host.delete("b");
-    readsUntilError.set(1);
-    assertThatThrownBy(total::get).isInstanceOf(OutOfMemoryError.class);
-    assertThat(total.get()).isEqualTo(2);
   }
 }

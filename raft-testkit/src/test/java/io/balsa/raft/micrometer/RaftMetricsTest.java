@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -95,7 +96,7 @@ class RaftMetricsTest {
   @Test
   void publishesStatusAndCounters() throws Exception {
     propose();
-    assertThat(gauge("health")).isEqualTo(1);
+    assertThat(health("state", "OK")).isEqualTo(1);
     assertThat(gauge("is.leader")).isEqualTo(1);
     assertThat(gauge("has.leader")).isEqualTo(1);
     await(() -> gauge("index.applied") > 0);
@@ -112,15 +113,26 @@ class RaftMetricsTest {
   }
 
   @Test
+  void showsAConditionWhileItHolds() throws Exception {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    node.read(state -> released.join());
+    await(() -> health("condition", "APPLY_BLOCKED") == 1);
+    assertThat(health("state", "BLOCKED")).isOne();
+    assertThat(health("condition", "KEYS")).isZero();
+    released.complete(null);
+    await(() -> health("condition", "APPLY_BLOCKED") == 0);
+  }
+
+  @Test
   void namesADivergedReplica() throws Exception {
-    assertThat(gauge("diverged")).isZero();
+    assertThat(health("state", "DIVERGED")).isZero();
     Path directory = new SimulatedDisk(new SplittableRandom(2)).root().resolve("data");
     startAlone(FileStorage.open(directory)).close();
     Path group = Files.createDirectories(directory.resolve("groups").resolve("1"));
     Files.writeString(group.resolve("diverged"), "test");
     try (RaftNode<Echo> diverged = startAlone(FileStorage.open(directory))) {
       new RaftMetrics(diverged, Tags.of("group", "orders")).bindTo(registry);
-      await(() -> gauge("diverged") == 1);
+      await(() -> health("state", "DIVERGED") == 1);
     }
   }
 
@@ -128,11 +140,11 @@ class RaftMetricsTest {
   void newNodeReplacesMetersOfClosedOne() throws Exception {
     propose();
     node.close();
-    assertThat(gauge("health")).isZero();
+    assertThat(health("state", "OK")).isZero();
     try (RaftNode<Echo> next = startAlone()) {
       new RaftMetrics(next, Tags.of("group", "orders")).bindTo(registry);
       next.ready().get(2, TimeUnit.MINUTES);
-      assertThat(gauge("health")).isEqualTo(1);
+      assertThat(health("state", "OK")).isEqualTo(1);
       assertThat(registry.get("balsa.raft.commit.time").functionTimer().count()).isZero();
     }
   }
@@ -195,5 +207,9 @@ class RaftMetricsTest {
     while (!condition.getAsBoolean()) {
       LockSupport.parkNanos(1_000_000);
     }
+  }
+
+  private double health(String kind, String name) {
+    return registry.get("balsa.raft." + kind).tag(kind, name).gauge().value();
   }
 }

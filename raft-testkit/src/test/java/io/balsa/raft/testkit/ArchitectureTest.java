@@ -59,10 +59,10 @@ class ArchitectureTest {
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
           entry(CODEC, Set.of(".model", "", ".spi", NETTY + ".concurrent")),
-          entry(NETTY + ".tls", Set.of(".model", ".spi", NETTY, CODEC, NETTY + ".concurrent")),
+          entry(NETTY + ".tls", Set.of(".model", "", ".spi", NETTY, CODEC, NETTY + ".concurrent")),
           entry(
               NETTY + ".internal",
-              Set.of(".model", ".spi", NETTY, CODEC, NETTY + ".concurrent", NETTY + ".tls")),
+              Set.of(".model", "", ".spi", NETTY, CODEC, NETTY + ".concurrent", NETTY + ".tls")),
           entry(
               ".client",
               Set.of(

@@ -108,28 +108,6 @@ class BlockedCallbacksTest {
     assertThat(TestCluster.number(second.getNow(null))).isEqualTo(7);
   }
 
-  @Test
-  void areAProblemUntilTheExecutorContinues() {
-    node.propose(TestCluster.bytes(1));
-    environment.runUntil(() -> node.status().health().problem().contains("callbackExecutor"));
-    callbacks.forEach(Runnable::run);
-    environment.runUntil(() -> node.status().health().problem().isEmpty());
-  }
-
-  /** Its future never completes, so a watch or the wait for a lock has stopped. */
-  @Test
-  void discardedCallbackRemainsAProblem() {
-    node.propose(TestCluster.bytes(1));
-    environment.runUntil(() -> node.status().health().problem().contains("callbackExecutor"));
-    callbacks.clear();
-    node.propose(TestCluster.bytes(1));
-    environment.runUntil(() -> !callbacks.isEmpty());
-    callbacks.remove().run();
-    long end = environment.nanoTime() + Duration.ofSeconds(5).toNanos();
-    environment.runUntil(() -> environment.nanoTime() > end);
-    assertThat(node.status().health().problem()).contains("discarded");
-  }
-
   /** Otherwise, an elected task would continue beside that of the next winner. */
   @Test
   void delayNoEndOfASession() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
@@ -16,13 +18,12 @@ import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,13 +35,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Scanner;
+import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -194,146 +195,6 @@ class ErrorsOfUsersTest {
     }
     assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
         .hasCauseInstanceOf(ClosedException.class);
-  }
-
-  /** For example, memory is exhausted until the node is closed. */
-  @Test
-  void cl05_closeEndsRequestsThatTheEventLoopDidNotGet() throws Exception {
-    AtomicBoolean isStopped = new AtomicBoolean();
-    Environment environment =
-        ForwardingEnvironment.withRunners(
-            (name, real) ->
-                new ForwardingRunner(real) {
-                  @Override
-                  public void start(Runnable poll) {
-                    boolean isLoop = name.endsWith("-loop");
-                    super.start(
-                        () -> {
-                          if (!isLoop || !isStopped.get()) {
-                            poll.run();
-                          }
-                        });
-                  }
-                });
-    List<CompletableFuture<?>> all = new ArrayList<>();
-    try (RaftNode<?> node = alone(new Counter(), environment)) {
-      isStopped.set(true);
-      all.add(node.propose(TestCluster.bytes(1)));
-      all.add(node.read(machine -> 1));
-      all.add(node.transferLeadership());
-    }
-    for (CompletableFuture<?> future : all) {
-      future.handle((value, failure) -> 0).get(2, TimeUnit.MINUTES);
-    }
-  }
-
-  /** A host runs the last poll of an event loop on the thread that closes the node. */
-  @Test
-  void cl05_errorInTheLastPollLeavesNoRequestOpen() throws Exception {
-    AtomicBoolean isClosing = new AtomicBoolean();
-    AtomicReference<Thread> withoutMemory = new AtomicReference<>();
-    Environment environment =
-        new ForwardingEnvironment(FastEnvironment.INSTANCE) {
-          @Override
-          public long nanoTime() {
-            if (withoutMemory.compareAndSet(Thread.currentThread(), null)) {
-              outOfMemory();
-            }
-            return super.nanoTime();
-          }
-
-          @Override
-          public Runner runner(String name, long periodNanos) {
-            Runner real = super.runner(name, periodNanos);
-            return name.endsWith("-loop")
-                ? new PolledByCloser(real, isClosing, withoutMemory)
-                : real;
-          }
-        };
-    CompletableFuture<?> snapshot;
-    try (RaftNode<?> node = alone(new Counter(), environment)) {
-      isClosing.set(true);
-      snapshot = node.snapshot();
-    }
-    assertThat(withoutMemory).as("the error has occurred").hasValue(null);
-    assertThat(snapshot).isCompletedExceptionally();
-  }
-
-  /** While the node is closing, only {@link #stop} polls, and its first step has no memory. */
-  private static final class PolledByCloser extends ForwardingRunner {
-    private final AtomicBoolean isClosing;
-    private final AtomicReference<Thread> withoutMemory;
-    private Runnable poll;
-
-    PolledByCloser(Runner real, AtomicBoolean isClosing, AtomicReference<Thread> withoutMemory) {
-      super(real);
-      this.isClosing = isClosing;
-      this.withoutMemory = withoutMemory;
-    }
-
-    @Override
-    public void start(Runnable nodePoll) {
-      poll = nodePoll;
-      super.start(
-          () -> {
-            if (!isClosing.get()) {
-              nodePoll.run();
-            }
-          });
-    }
-
-    @Override
-    public void stop() {
-      super.stop();
-      withoutMemory.set(Thread.currentThread());
-      poll.run();
-    }
-  }
-
-  /** For example, a class of the transport cannot be loaded. */
-  @Test
-  void nodeThatCannotEndItsRequestsHasFailedForAllCallers() throws Exception {
-    Breaking breaking =
-        new Breaking(
-            Decision.Appended.class,
-            () -> {
-              throw new NoClassDefFoundError("test");
-            });
-    AtomicBoolean isBroken = new AtomicBoolean(true);
-    Transport transport =
-        new ForwardingTransport(new MemoryNetwork().transport()) {
-          @Override
-          Link link(Link link) {
-            return new ForwardingLink(link) {
-              @Override
-              public void close() {
-                if (isBroken.get()) {
-                  throw new NoClassDefFoundError("test");
-                }
-                super.close();
-              }
-            };
-          }
-        };
-    RaftObserver observer = (decision, view) -> breaking.onDecision(decision);
-    try (RaftNode<?> node =
-        builder(new Counter(), FileStorage.open(dir.resolve("n1")))
-            .transport(transport)
-            .environment(ForwardingEnvironment.withObserver(observer))
-            .start()) {
-      Await.until("it leads", () -> leads(node.status()));
-      List<CompletableFuture<?>> all = new ArrayList<>();
-      hold(node, breaking, all);
-      for (int i = 0; i < 10; i++) {
-        all.add(node.propose(TestCluster.bytes(1)));
-        all.add(node.openSession(Duration.ofSeconds(60)));
-      }
-      goOn(node, breaking, all);
-      awaitFailure(node, "ended the node: java.lang.NoClassDefFoundError: test");
-      isBroken.set(false);
-      Await.until("it has ended", () -> node.status().role() == Role.STOPPED);
-      assertThat(node.status().live().ok()).isFalse();
-    }
   }
 
   /** The other nodes elect a new leader meanwhile. */
@@ -633,19 +494,27 @@ class ErrorsOfUsersTest {
     }
   }
 
-  /** The storage fails with an error, and closing it fails with another one. */
+  /** Unlike a failure of the disk, after which the node opens its storage again. */
   @Test
-  void rt01_reportsDeathOfEachThread() throws Exception {
-    AtomicBoolean broken = new AtomicBoolean();
-    Storage files = FileStorage.open(dir.resolve("n1"));
-    try (RaftNode<?> node = builder(new Counter(), new BreakingStorage(files, broken)).start()) {
+  void rt01_errorOfTheStorageFailsNode() throws Exception {
+    SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
+    try (RaftNode<?> node =
+        builder(new Counter(), FileStorage.open(disk.root().resolve("n1"))).start()) {
       Await.until("it leads", () -> leads(node.status()));
-      broken.set(true);
+      disk.intercept(operation -> outOfMemory());
       CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
-      awaitFailure(node, "can't be closed");
-      assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
-          .hasCauseInstanceOf(OutcomeUnknownException.class);
-      broken.set(false);
+      awaitFailure(node, "OutOfMemoryError");
+      assertThatThrownBy(proposal::join).hasCauseInstanceOf(RaftException.class);
+      assertThat(node.metrics().storageFailures()).isZero();
+      disk.intercept(operation -> {});
+    }
+  }
+
+  @Test
+  void errorOfALeaderTaskFailsNode() throws Exception {
+    try (RaftNode<?> node = alone(new Counter())) {
+      node.addListener(new LeaderTask(term -> outOfMemory()));
+      awaitFailure(node, "OutOfMemoryError");
     }
   }
 }

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.examples.FreePorts;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -107,65 +105,6 @@ class FailedStartTest {
           .as("after %d", threads)
           .noneMatch(thread -> thread.getName().startsWith("balsa-") && isOf("few", thread));
     }
-  }
-
-  @Test
-  void closesWithoutFreeThreads() throws IOException {
-    Environment noThreadLater =
-        ForwardingEnvironment.withRunners(
-            (name, real) ->
-                new ForwardingRunner(real) {
-                  @Override
-                  public void start(Runnable poll) {
-                    if (name.endsWith("-rest")) {
-                      throw new OutOfMemoryError("unable to create native thread");
-                    }
-                    super.start(poll);
-                  }
-                });
-    for (int i = 0; i < 2; i++) {
-      RaftNode<?> node =
-          RaftNode.builder("last", new Counter())
-              .members("last=memory:1")
-              .storage(FileStorage.open(dir.resolve("last")))
-              .transport(new MemoryNetwork().transport())
-              .environment(noThreadLater)
-              .start();
-      node.close();
-      assertThat(Thread.getAllStackTraces().keySet())
-          .noneMatch(thread -> thread.getName().startsWith("balsa-") && isOf("last", thread));
-    }
-  }
-
-  private RaftHost.Builder host(NettyTransport transport, int threads) throws IOException {
-    return RaftHost.builder("host")
-        .storage(FileHostStorage.open(dir.resolve("host")))
-        .transport(transport)
-        .environment(withThreads(threads));
-  }
-
-  private static void assertIsReleased(NettyTransport transport) throws IOException {
-    assertThat(Thread.getAllStackTraces().keySet())
-        .noneMatch(thread -> thread.getName().startsWith("balsa-host-"));
-    NettyTransport.insecure(transport.address()).close(); // throws if the port is in use
-  }
-
-  /** The threads of a host would keep the process alive, although it does nothing. */
-  @Test
-  void hostStartsAndClosesWithoutFreeThreads() throws IOException {
-    int needed = Runtime.getRuntime().availableProcessors() + 3; // for the log and snapshots
-    for (int threads = 0; threads < needed; threads++) {
-      NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-      assertThatThrownBy(host(transport, threads)::start).isInstanceOf(OutOfMemoryError.class);
-      assertIsReleased(transport);
-    }
-    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-    RaftHost host = host(transport, needed).start();
-    RaftNode<?> node =
-        host.group("g", new Counter()).members("host=" + transport.address()).start();
-    Await.until("it leads", () -> node.status().commitIndex() > 0);
-    host.close();
-    assertIsReleased(transport);
   }
 
   /** Otherwise, the node would run without connections, and never fail. */

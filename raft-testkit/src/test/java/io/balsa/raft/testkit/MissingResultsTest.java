@@ -7,13 +7,12 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -42,9 +40,6 @@ class MissingResultsTest {
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final Map<String, Runner> runners = new HashMap<>();
   private Predicate<String> hangs = name -> false;
-  private final List<String> lines = new ArrayList<>();
-  private boolean dropsOutcomes;
-  private Runnable beforeTransportCloses = () -> {};
   private int timersToSchedule;
   private long proposedBytes = 1 << 14;
   private Consumer<CompletableFuture<?>> whileClosing = drained -> {};
@@ -58,11 +53,6 @@ class MissingResultsTest {
           whileClosing.accept(future);
           whileClosing = drained -> {};
           super.await(future, limit);
-        }
-
-        @Override
-        public boolean permitsLogLine(String text) {
-          return lines.add(text);
         }
 
         @Override
@@ -125,30 +115,8 @@ class MissingResultsTest {
         };
     return RaftNode.builder(id, counter)
         .storage(TestStorage.inMemory())
-        .transport(new LossyTransport())
+        .transport(network.transport())
         .environment(environment);
-  }
-
-  private final class LossyTransport extends ForwardingTransport {
-    LossyTransport() {
-      super(network.transport());
-    }
-
-    @Override
-    public void close() throws IOException {
-      beforeTransportCloses.run();
-      super.close();
-    }
-
-    @Override
-    Link link(Link link) {
-      return new ForwardingLink(link) {
-        @Override
-        public boolean send(NodeId to, Packet packet) {
-          return dropsOutcomes && packet instanceof Packet.Outcomes || super.send(to, packet);
-        }
-      };
-    }
   }
 
   private RaftNode<?> start(RaftNode.Builder<?> builder) throws IOException {
@@ -239,7 +207,7 @@ class MissingResultsTest {
     network.heal();
     runFor(8000);
     assertThat(follower.status().snapshotDownload()).isNotNull();
-    assertThat(follower.status().health().problem()).contains("has lagged");
+    assertThat(follower.status().health().conditions()).contains(Condition.LAGGING);
   }
 
   @Test
@@ -299,7 +267,7 @@ class MissingResultsTest {
       assertThat(leader.status().health().problem()).isEmpty();
       leader.transferLeadership(nodes.get((nodes.indexOf(leader) + 1) % 3).status().id().value());
       runFor(3000);
-      assertThat(leader.status().health().problem()).startsWith("a task still runs");
+      assertThat(leader.status().health().conditions()).containsExactly(Condition.TASK_FAILED);
     } finally {
       released.complete(null);
     }
@@ -327,7 +295,7 @@ class MissingResultsTest {
     assertThat(leader.status().role()).as("queries would follow a transfer").isEqualTo(Role.LEADER);
     assertThat(leader.events()).filteredOn(e -> e.text().contains("has lagged")).hasSize(1);
     resume();
-    leader.read(state -> 1); // ends the series of slow reads
+
     runFor(1000);
     assertThat(leader.status().health().problem()).isEmpty();
   }
@@ -368,7 +336,7 @@ class MissingResultsTest {
           runFor(200);
           network.heal();
         },
-        () -> assertThat(slow.status().health().problem()).contains("has lagged"));
+        () -> assertThat(slow.status().health().conditions()).contains(Condition.LAGGING));
   }
 
   /** Each entry executes 500 timers of 1 ms, so the state neither blocks nor lags. */
@@ -389,7 +357,7 @@ class MissingResultsTest {
     leader.propose(TestCluster.bytes(1));
     turns.runUntil(() -> problems.size() > timersToSchedule);
     assertThat(problems.get(4000)).isEmpty();
-    assertThat(problems.get(8000)).startsWith("timers of the state machine are overdue");
+    assertThat(problems.get(8000)).startsWith(Condition.LAGGING.name());
     runFor(1000);
     assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
   }
@@ -402,7 +370,7 @@ class MissingResultsTest {
     }
     runFor(9000);
     for (RaftNode<?> node : nodes) {
-      assertThat(node.status().health().problem()).isEqualTo("the counter is full");
+      assertThat(node.status().health().problem()).isEqualTo("REPORTED: the counter is full");
       assertThat(node.status().ready().ok()).isTrue();
       assertThat(node.events()).filteredOn(e -> e.text().contains("is full")).hasSize(1);
     }
@@ -446,12 +414,28 @@ class MissingResultsTest {
         () -> assertThat(followerAfter(3 - distance).status().role()).isEqualTo(Role.LEADER));
   }
 
+  /** After a pause of the process, any thread can run before the event loop. */
   @Test
-  void logsASilentEventLoopAlthoughAllThreadsOfTheNodeHang() {
-    hangs = name -> true;
-    turns.pause(Duration.ofSeconds(5));
-    assertThat(leader.status().health().state()).isEqualTo(NodeStatus.State.BLOCKED);
-    assertThat(leader.events()).filteredOn(e -> e.text().contains("does not run")).hasSize(1);
+  void pauseIsReportedOnceAndIsNoProblem() {
+    hangs = name -> name.endsWith("-loop");
+    turns.pause(Duration.ofSeconds(62));
+    runFor(100);
+    assertThat(leader.status().ready().ok()).isFalse();
+    resume();
+    runFor(3000);
+    assertThat(leader.status().ready().ok()).isTrue();
+    assertThat(leader.events()).noneMatch(NodeEvent::isProblem);
+    assertThat(leader.events()).filteredOn(e -> e.kind() == NodeEvent.Kind.PAUSE).hasSize(1);
+  }
+
+  @Test
+  void blockedEventLoopIsLoggedOnce() {
+    hangs = name -> name.endsWith("-loop");
+    runFor(10_000);
+    assertThat(leader.events())
+        .filteredOn(NodeEvent::isProblem)
+        .extracting(NodeEvent::kind)
+        .containsExactly(NodeEvent.Kind.PAUSE);
   }
 
   /** Asks again and again for a leader whose process has ended. Returns the remaining follower. */
@@ -511,22 +495,6 @@ class MissingResultsTest {
         throw new OutOfMemoryError("test");
       }
     };
-  }
-
-  @Test
-  void secondCloseFinishesACloseThatThrew() {
-    beforeTransportCloses =
-        () -> {
-          throw errorWithoutReport();
-        };
-    assertThatThrownBy(leader::close).isInstanceOf(OutOfMemoryError.class);
-    AtomicInteger closes = new AtomicInteger();
-    beforeTransportCloses = closes::incrementAndGet;
-
-    leader.close();
-    leader.close();
-
-    assertThat(closes).hasValue(1);
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
@@ -51,20 +50,5 @@ class PausedMachineTest {
       assertThat(response).isCompleted();
     }
     assertThat(nodes).extracting(node -> node.status().term()).containsOnly(term);
-  }
-
-  /** For example, a faulty machine sets its monotonic clock back. */
-  @Test
-  void nodesWorkAfterTheirClockWentBack() {
-    environment.pause(Duration.ofMinutes(-1));
-    assertThat(nodes).allMatch(node -> node.status().health().state() == NodeStatus.State.BLOCKED);
-    long begin = environment.nanoTime();
-    nodes.remove(0).close();
-    nodes.remove(0).close();
-    CompletableFuture<byte[]> response =
-        nodes.get(0).withTimeout(Duration.ofSeconds(1)).propose(TestCluster.bytes(1));
-    environment.runUntil(response::isDone);
-    assertThat(response).isCompletedExceptionally();
-    assertThat(Duration.ofNanos(environment.nanoTime() - begin)).isLessThan(Duration.ofSeconds(10));
   }
 }

@@ -1,11 +1,13 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PlayedNetwork implements Transport, Transport.Link {
   private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
 
-  volatile String warning = "";
+  volatile List<Problem> problems = List.of();
 
   /** Returns the receiver of a group, to which the test passes packets and requests. */
   Receiver receiver(String group) {
@@ -39,8 +41,8 @@ final class PlayedNetwork implements Transport, Transport.Link {
   }
 
   @Override
-  public String warning() {
-    return warning;
+  public List<Problem> problems() {
+    return problems;
   }
 
   @Override

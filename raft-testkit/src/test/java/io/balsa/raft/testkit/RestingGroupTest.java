@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
@@ -15,7 +17,6 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.TaskListener;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
@@ -53,7 +54,6 @@ class RestingGroupTest {
   private Runnable onClock = () -> {};
   private Duration timeOfDayOffset = Duration.ZERO;
   private Runnable onWait = () -> {};
-  private boolean hasThreads = true;
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
@@ -62,14 +62,6 @@ class RestingGroupTest {
         public long nanoTime() {
           onClock.run();
           return super.nanoTime();
-        }
-
-        @Override
-        public Runner runner(String name, long periodNanos) {
-          if (!hasThreads) {
-            throw new OutOfMemoryError("unable to create native thread");
-          }
-          return super.runner(name, periodNanos);
         }
 
         @Override
@@ -234,7 +226,7 @@ class RestingGroupTest {
     Collections.nCopies(5, write).forEach(Runnable::run);
     disk.beforeForce(() -> {});
     runFor(1);
-    assertThat(node.status().health().problem()).startsWith("the disk is slow");
+    assertThat(node.status().health().conditions()).containsExactly(Condition.DISK);
     runFor(70); // a group with this problem rests for a minute
     assertThat(node.status().health().problem()).isEmpty();
   }
@@ -336,32 +328,21 @@ class RestingGroupTest {
   @Test
   void waitingNodeShowsTheWarningOfTheTransport() throws IOException {
     RaftNode<Alarm> waiting = host.group("new", new Alarm()).members("h1=h1:1", "h2=h2:1").start();
-    network.warning = "cannot accept connections";
+    network.problems = List.of(new Problem(Condition.CONNECTIONS, "test"));
     runFor(1);
     assertThat(waiting.status().health().state()).isEqualTo(NodeStatus.State.WAITING);
-    assertThat(waiting.status().health().warning()).isEqualTo(network.warning);
+    assertThat(waiting.status().health().problems()).isEqualTo(network.problems);
   }
 
-  /** For example, the transport warns that the clock hardly advances. */
   @Test
-  void showsANewWarningAlthoughNoTimePasses() {
-    turns.runUntil(node::isResting);
-    network.warning = "the clock is slow";
-    long before = turns.nanoTime();
-    turns.runUntil(() -> node.status().health().warning().equals(network.warning));
-    assertThat(turns.nanoTime()).isEqualTo(before);
-  }
-
-  /** For example, a faulty machine sets its monotonic clock back. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 43})
-  void timerFiresAlthoughTheClockWentBack(int seconds) {
-    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
-    runFor(seconds);
-    assertThat(node.isResting()).isEqualTo(seconds == 43);
-    turns.pause(Duration.ofHours(-1));
-    runFor(65); // the rest before does not count
-    assertThat(alarm.hasFired).isTrue();
+  void showsTheStartAndEndOfAConditionOfTheTransport() {
+    for (List<Problem> problems :
+        List.of(List.of(new Problem(Condition.KEYS, "test")), List.<Problem>of())) {
+      turns.runUntil(node::isResting);
+      network.problems = problems;
+      runFor(3);
+      assertThat(node.status().health().problems()).isEqualTo(problems);
+    }
   }
 
   /** Otherwise, listeners would learn that the node no longer leads. */

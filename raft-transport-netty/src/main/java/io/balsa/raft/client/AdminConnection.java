@@ -66,7 +66,7 @@ final class AdminConnection implements ResponseReceiver {
       connector.send(id, request);
     } else if (!isOpening) {
       connector.connect(address, this);
-      isOpening = true; // only now, because an error may have occurred
+      isOpening = true;
     }
   }
 

@@ -1,58 +1,46 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.internal.NodeConnection;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import java.io.IOException;
-import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a client on the thread of a reactor. */
-record NettyClientThread(Reactor reactor, CallbackThreads callbacks, BackgroundLogger log)
+record NettyClientThread(Reactor reactor, CallbackExecutor callbacks, BackgroundLogger log)
     implements ClientThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Starts the threads of a client, or throws: without them, it could not even report a fault. */
+  private static final Duration TICK = Duration.ofMillis(250);
+
+  /** The number of ticks after which the client logs a blocked callback: 10 s. */
+  private static final int BLOCKED_TICKS = 40;
+
   static NettyClientThread open(@Nullable Tls tls) throws IOException {
-    Reactor reactor = Reactor.ofClient(tls);
-    try {
-      SocketChannel.open().close(); // if the first socket finds no descriptor, no later one works
-      return new NettyClientThread(reactor);
-    } catch (Throwable e) {
-      reactor.close(CLOSE_TIMEOUT);
-      throw e;
-    }
+    return new NettyClientThread(Reactor.ofClient(tls));
   }
 
   NettyClientThread(Reactor reactor) {
-    this(reactor, LOG.limited("client", System::nanoTime));
+    this(reactor, CallbackExecutor.ofClient(reactor::run), LOG.limited("client", System::nanoTime));
+    reactor.repeat(this::tickCallbacks, TICK);
   }
 
-  private NettyClientThread(Reactor reactor, BackgroundLogger log) {
-    this(
-        reactor,
-        new CallbackThreads(
-            reactor,
-            DaemonThreads.named("balsa-client-callbacks"),
-            problem -> log.warn("{}", problem)),
-        log);
-    reactor.whenEnded(
-        () -> {
-          if (!reactor.isClosed()) {
-            LOG.error("client: {}", failure());
-          }
-        });
+  private void tickCallbacks() {
+    String problem = callbacks.tick(1, BLOCKED_TICKS);
+    if (!problem.isEmpty()) {
+      warn(problem);
+    }
   }
 
   @Override
@@ -104,8 +92,8 @@ record NettyClientThread(Reactor reactor, CallbackThreads callbacks, BackgroundL
 
   @Override
   public void close() {
-    callbacks.close(CLOSE_TIMEOUT);
     reactor.close(CLOSE_TIMEOUT);
+    callbacks.stop();
   }
 
   @Override

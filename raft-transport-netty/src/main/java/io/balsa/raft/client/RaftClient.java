@@ -363,7 +363,6 @@ public final class RaftClient implements AutoCloseable {
         () -> group.limits().release(copy));
   }
 
-  /** Uses no chain of futures, which would lose a failure while memory is exhausted. */
   private <T> CompletableFuture<T> execute(
       ClientRequest request, Function<ClientResponse, T> result, Runnable atEnd) {
     ServiceFuture<T> future = new ServiceFuture<>(groups.thread().callbacks());
@@ -530,7 +529,6 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalStateException if neither or both of {@link #tls} and {@link #insecure} were
      *     called, or the process can open no more files
      * @throws IOException if the keys cannot be loaded, or no socket can be opened
-     * @throws OutOfMemoryError if the threads of the client cannot start
      */
     public RaftClient open() throws IOException {
       if (insecure == (tls != null)) {

@@ -85,14 +85,10 @@ final class RequestDispatcher implements ResponseReceiver {
       request.response.fail(closedBy);
       return;
     }
-    try {
-      submittedAt = nanoTime.getAsLong();
-      quietAt = requests.isEmpty() ? submittedAt : quietAt;
-      requests.add(request);
-    } catch (Error e) { // no tick would find the request
-      request.response.fail(e);
-      throw e;
-    }
+    submittedAt = nanoTime.getAsLong();
+    quietAt = requests.isEmpty() ? submittedAt : quietAt;
+    requests.add(request);
+
     advance();
   }
 
@@ -335,7 +331,7 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void send(PendingRequest request, long now) {
-    requests.sent(request, leader.nextMessageId()); // first, because an error may follow
+    requests.sent(request, leader.nextMessageId()); // first: it may be executed from now on
     leader.send(request.messageId, request.message(now));
   }
 
@@ -371,7 +367,7 @@ final class RequestDispatcher implements ResponseReceiver {
     } else if (response instanceof ClientResponse.Value value) {
       advanceToken(value.index());
     }
-    request.response.complete(response); // first, because an error may follow
+    request.response.complete(response);
     requests.remove(request);
   }
 
@@ -383,7 +379,7 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void fail(PendingRequest request, RaftException failure) {
-    request.response.completeExceptionally(failure); // first, because it needs memory
+    request.response.completeExceptionally(failure);
     requests.remove(request);
   }
 }

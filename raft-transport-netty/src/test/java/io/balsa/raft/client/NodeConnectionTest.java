@@ -181,15 +181,15 @@ class NodeConnectionTest {
     reactor.close(LONG);
   }
 
-  /** For example, a class could not be loaded, because there were no file descriptors. */
-  /** Each later step could need a class, so a probe must be able to ask for a restart. */
   @Test
-  void clientEndsWithoutMetaspace() {
+  void errorOnAThreadForCallbacksEndsTheClient() {
     NettyClientThread thread = new NettyClientThread(reactor);
-    thread.execute(
-        () -> {
-          throw new OutOfMemoryError("Metaspace");
-        });
+    thread
+        .callbacks()
+        .execute(
+            () -> {
+              throw new OutOfMemoryError("test");
+            });
     TestNode.until(() -> !thread.isRunning());
     thread.close();
   }

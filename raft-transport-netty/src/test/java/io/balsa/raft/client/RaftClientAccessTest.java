@@ -18,7 +18,6 @@ import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.SecureNodes;
 import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,10 +44,6 @@ class RaftClientAccessTest {
       Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), new UUID(1, 1));
       echo.links.add(transport.join(TestNode.GROUP, identity, transport.address(), true, echo));
       return echo;
-    }
-
-    String warning() {
-      return links.get(0).warning();
     }
 
     @Override
@@ -139,11 +134,9 @@ class RaftClientAccessTest {
     try (Echo node = secured(readers);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
-      assertThat(node.warning()).doesNotContain("Authorizer of this node refuses");
       assertThat(failure(client.withTimeout(LONG).propose(COMMAND)))
           .isInstanceOf(NotExecutedException.class)
           .hasMessageContaining("raft://orders/client/shop");
-      assertThat(node.warning()).contains("Authorizer of this node refuses");
     }
   }
 
@@ -157,19 +150,7 @@ class RaftClientAccessTest {
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
-      client.withTimeout(LONG).read(COMMAND);
-      TestNode.until(() -> node.warning().contains("new connections to this node fail"));
-      assertThat(node.warning()).contains("Authorizer of this node refuses");
-    }
-  }
-
-  @Test
-  void se02_warnsOfClientsOfAnotherAuthority() throws Exception {
-    Tls foreign = KeyDirectory.of(new Authority("another"), KeyDirectory.client("shop")).tls();
-    try (Echo node = secured(Authorizer.DEFAULT);
-        RaftClient client = builder(node).tls(foreign).open()) {
-      client.withTimeout(LONG).read(COMMAND);
-      TestNode.until(() -> node.warning().contains("new connections to this node fail"));
+      assertThat(node.links.get(0).problems()).as("the node itself works").isEmpty();
     }
   }
 

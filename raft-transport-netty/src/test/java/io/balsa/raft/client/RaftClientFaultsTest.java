@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -120,25 +121,6 @@ class RaftClientFaultsTest {
     RaftClient client = RaftClient.builder(addresses).group(TestNode.GROUP).insecure().open();
     toClose.add(client);
     return client;
-  }
-
-  private static List<Thread> threads(String name) {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals(name))
-        .toList();
-  }
-
-  /** Otherwise, a lack of threads would block the connection at the first result. */
-  @Test
-  void clientHasItsThreadForCallbacksFromTheStart() throws IOException {
-    List<Thread> others = threads("balsa-client-callbacks");
-    client("127.0.0.1:1");
-    TestNode.until(
-        () ->
-            threads("balsa-client-callbacks").stream()
-                .filter(thread -> !others.contains(thread))
-                .anyMatch(
-                    thread -> thread.getState() == Thread.State.WAITING)); // not TIMED_WAITING
   }
 
   /** Returns an address that accepts connections and never sends anything. */
@@ -259,18 +241,23 @@ class RaftClientFaultsTest {
   @Test
   void callbacksThatNeverReturnDelayNoOtherRequest() throws Exception {
     FakeNode node = new FakeNode("n1");
-    node.script = RaftClientFaultsTest::echo;
-    RaftClient client = client(node.transport.address());
+    // A callback of a complete future would block the thread of this test.
+    CompletableFuture<Void> haveCallbacks = new CompletableFuture<>();
+    node.script = (request, reply) -> haveCallbacks.thenRun(() -> echo(request, reply));
+    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    CountDownLatch begun = new CountDownLatch(10);
     CountDownLatch end = new CountDownLatch(1);
     try {
       for (int i = 0; i < 10; i++) {
-        client.read(COMMAND).thenRun(() -> awaitUninterruptibly(end));
+        client.read(COMMAND).thenRun(begun::countDown).thenRun(() -> awaitUninterruptibly(end));
       }
-      assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
+      haveCallbacks.complete(null);
+      begun.await();
+      assertThat(client.propose(COMMAND).thenApply(byte[]::clone).join()).isEqualTo(COMMAND);
       node.script = (request, reply) -> {};
       CompletableFuture<byte[]> pending = client.propose(COMMAND);
       client.close();
-      assertThat(pending).isCompletedExceptionally();
+      assertThat(failure(pending)).isInstanceOf(RaftException.class);
     } finally {
       end.countDown();
     }

@@ -50,13 +50,11 @@ class RequestDispatcherTest {
     int disconnects;
     boolean hasMemory = true;
     int capacity = Integer.MAX_VALUE;
-    int maxQueryBytes = Integer.MAX_VALUE;
 
     @Override
     public void connect(String address, ResponseReceiver receiver) {
       connects.add(address);
       client = receiver;
-      checkMemory();
     }
 
     private void checkMemory() {
@@ -73,9 +71,7 @@ class RequestDispatcherTest {
     @Override
     public void send(long id, ClientRequest request) {
       checkIsAlive();
-      if (request instanceof ClientRequest.Read read && read.query().length > maxQueryBytes) {
-        throw new OutOfMemoryError("test");
-      }
+
       sent.add(new Sent(id, request));
       checkMemory();
     }
@@ -101,17 +97,12 @@ class RequestDispatcherTest {
   private final class TestThread implements ClientThread {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isRunning;
-    boolean hasMemory = true;
     Runnable tick;
     Runnable nextTick;
     Runnable end;
-    Runnable onCallbacks = () -> {};
 
     @Override
     public boolean execute(Runnable task) {
-      if (!hasMemory) {
-        throw new OutOfMemoryError("test");
-      }
       tasks.add(task);
       if (!isRunning) {
         isRunning = true;
@@ -164,7 +155,6 @@ class RequestDispatcherTest {
 
     @Override
     public Executor callbacks() {
-      onCallbacks.run();
       return Runnable::run;
     }
 
@@ -1124,14 +1114,6 @@ class RequestDispatcherTest {
     assertThat(results).singleElement().isInstanceOf(OutcomeUnknownException.class);
   }
 
-  /** No deadline would end a request that the thread could not store. */
-  @Test
-  void cl05_readEndsIfTheThreadHasNoMemoryForIt() {
-    hasMemoryInThread = false;
-    read(TIMEOUT);
-    assertThat(results).singleElement().isInstanceOf(OutOfMemoryError.class);
-  }
-
   @Test
   void cl05_closeFailsAllRequestsAndClosesSession() {
     openSessionAndPropose();
@@ -1221,18 +1203,5 @@ class RequestDispatcherTest {
     respond(new ClientResponse.Opened(7));
     respond(new ClientResponse.Executed(8, new byte[0]));
     assertThat(results).singleElement().isInstanceOf(byte[].class);
-  }
-
-  @Test
-  void administratorConnectsAgainAfterAnError() {
-    AdminConnection administrator = new AdminConnection("a:1", thread, connector);
-    connector.hasMemory = false;
-    for (int i = 0; i < 2; i++) {
-      thread.execute(
-          () ->
-              administrator.send(
-                  new ClientRequest.Report(), false, TIMEOUT, new CompletableFuture<>()));
-    }
-    assertThat(connector.connects).hasSize(2);
   }
 }

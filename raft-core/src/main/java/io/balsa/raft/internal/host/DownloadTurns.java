@@ -21,7 +21,7 @@ final class DownloadTurns {
 
   /** Returns whether a group can request a piece now. */
   synchronized boolean tryBegin(String group, long bytes, long now) {
-    turns.values().removeIf(turn -> Math.abs(now - turn.begin) >= TURN_NANOS);
+    turns.values().removeIf(turn -> now - turn.begin >= TURN_NANOS);
     if (turns.values().stream().mapToLong(Turn::bytes).sum() >= LIMIT) {
       return false;
     }

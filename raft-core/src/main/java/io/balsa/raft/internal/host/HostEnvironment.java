@@ -96,7 +96,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       snapshots.start(2);
       log.start(1);
       loops.start(1);
-    } catch (Throwable e) {
+    } catch (RuntimeException e) {
       close();
       throw e;
     }
@@ -213,12 +213,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** Runs a task on a thread of its own, and waits at most some seconds for its end. */
   public void attempt(Runnable task) {
     Runner runner = machine.runner("balsa-close", 0);
-    try {
-      runner.start(task);
-      runner.stop();
-    } catch (OutOfMemoryError e) { // no thread is left
-      task.run();
-    }
+    runner.start(task);
+    runner.stop();
   }
 
   /** Ends the threads. The groups are closed. Waits some seconds for all blocked threads. */

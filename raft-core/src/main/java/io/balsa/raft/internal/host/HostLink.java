@@ -412,7 +412,7 @@ public final class HostLink implements Transport.Receiver {
 
   @Override
   public synchronized void disconnected(NodeId host) {
-    silentTicks.replace(host, SILENT_TICKS); // without memory, the next tick tries again
+
     groups.values().forEach(group -> group.onLost(host));
     processes.remove(host);
     silentTicks.remove(host);

@@ -51,12 +51,6 @@ final class PooledRunner implements Runner {
   /** The duration of the latest long poll, halved for each poll since then. */
   volatile long recentNanos;
 
-  /** Used by {@link RunnerQueue}. */
-  PooledRunner next;
-
-  /** Used by the thread of the pool: the next runner that it must {@link #finish}. */
-  PooledRunner nextUnfinished;
-
   /** Creates a runner on the threads of a pool, with polls in the given period, 0 for none. */
   PooledRunner(RunnerPool pool, long periodNanos) {
     this.pool = pool;
@@ -73,9 +67,9 @@ final class PooledRunner implements Runner {
     pool.execute(this, State.DUE);
   }
 
-  /** Polls if the pause has ended, or the clock has gone back. */
+  /** Polls if the pause has ended. */
   void tick(long now) {
-    if (Math.abs(now - pauseSince) >= pauseNanos) {
+    if (now - pauseSince >= pauseNanos) {
       pauseSince = now;
       wake();
     }

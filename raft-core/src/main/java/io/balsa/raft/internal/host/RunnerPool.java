@@ -3,6 +3,7 @@ package io.balsa.raft.internal.host;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
@@ -102,10 +103,9 @@ final class RunnerPool {
   /** Starts threads, but not after {@link #close}: ended threads look like blocked ones. */
   private synchronized void addThreads(int count) {
     for (int i = 0; i < count && workers.size() < maxThreads && !closed; i++) {
-      Worker worker = new Worker(threads.apply(threadsStarted + 1));
+      Worker worker = new Worker(threads.apply(++threadsStarted));
       worker.runner.start(worker::poll);
-      workers.add(worker); // only if its thread has started
-      threadsStarted++;
+      workers.add(worker);
       ticksSinceGrowth = 0;
     }
   }
@@ -211,7 +211,7 @@ final class RunnerPool {
     private long clockedAt;
 
     /** The runners whose polls end with this round. */
-    private PooledRunner unfinished;
+    private final Deque<PooledRunner> unfinished = new ArrayDeque<>();
 
     Worker(Runner runner) {
       this.runner = runner;
@@ -254,8 +254,7 @@ final class RunnerPool {
           wakeThread(); // this poll may take long
         }
         if (polled.run()) {
-          polled.nextUnfinished = unfinished;
-          unfinished = polled;
+          unfinished.push(polled);
         }
         polls = polls + 1;
         if (runsUserCode() && clockedAt != tickedAt) { // a round of slow polls can take minutes
@@ -267,11 +266,8 @@ final class RunnerPool {
     }
 
     private void finishPolls() {
-      while (unfinished != null) {
-        PooledRunner finished = unfinished;
-        unfinished = finished.nextUnfinished;
-        finished.nextUnfinished = null;
-        finished.finish();
+      while (!unfinished.isEmpty()) {
+        unfinished.pop().finish();
       }
     }
   }

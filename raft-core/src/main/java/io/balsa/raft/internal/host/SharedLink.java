@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
@@ -162,8 +163,8 @@ final class SharedLink implements Transport.Link {
   }
 
   @Override
-  public String warning() {
-    return clients.warning();
+  public List<NodeStatus.Problem> problems() {
+    return clients.problems();
   }
 
   @Override

@@ -165,7 +165,7 @@ public final class DiskMonitor {
       slowAt = now;
     }
     boolean isIdle = !isWriting;
-    boolean isDue = Math.abs(now - inspectedAt) >= INSPECTION * timeoutNanos;
+    boolean isDue = now - inspectedAt >= INSPECTION * timeoutNanos;
     if (isIdle ? isDue || hasFailed : isDue && !hangs()) {
       inspectedAt = now;
       if (isIdle) {
@@ -174,7 +174,7 @@ public final class DiskMonitor {
       inspection.run();
     }
     long memory = (slowSyncs == SERIES ? MEMORY_OF_SERIES : MEMORY) * timeoutNanos;
-    boolean wasSlow = problem.startsWith(slow) && Math.abs(now - slowAt) < memory;
+    boolean wasSlow = problem.startsWith(slow) && now - slowAt < memory;
     String reading = readProblem(ticks, now);
     String next =
         HealthMonitor.both(isSlow || wasSlow ? slow : "", HealthMonitor.both(reading, warning));
@@ -197,7 +197,7 @@ public final class DiskMonitor {
       return HANGING_READ;
     }
     String failure = readFailure;
-    return Math.abs(now - readFailedAt) < MEMORY * timeoutNanos ? failure : "";
+    return now - readFailedAt < MEMORY * timeoutNanos ? failure : "";
   }
 
   private boolean takesLong(long ticks) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the problems of a node whose log is open: a suspended or blocked state machine, a blocked
@@ -28,7 +29,7 @@ public final class HealthMonitor {
   private final EventRecorder events;
   private final UserCodeMonitor userCode;
   private final DiskMonitor disk;
-  private final Supplier<String> warning;
+  private final Supplier<List<Problem>> transport;
   private final ProgressMonitor progress;
 
   /** The duration of a call, in ticks, from which on the call counts as blocked. */
@@ -38,6 +39,7 @@ public final class HealthMonitor {
   private NodeStatus.Health suspension;
 
   private final Map<Condition, Problem> problems = new EnumMap<>(Condition.class);
+  private volatile List<Problem> transportProblems = List.of();
 
   /** The number of ticks for which the status still names the problem of a command. */
   private long reportTicks;
@@ -51,18 +53,19 @@ public final class HealthMonitor {
       EventRecorder events,
       UserCodeMonitor userCode,
       DiskMonitor disk,
-      Supplier<String> warning,
+      Supplier<List<Problem>> transport,
       long electionTicks) {
     this.events = events;
     this.userCode = userCode;
     this.disk = disk;
-    this.warning = warning;
+    this.transport = transport;
     blockedTicks = 2 * electionTicks;
     progress = new ProgressMonitor(electionTicks);
   }
 
   /** Looks at the state machine. {@code ticks} have passed since the last call. */
   public void tick(long ticks) {
+    transportProblems = transport.get();
     userCode.tick(ticks);
     if (suspension != null || userCode.ticksBlocked() < blockedTicks) {
       set(Condition.APPLY_BLOCKED, "");
@@ -100,7 +103,7 @@ public final class HealthMonitor {
           default -> Kind.STATE_MACHINE;
         };
     if (kind != null && before == null && !detail.isEmpty()) {
-      events.warn(kind, detail);
+      events.warn(kind, problems.get(condition).toString());
     } else if (kind != null && before != null && detail.isEmpty()) {
       events.info(kind, "the condition " + condition + " has ended");
     }
@@ -109,6 +112,11 @@ public final class HealthMonitor {
   /** Returns whether a tick must follow, because code of the service may block or return. */
   public boolean needsTicks() {
     return userCode.isBusy() || !AT_REST.containsAll(problems.keySet());
+  }
+
+  /** Returns whether the transport has other conditions than at the last tick; thread-safe. */
+  public boolean hasTransportChanged() {
+    return !transport.get().equals(transportProblems);
   }
 
   /** A command has reported a problem. */
@@ -155,8 +163,9 @@ public final class HealthMonitor {
     return new NodeStatus.Health(
         works ? NodeStatus.State.OK : NodeStatus.State.BLOCKED,
         "",
-        warning.get(),
-        problems.isEmpty() ? List.of() : List.copyOf(problems.values()));
+        problems.isEmpty()
+            ? transportProblems
+            : Stream.concat(problems.values().stream(), transportProblems.stream()).toList());
   }
 
   /** Joins two texts, each of which can be empty. */

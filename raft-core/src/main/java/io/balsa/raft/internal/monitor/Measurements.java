@@ -54,6 +54,9 @@ public final class Measurements {
   private final EventRecorder events;
   private final LogLimiter limiter;
 
+  /** The time at which the node was first ready, or null. */
+  private volatile Long readyAt;
+
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
 
@@ -155,7 +158,7 @@ public final class Measurements {
     if (isOwn) {
       commit.record(total);
     }
-    if (total > slowNanos) {
+    if (isSlow(startedAt, total)) {
       reportSlow(
           index,
           () ->
@@ -175,7 +178,7 @@ public final class Measurements {
   public void executedBy(NodeId leader, long startedAt, long index) {
     long total = now() - startedAt;
     forwarded.record(total);
-    if (total > slowNanos) {
+    if (isSlow(startedAt, total)) {
       reportSlow(
           index,
           () ->
@@ -187,7 +190,7 @@ public final class Measurements {
   public void completedRead(LatencyRecorder latency, long startedAt, long index) {
     long total = now() - startedAt;
     latency.record(total);
-    if (total > slowNanos) {
+    if (isSlow(startedAt, total)) {
       reportSlow(0, () -> "a read at index %d took %d ms".formatted(index, millis(total)));
     }
   }
@@ -220,15 +223,25 @@ public final class Measurements {
     snapshot.record(now() - startedAt);
   }
 
+  public void onReady() {
+    readyAt = now();
+  }
+
+  /** A request that has waited for the start of its node is not slow. */
+  private boolean isSlow(long startedAt, long nanos) {
+    return nanos > slowNanos && readyAt != null && startedAt - readyAt >= 0;
+  }
+
   private void reportSlow(long index, Supplier<String> text) {
     slowRequests.getAndIncrement();
     report(Kind.SLOW_REQUEST, index, text);
   }
 
-  /** Reports slow requests, with a pause after each report. The counter contains all of them. */
+  /** Reports some slow or failed requests. The counters contain all of them. */
   private void report(Kind kind, long index, Supplier<String> text) {
     if (limiter.permits(kind)) {
-      events.record(Level.WARN, kind, index, index, text.get());
+      events.record(
+          kind == Kind.SLOW_REQUEST ? Level.INFO : Level.WARN, kind, index, index, text.get());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.monitor;
 
+import io.balsa.raft.spi.ThreadState;
 import java.util.function.BooleanSupplier;
 
 /**

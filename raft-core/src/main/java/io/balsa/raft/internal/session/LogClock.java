@@ -50,23 +50,15 @@ public final class LogClock {
   }
 
   /**
-   * Returns whether the monotonic clock has made a small step back, as between two processors with
-   * different clocks. The caller must wait, because it would otherwise count the same time twice.
-   */
-  public static boolean isJitter(long passedNanos) {
-    return passedNanos < 0 && passedNanos >= -TimeUnit.SECONDS.toNanos(1);
-  }
-
-  /**
    * Advances the clock. Called periodically, also during a rest, so that a step of the time of day
    * costs only one period.
    */
   public synchronized void tick() {
     long now = nanoTime.getAsLong();
-    if (isJitter(now - readAt)) {
-      return;
+    long passed = now - readAt;
+    if (passed < 0) {
+      return; // log time never goes back
     }
-    long passed = Math.max(0, now - readAt); // a faulty clock can go back
     long ofDay = millisOfDay.getAsLong();
     long confirmed = // the time of day is rounded to milliseconds
         Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay + 1), maxPauseNanos / 10);

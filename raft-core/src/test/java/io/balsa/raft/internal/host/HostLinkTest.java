@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -170,31 +169,5 @@ class HostLinkTest {
     group.join("group", node, "h1:7000", true, host);
     group.close();
     assertThat(order).startsWith("forgot the node", "left the group");
-  }
-
-  /** Otherwise, followers at rest would keep a leader that is gone. */
-  @Test
-  void nextTickReportsALostHostIfThereWasNoMemory() throws Exception {
-    NodeId other = new NodeId("h2");
-    List<NodeId> reported = new ArrayList<>();
-    Transport.Receiver group =
-        new IdleGroup() {
-          @Override
-          public void disconnected(NodeId peer) {
-            reported.add(peer);
-            if (reported.size() == 1) {
-              throw new OutOfMemoryError("test");
-            }
-          }
-        };
-    HostLink host = new HostLink(SELF, new BusyTransport(), Environment.system(), List::of);
-    UUID cluster = new UUID(1, 1);
-    host.join("group", new Identity(cluster, SELF, new UUID(2, 2)), "h1:7000", true, group);
-    var identity = new Packet.HostedGroup("group", cluster, new UUID(3, 4), true, null);
-    host.received(other, new Packet.HostedGroups(List.of(identity)));
-    assertThatThrownBy(() -> host.disconnected(other)).isInstanceOf(OutOfMemoryError.class);
-    host.tick(0);
-    assertThat(reported).containsExactly(other, other);
-    assertThat(host.isConnected(other)).isFalse();
   }
 }

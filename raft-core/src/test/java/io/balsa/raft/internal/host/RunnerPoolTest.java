@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +17,7 @@ class RunnerPoolTest {
   private final class Worker implements Runner {
     @Override
     public void start(Runnable poll) {
-      if (!hasThreads) {
-        throw new OutOfMemoryError("unable to create native thread");
-      }
+
       polls.add(poll);
     }
 
@@ -40,7 +37,7 @@ class RunnerPoolTest {
     }
   }
 
-  /** An environment in which each wait is in vain. Its clock goes back, as on a faulty machine. */
+  /** An environment in which each wait is in vain. */
   private static final class CountingEnvironment implements Environment {
     private int waits;
     private long now;
@@ -52,7 +49,7 @@ class RunnerPoolTest {
 
     @Override
     public long nanoTime() {
-      return now--;
+      return now;
     }
 
     @Override
@@ -75,7 +72,6 @@ class RunnerPoolTest {
   private int wakes;
   private int stops;
   private int yields;
-  private boolean hasThreads = true;
   private final RunnerPool pool =
       new RunnerPool(Environment.system(), number -> new Worker(), 1, () -> {});
 
@@ -184,27 +180,6 @@ class RunnerPoolTest {
     assertThat(stops).as("the threads that were left").isEqualTo(1);
   }
 
-  /** Otherwise, a runner could be lost when memory is exhausted, and would never poll again. */
-  @Test
-  void wakeNeedsNoMemory() {
-    pool.start(1);
-    PooledRunner runner = new PooledRunner(pool, 0);
-    runner.start(() -> {});
-    polls.get(0).run();
-    com.sun.management.ThreadMXBean threads =
-        (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long thread = Thread.currentThread().getId();
-    long bytes = 0;
-    for (int i = 0; i < 100; i++) { // the first calls load classes
-      long before = threads.getThreadAllocatedBytes(thread);
-      runner.wake();
-      bytes = threads.getThreadAllocatedBytes(thread) - before;
-      polls.get(0).run();
-    }
-    assertThat(wakes).isEqualTo(100);
-    assertThat(bytes).isZero();
-  }
-
   /** So all groups of a host write before a sync of the log. */
   @Test
   void pollsAllDueRunnersBeforeTheLastPartsOfTheirPolls() {
@@ -256,16 +231,6 @@ class RunnerPoolTest {
     }
     polls.get(0).run();
     assertThat(environment.waits).isEqualTo(1);
-  }
-
-  /** Otherwise, the runners of open groups would keep closed groups in memory. */
-  @Test
-  void forgetsTheRunnersOfARound() {
-    pool.start(1);
-    List<PooledRunner> runners = List.of(new PooledRunner(pool, 0), new PooledRunner(pool, 0));
-    runners.forEach(runner -> runner.start(() -> runner.afterRound(() -> {})));
-    polls.get(0).run();
-    assertThat(runners).allMatch(runner -> runner.nextUnfinished == null);
   }
 
   /** Otherwise, the thread would often find the work of one group only. */

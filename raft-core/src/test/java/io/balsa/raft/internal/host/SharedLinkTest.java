@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -36,9 +35,6 @@ class SharedLinkTest {
 
   /** Whether b misses the next packet that says that a accepts b. */
   private boolean losesAcceptance;
-
-  /** The number of packets with identities that the hosts have no memory for. */
-  private int errors;
 
   /** A host, its node of the group "g", and what the host has reported to its nodes. */
   private final class Node implements Transport.Receiver {
@@ -110,10 +106,7 @@ class SharedLinkTest {
 
     @Override
     public boolean send(NodeId to, Packet packet) {
-      if (packet instanceof Packet.HostedGroups m && !m.groups().isEmpty() && errors > 0) {
-        errors--;
-        throw new OutOfMemoryError("test");
-      }
+
       boolean isLost = packet instanceof Packet.HostedGroups m && isLost(to, m);
       if (!isLost) {
         hosts.get(to).received(self, packet);
@@ -193,17 +186,6 @@ class SharedLinkTest {
   private boolean reachesB() {
     b.received.clear();
     return a.link.send(b.id, new Packet.Rest(true)) && !b.received.isEmpty();
-  }
-
-  /** The thread of the hosts continues after an error. */
-  @Test
-  void hostPresentsItsNodesAgainAfterAnError() {
-    runForThreeSeconds();
-    a.link.setPeers(List.of(b.member()));
-    errors = 1;
-    assertThatThrownBy(() -> a.host.tick(now)).isInstanceOf(OutOfMemoryError.class);
-    runForThreeSeconds();
-    assertThat(reachesB()).isTrue();
   }
 
   /** The leader must be able to add the node again. */

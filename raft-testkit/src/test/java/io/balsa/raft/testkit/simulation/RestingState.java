@@ -71,7 +71,6 @@ final class RestingState {
           "ProcessSession.notices",
           // the history of the node
           "EventRecorder.events",
-          "ProblemReminder.logged",
           "EventRecorder.latest",
           // recent moments, for leases and stale reads
           "LeaderLease.rounds",

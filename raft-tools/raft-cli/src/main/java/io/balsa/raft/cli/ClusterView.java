@@ -7,14 +7,11 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -36,8 +33,6 @@ record ClusterView(
     Map<NodeId, String> addresses,
     Map<NodeId, String> unreachable,
     Map<NodeId, String> hidden) {
-  /** The time for which an event counts as a present problem. */
-  private static final Duration RECENT = Duration.ofSeconds(30);
 
   /** Returns the events of all nodes, with the reason for each member without events. */
   ClusterHistory history() {
@@ -226,9 +221,6 @@ record ClusterView(
   private void addHealth(NodeStatus node, List<String> problems) {
     if (!node.health().problem().isEmpty()) {
       problems.add(node.id() + ": " + node.health().problem());
-    } else {
-      recentProblem(events.getOrDefault(node.id(), List.of()))
-          .ifPresent(problem -> problems.add(node.id() + ": " + problem));
     }
   }
 
@@ -252,25 +244,5 @@ record ClusterView(
                 .formatted(node.id(), peer.id(), peer.reason(), nextStep));
       }
     }
-  }
-
-  /**
-   * Returns the latest problem that no later event of the same kind has ended. Slow requests are
-   * the effect of another problem, or of the wait for a leader.
-   */
-  private static Optional<String> recentProblem(List<NodeEvent> events) {
-    Map<NodeEvent.Kind, NodeEvent> latest = new EnumMap<>(NodeEvent.Kind.class);
-    events.forEach(event -> latest.put(event.kind(), event));
-    latest.remove(NodeEvent.Kind.SLOW_REQUEST);
-    latest.remove(NodeEvent.Kind.NO_RESULT);
-    return latest.values().stream()
-        .filter(event -> event.isProblem() && age(event).abs().compareTo(RECENT) < 0)
-        .max(Comparator.comparing(NodeEvent::time))
-        .map(e -> "%d s ago: %s".formatted(Math.max(0, age(e).toSeconds()), e.text()));
-  }
-
-  /** Returns a negative age if the clock of the node is or was ahead. */
-  private static Duration age(NodeEvent event) {
-    return Duration.between(event.time(), Instant.now());
   }
 }

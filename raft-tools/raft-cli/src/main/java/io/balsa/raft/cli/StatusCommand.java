@@ -237,6 +237,7 @@ final class StatusCommand implements Callable<Integer> {
       json.put("role", node.role().name());
       json.put("term", node.term());
       json.put("health", node.health().state().name());
+      json.put("conditions", node.health().conditions());
       json.put("problem", node.health().problem());
       json.put("ready", node.ready().ok());
       json.put("safeToStop", node.safeToStop().ok());

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Check;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NodeStatus.Health;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.NodeStatus.State;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
@@ -35,7 +37,8 @@ class ClusterViewTest {
   private static NodeStatus status(NodeId id, String leader, String lostPeer, int electionTimeout) {
     return new NodeStatus(
         id,
-        new Health(State.OK, "", "the certificate expires", List.of()),
+        new Health(
+            State.OK, "", List.of(new Problem(Condition.CERTIFICATE, "the certificate expires"))),
         new Check(true, ""),
         new Check(true, ""),
         leader.equals(id.value()) ? Role.LEADER : Role.FOLLOWER,
@@ -83,31 +86,14 @@ class ClusterViewTest {
     assertThat(view(status("n2", "n4"), Map.of(N2, "refused"), Map.of()).leaderId()).isNull();
   }
 
-  /** The clock of a node may have been wrong for some time. */
   @Test
-  void problemIsRecentOnlyForAShortTimeBeforeAndAfterNow() {
-    assertThat(problemsAfterEvent(Duration.ofSeconds(25)))
-        .singleElement()
-        .asString()
-        .matches("n1: \\d+ s ago: the disk was slow");
-    assertThat(problemsAfterEvent(Duration.ofHours(1))).isEmpty();
-    assertThat(problemsAfterEvent(Duration.ofHours(-1))).isEmpty();
-  }
-
-  private static List<String> problemsAfterEvent(Duration fromNow) {
+  void pastEventIsNoProblem() {
     NodeEvent event =
-        new NodeEvent(
-            Instant.now().plus(fromNow),
-            NodeEvent.Kind.NODE,
-            true,
-            1,
-            N1,
-            0,
-            0,
-            "the disk was slow");
+        new NodeEvent(Instant.now(), NodeEvent.Kind.NODE, true, 1, N1, 0, 0, "the disk was slow");
     Map<NodeId, NodeStatus> nodes = Map.of(N1, status("n1", "n4"));
     Map<NodeId, List<NodeEvent>> events = Map.of(N1, List.of(event));
-    return new ClusterView(MEMBERS, nodes, events, Map.of(), Map.of(), Map.of()).problems();
+    assertThat(new ClusterView(MEMBERS, nodes, events, Map.of(), Map.of(), Map.of()).problems())
+        .isEmpty();
   }
 
   @Test

@@ -152,7 +152,7 @@ class TlsTest {
             .join();
       }
       assertThat(balsa("ops", transport.address(), "status", "--wait=200")).isEqualTo(ExitCode.OK);
-      assertThat(output.toString(UTF_8)).containsOnlyOnce("- warning: n1: the certificate in ");
+      assertThat(output.toString(UTF_8)).containsOnlyOnce("- warning: n1: CERTIFICATE: ");
     }
   }
 
@@ -165,7 +165,7 @@ class TlsTest {
           .isEqualTo(ExitCode.OK);
       assertThat(output.toString(UTF_8))
           .contains("the cluster works")
-          .contains("- warning: n1: the certificate in ", " expires at ", "Replace the file");
+          .contains("- warning: n1: CERTIFICATE: ", " expires at ", "Replace the file");
       assertThat(node.status().health().problem()).isEmpty();
     }
   }

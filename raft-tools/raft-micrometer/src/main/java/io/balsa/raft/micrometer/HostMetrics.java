@@ -47,6 +47,12 @@ public final class HostMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     RaftMetrics.removeMeters(registry, PREFIX, tags);
+    for (NodeStatus.State state : NodeStatus.State.values()) {
+      health(registry, "state", state, status -> status.health().state() == state);
+    }
+    for (NodeStatus.Condition condition : NodeStatus.Condition.values()) {
+      health(registry, "condition", condition, status -> status.health().has(condition));
+    }
     groups(registry, "groups", "Open groups", status -> true);
     groups(
         registry,
@@ -88,6 +94,15 @@ public final class HostMetrics implements MeterBinder {
             TimeUnit.NANOSECONDS)
         .description("The time from the proposal of a command to its result")
         .tags(tags)
+        .register(registry);
+  }
+
+  private void health(
+      MeterRegistry registry, String kind, Enum<?> value, Predicate<NodeStatus> holds) {
+    Gauge.builder(PREFIX + kind, host, h -> count(h, holds))
+        .description("Groups whose node on this host has this " + kind)
+        .baseUnit("groups")
+        .tags(tags.and(kind, value.name()))
         .register(registry);
   }
 

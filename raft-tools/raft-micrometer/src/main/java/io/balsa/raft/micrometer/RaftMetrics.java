@@ -1,8 +1,5 @@
 package io.balsa.raft.micrometer;
 
-import static io.balsa.raft.NodeStatus.State.DIVERGED;
-import static io.balsa.raft.NodeStatus.State.OK;
-
 import io.balsa.raft.LatencyHistogram;
 import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.NodeMetrics.LeaderChanges;
@@ -25,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +69,7 @@ public final class RaftMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     removeMeters(registry, PREFIX, tags); // a registry would keep those of an earlier node
+    bindHealth(registry);
     bindStatus(registry);
     node.addListener(new FollowerMetrics(node, registry, tags));
     bindResources(registry);
@@ -114,14 +113,25 @@ public final class RaftMetrics implements MeterBinder {
         .forEach(registry::remove);
   }
 
+  private void bindHealth(MeterRegistry registry) {
+    for (NodeStatus.State state : NodeStatus.State.values()) {
+      health(registry, "state", state, health -> health.state() == state);
+    }
+    for (NodeStatus.Condition condition : NodeStatus.Condition.values()) {
+      health(registry, "condition", condition, health -> health.has(condition));
+    }
+  }
+
+  private void health(
+      MeterRegistry registry, String kind, Enum<?> value, Predicate<NodeStatus.Health> holds) {
+    Gauge.builder(PREFIX + kind, node, n -> is(holds.test(n.status().health())))
+        .description("1 if the node has this " + kind)
+        .tags(tags.and(kind, value.name()))
+        .register(registry);
+  }
+
   private void bindStatus(MeterRegistry registry) {
-    gauge(
-        registry,
-        "diverged",
-        "1 if the results of this node differ from those of the majority, so that the node needs an"
-            + " empty directory",
-        null,
-        s -> is(s.health().state() == DIVERGED));
+
     gauge(registry, "ready", "1 if the node can serve requests", null, s -> is(s.ready().ok()));
     gauge(
         registry,
@@ -179,7 +189,6 @@ public final class RaftMetrics implements MeterBinder {
         "The size of committed entries that wait for the state machine",
         BaseUnits.BYTES,
         NodeStatus::applyQueueBytes);
-    gauge(registry, "health", "1 if the health is OK", null, s -> is(s.health().state() == OK));
   }
 
   private void bindResources(MeterRegistry registry) {

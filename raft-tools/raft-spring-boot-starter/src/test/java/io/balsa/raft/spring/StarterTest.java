@@ -274,7 +274,7 @@ class StarterTest {
           .isPositive();
       assertThat(get("/actuator/balsa").body()).contains("\"lock/counted\"");
     }
-    assertThat(get("/actuator/balsa").body()).contains("\"role\":\"LEADER\"");
+    assertThat(get("/actuator/balsa").body()).contains("\"role\":\"LEADER\"", "\"conditions\":[");
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
+import org.slf4j.event.Level;
 
 /**
  * Carries packets between nodes over TCP.
@@ -104,7 +105,7 @@ public final class NettyTransport implements Transport {
    *
    * <p>Traffic is not encrypted and nodes are not authenticated: any program that reaches the port
    * can act as any node. Use an insecure transport for experiments and in trusted networks only. An
-   * insecure transport logs a warning at its start.
+   * insecure transport logs a warning at its start, unless it listens on a loopback address.
    *
    * @param hostPort {@code host:port}; port 0 chooses a free port
    * @return the open transport
@@ -114,7 +115,9 @@ public final class NettyTransport implements Transport {
    */
   public static NettyTransport insecure(String hostPort) throws IOException {
     NettyTransport transport = open(hostPort, Security.none());
-    LOG.warn(
+    InetAddress bound = ((InetSocketAddress) transport.listener.localAddress()).getAddress();
+    LOG.log(
+        bound.isLoopbackAddress() ? Level.INFO : Level.WARN,
         "listening on {} without TLS: traffic is not encrypted and peers are not authenticated;"
             + " restrict access to trusted hosts",
         transport.address());

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.spi.ClientRequest;
@@ -60,12 +61,12 @@ class BlockedAuthorizerTest {
       assertThat(TestNode.round(n1.inbox.next().packet())).isEqualTo(1);
       TestNode.connect(n1, n2, n3);
       assertThat(n1.inbox.losses).isEmpty();
-      TestNode.until(() -> !n1.link.warning().isEmpty());
+      TestNode.until(() -> !n1.conditions().isEmpty());
       release.countDown();
       assertThat(slow.get(39).answer().refusal()).isEqualTo(Refusal.NONE);
       n2.link.send(n1.id(), TestNode.heartbeat(2));
       n1.inbox.next(); // the transport has finished with the decision
-      assertThat(n1.link.warning()).as("between two slow calls").contains("Authorizer");
+      assertThat(n1.conditions()).as("between two slow calls").contains(Condition.AUTHORIZER);
     } finally {
       slow.forEach(RawConnection::close);
     }
@@ -126,7 +127,7 @@ class BlockedAuthorizerTest {
     try (TestNode node = TestNode.at(identity, "127.0.0.1:0", limits, security)) {
       TestNode.until(() -> reasonOfRefusal(node).contains("the Authorizer has not returned"));
       release.countDown();
-      TestNode.until(() -> node.link.warning().contains("has not returned in time"));
+      TestNode.until(() -> node.conditions().contains(Condition.AUTHORIZER));
     } finally {
       release.countDown();
     }

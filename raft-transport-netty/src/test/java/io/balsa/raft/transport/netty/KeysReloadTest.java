@@ -2,7 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -13,13 +13,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.event.Level;
 
 /** Keys and authorities are replaced while the cluster runs. */
 class KeysReloadTest {
@@ -51,20 +48,6 @@ class KeysReloadTest {
   private void assertConnected() {
     n1.awaitRouteTo(n2.id());
     n2.awaitRouteTo(n1.id());
-  }
-
-  @Test
-  void exceptionOfTheAuthorizerIsAWarning() throws IOException {
-    Authorizer broken =
-        (principal, action, group) -> {
-          throw new IllegalStateException("on purpose");
-        };
-    Security security = Security.tls(keys1.settings().authorizer(broken).build(), log.logger());
-    assertThat(security.warning()).isEmpty();
-    assertThat(security.permits(security.principal(n2.id()), Authorizer.Action.ADMIN, "g"))
-        .isFalse();
-    assertThat(security.warning()).startsWith("the Authorizer threw an exception");
-    security.close();
   }
 
   /** The steps in the manual: trust both, replace the certificates, trust only the new one. */
@@ -103,22 +86,6 @@ class KeysReloadTest {
     keys2.trusting(old, fresh).own(fresh.issue(KeyDirectory.node("n2")));
     assertThat(security2.reload()).isTrue();
     assertConnected();
-  }
-
-  /** Otherwise, the connections to peers that are no longer trusted would stay open. */
-  @Test
-  void checksConnectionsAgainAfterAnError() throws IOException {
-    List<Runnable> checks = new ArrayList<>();
-    Security security = Security.tls(keys1.tls(), log.logger());
-    security.start(checks::add, periodic -> {});
-    keys1.own(old.issue(KeyDirectory.node("n1")));
-    security.reload();
-    security.reload(); // an error has ended the first check
-    assertThat(checks).hasSize(2);
-    checks.get(1).run();
-    security.reload();
-    assertThat(checks).hasSize(2);
-    security.close();
   }
 
   /** The cluster may need a peer whose certificate has expired, and which could not reconnect. */
@@ -161,7 +128,7 @@ class KeysReloadTest {
         .asString()
         .startsWith("warn raft://orders/node/n1: ")
         .contains(keys1.file("own.key").toString());
-    assertThat(n1.link.warning()).contains("new keys rejected", "own.key");
+    assertThat(n1.conditions()).contains(Condition.KEYS);
     try (TestNode n3 =
         SecureNodes.at(
             "n3", KeyDirectory.of(old, KeyDirectory.node("n3")).tls(), new LogLines().logger())) {
@@ -174,7 +141,7 @@ class KeysReloadTest {
     Files.writeString(keys1.file("own.key"), good);
     keys1.trusting(old);
     assertThat(security1.reload()).as("nothing has changed").isFalse();
-    assertThat(n1.link.warning()).doesNotContain("new keys rejected");
+    assertThat(n1.conditions()).doesNotContain(Condition.KEYS);
     assertThat(log).hasSize(2);
   }
 
@@ -198,32 +165,20 @@ class KeysReloadTest {
     assertThat(n1.link.send(n2.id(), TestNode.heartbeat(1))).isTrue();
   }
 
-  /** The check logs an invalid file, and the logger fails, also for the report of its failure. */
   @Test
-  void reloadsChangedFilesPeriodicallyAlsoAfterException() throws Exception {
+  void reloadsChangedFilesPeriodicallyAlsoAfterAnInvalidOne() throws Exception {
     Path file = keys1.file("own.pem");
-    BackgroundLogger lines = log.logger();
-    AtomicInteger calls = new AtomicInteger();
-    BackgroundLogger failing =
-        new BackgroundLogger(KeysReloadTest.class) {
-          @Override
-          public void log(Level level, String text, Object... values) {
-            if (calls.incrementAndGet() <= 2) {
-              throw new IllegalStateException("test");
-            }
-            lines.log(level, text, values);
-          }
-        };
+
     try (NettyTransport impatient =
         NettyTransport.open(
             "127.0.0.1:0",
             SecureNodes.lookingForKeysOften(),
-            Security.tls(keys1.tls(), failing),
+            Security.tls(keys1.tls(), log.logger()),
             java.net.InetAddress::getAllByName,
             new java.util.Random(1))) {
       String key = Files.readString(keys1.file("own.key"));
       Files.writeString(keys1.file("own.key"), "half of a k");
-      TestNode.until(() -> calls.get() > 1);
+      TestNode.until(() -> !List.copyOf(log).isEmpty());
       Files.writeString(keys1.file("own.key"), key);
       keys1.own(old.issue(KeyDirectory.node("n1")));
       TestNode.until( // it may first see the new certificate with the old key

@@ -13,8 +13,6 @@ import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
-import io.balsa.raft.transport.netty.codec.TransportLimits;
-import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -26,12 +24,8 @@ import io.netty.channel.ChannelPromise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -410,35 +404,5 @@ class LifecycleTest {
     CompletableFuture<Void> closing = TestNode.inThread(transport::close);
     closing.get(2, TimeUnit.MINUTES);
     transport.close();
-  }
-
-  @Test
-  void startWithoutThreadsLeavesNoThread() {
-    List<String> calls = new ArrayList<>();
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          calls.add(method.getName());
-          if (method.getName().equals("start")) {
-            throw new OutOfMemoryError("unable to create native thread");
-          }
-          return false;
-        };
-    Security security =
-        (Security)
-            Proxy.newProxyInstance(
-                Security.class.getClassLoader(), new Class<?>[] {Security.class}, handler);
-
-    assertThatThrownBy(
-            () ->
-                NettyTransport.open(
-                    "127.0.0.1:0",
-                    TransportLimits.DEFAULT,
-                    security,
-                    InetAddress::getAllByName,
-                    new SplittableRandom(1)))
-        .isInstanceOf(OutOfMemoryError.class);
-
-    assertThat(calls).contains("close");
-    TestNode.until(() -> ourThreads().isEmpty());
   }
 }

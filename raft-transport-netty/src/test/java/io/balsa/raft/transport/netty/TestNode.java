@@ -2,6 +2,8 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
@@ -196,5 +198,9 @@ public final class TestNode implements AutoCloseable {
   @Override
   public void close() {
     stop();
+  }
+
+  public List<Condition> conditions() {
+    return link.problems().stream().map(Problem::condition).toList();
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
@@ -268,7 +269,7 @@ class TlsPeersTest {
   void se04_warnsOfMemberThatTheAuthorizerDenies() throws IOException {
     try (TestNode host = hostWith((who, action, group) -> false)) {
       host.link.setPeers(List.of(new Member(new NodeId("n2"), "127.0.0.1:1")));
-      TestNode.until(() -> host.link.warning().contains("does not permit a peer"));
+      TestNode.until(() -> host.conditions().contains(Condition.AUTHORIZER));
     }
   }
 
@@ -308,6 +309,21 @@ class TlsPeersTest {
       assertThat(Authorizer.DEFAULT.permits(client, action, "g")).isEqualTo(isUse);
       assertThat(Authorizer.DEFAULT.permits(anonymous, action, "g")).isFalse();
       assertThat(insecure.permits(anonymous, action, "g")).isTrue();
+    }
+  }
+
+  @Test
+  void exceptionOfTheAuthorizerIsACondition() throws IOException {
+    Authorizer broken =
+        (who, action, group) -> {
+          throw new IllegalStateException("on purpose");
+        };
+    KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.client("shop"));
+    try (TestNode host = hostWith(broken);
+        RawConnection client = SecureNodes.connect(host, keys, "TLSv1.3")) {
+      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP)));
+      assertThat(client.answer().refusal()).isEqualTo(Refusal.NOT_PERMITTED);
+      assertThat(host.conditions()).containsExactly(Condition.AUTHORIZER);
     }
   }
 }

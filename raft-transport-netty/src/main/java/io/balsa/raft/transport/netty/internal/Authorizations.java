@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.transport.netty.Authorizer.Action;
@@ -15,11 +16,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Calls the authorizer on separate threads. Used on the loop's thread only, except {@link
- * #warning}.
+ * Calls the authorizer on separate threads. Used on the loop's thread only.
  *
  * <ul>
  *   <li>Each decision is valid for {@link #VALIDITY} after its call, so a busy client costs one
@@ -35,10 +34,7 @@ final class Authorizations {
   /** The reason that a client gets. An exception or a timeout is a refusal, too. */
   static final String REFUSAL = "the Authorizer of the node refuses it or has failed; see its log";
 
-  /** The duration of the warning after a late call. Clients pause between their attempts. */
-  private static final Duration MEMORY = Duration.ofSeconds(15);
-
-  private static final Duration SLOW = Duration.ofMillis(500);
+  static final Duration SLOW = Duration.ofSeconds(2);
 
   static final int MAX_THREADS = 64;
   private static final int THREADS_OF_PRINCIPAL = 8;
@@ -69,8 +65,6 @@ final class Authorizations {
   private final Map<Question, Permission> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
   private final BackgroundLogger log = LOG.limited("transport", System::nanoTime);
-  private final AtomicInteger slowCalls = new AtomicInteger();
-  private volatile Long lateAt;
 
   Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
     this.reactor = reactor;
@@ -103,21 +97,35 @@ final class Authorizations {
         new FutureTask<>(
             () -> {
               decision.caller = Thread.currentThread();
-              boolean permitted = security.permits(q.principal, q.action, q.group);
+              boolean permitted = call(q);
               reactor.execute(() -> decision.decide(permitted));
             },
             null);
     calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
     reactor.schedule(() -> refuse(q, decision, call), limit);
-    reactor.schedule(() -> countIfSlow(decision), SLOW);
+    reactor.schedule(() -> reportIfSlow(decision), SLOW);
     return decision;
   }
 
-  private void countIfSlow(CompletableFuture<Boolean> decision) {
+  private boolean call(Question q) {
+    try {
+      return security.permits(q.principal, q.action, q.group);
+    } catch (Throwable e) { // a stranger chooses the input, and must not end the transport
+      reactor.problems.report(
+          Condition.AUTHORIZER, "the Authorizer threw an exception; see the log");
+      log.error(
+          "the Authorizer threw an exception, so the action {} of {} was refused",
+          q.action,
+          q.principal,
+          e);
+      return false;
+    }
+  }
+
+  private void reportIfSlow(Permission decision) {
     if (!decision.isDone()) {
-      decision.thenRun(this::onLate).thenRun(slowCalls::decrementAndGet);
-      slowCalls.incrementAndGet();
-      log.warn("{}", warning());
+      onLate();
+      reactor.schedule(() -> reportIfSlow(decision), SLOW);
     }
   }
 
@@ -133,17 +141,11 @@ final class Authorizations {
     }
   }
 
-  /** A decision was late for a handshake, or its call was slow. */
+  /** A decision was late for a handshake, or its call is slow. */
   void onLate() {
-    lateAt = System.nanoTime();
-  }
-
-  /** Returns a warning while a call is slow and after a late one, or an empty string. */
-  String warning() {
-    Long late = lateAt;
-    return slowCalls.get() > 0 || late != null && System.nanoTime() - late < MEMORY.toNanos()
-        ? "the Authorizer has not returned in time, so this node delays or refuses clients or peers"
-        : "";
+    String problem = "the Authorizer is slow, so this node delays or refuses clients or peers";
+    reactor.problems.report(Condition.AUTHORIZER, problem);
+    log.warn(problem);
   }
 
   void close() {

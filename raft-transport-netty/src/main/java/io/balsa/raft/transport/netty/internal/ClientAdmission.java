@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.spi.Shares;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
@@ -30,16 +31,16 @@ final class ClientAdmission {
   private final ClientMemoryBudget memory;
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
-  private final RecentWarnings warnings;
 
-  ClientAdmission(Reactor reactor, RecentWarnings warnings) {
-    this.warnings = warnings;
+  ClientAdmission(Reactor reactor) {
+
     this.reactor = reactor;
     this.memory =
         new ClientMemoryBudget(
             reactor.limits().clientBytes(),
             () ->
-                warnings.add(
+                reactor.problems.report(
+                    Condition.CONNECTIONS,
                     "this node disconnects clients that use too much memory; the log names them"));
   }
 
@@ -52,7 +53,7 @@ final class ClientAdmission {
   }
 
   private Decision deny(Principal principal, String group) {
-    warnings.onDenied();
+
     return Decision.refuse(
         Refusal.NOT_PERMITTED,
         "%s may neither read nor write in group %s: %s"
@@ -75,7 +76,9 @@ final class ClientAdmission {
     Shares places = hello.role() == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
-      warnings.add("this node refuses clients that have too many connections; the log names them");
+      reactor.problems.report(
+          Condition.CONNECTIONS,
+          "this node refuses clients that have too many connections; the log names them");
       return Decision.refuse(Refusal.FULL, full + ": close unused ones");
     }
     channel.closeFuture().addListener(closed -> places.release(client, 1));

@@ -135,7 +135,6 @@ final class ClientConnection extends AcceptedConnection {
   }
 
   private String deny(Authorizer.Action action) {
-    link.groups.warnings.onDenied();
     return "%s has no permission for %s in group %s: %s"
         .formatted(principal, action, link.group(), Authorizations.REFUSAL);
   }
@@ -165,7 +164,6 @@ final class ClientConnection extends AcceptedConnection {
       String reason =
           "the response is larger than the limit of " + reactor.limits().frameBytes() + " bytes";
       link.rateLimitedLog().warn("a request of {} failed: {}", name(), reason);
-      link.groups.warnings.add("responses to clients are too large; the log names the limit");
       Failure problem =
           response instanceof ClientResponse.Executed ? Failure.RESPONSE_LOST : Failure.REFUSED;
       frame =

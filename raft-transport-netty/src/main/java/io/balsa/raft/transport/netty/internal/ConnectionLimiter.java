@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -39,7 +40,7 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
 
   /** Starts the handshake on a new connection, or closes the connection. */
   public void accept(Channel channel) {
-    groups.acceptFailure = "";
+
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     if (!hasRoom(address)) {
       groups
@@ -49,7 +50,8 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
               address,
               reactor.limits().connections(),
               reactor.limits().connectionsPerAddress());
-      groups.warnings.onFailedHandshake();
+      reactor.problems.report(
+          Condition.CONNECTIONS, "this node has too many connections; the log has their addresses");
       channel.close();
       return;
     }
@@ -68,9 +70,9 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
     reactor.endIfFatal(failure);
-    // No new class is used here, because its file would need a descriptor.
+
     String problem = "cannot accept connections: " + failure;
-    groups.acceptFailure = problem;
+    reactor.problems.report(Condition.CONNECTIONS, problem);
     groups.rateLimitedLog().warn("{}; trying again in a second", problem);
   }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
@@ -194,14 +195,10 @@ public final class GroupLink implements Transport.Link {
   }
 
   @Override
-  public String warning() {
-    String warning = both(groups.acceptFailure, reactor.authorizations().warning());
-    warning = both(warning, groups.warnings.text());
-    return both(warning, reactor.security().warning());
-  }
-
-  private static String both(String first, String second) {
-    return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>(reactor.security().problems());
+    problems.addAll(reactor.problems.current());
+    return List.copyOf(problems);
   }
 
   @Override

@@ -38,13 +38,9 @@ public final class GroupRegistry {
   /** Why a node has left its group, by the name of the group, until the node is closed. */
   private final Map<String, String> absences = new ConcurrentHashMap<>();
 
-  /** Why the latest inbound connection was not accepted, or an empty string. */
-  volatile String acceptFailure = "";
-
   private final Reactor reactor;
   private final BackgroundLogger rateLimitedLog;
   private final ClientAdmission clients;
-  final RecentWarnings warnings = new RecentWarnings();
 
   /**
    * Creates a registry without groups.
@@ -54,7 +50,7 @@ public final class GroupRegistry {
   public GroupRegistry(Reactor reactor, BackgroundLogger rateLimitedLog) {
     this.reactor = reactor;
     this.rateLimitedLog = rateLimitedLog;
-    this.clients = new ClientAdmission(reactor, warnings);
+    this.clients = new ClientAdmission(reactor);
   }
 
   BackgroundLogger rateLimitedLog() {

@@ -54,10 +54,7 @@ final class InboundHandshake extends FrameHandler {
    * byte: connections without data cost little.
    */
   void start() {
-    timeout =
-        reactor.schedule(
-            () -> fail("the handshake was not complete in time"),
-            reactor.limits().handshakeTimeout());
+    timeout = reactor.schedule(this::timeOut, reactor.limits().handshakeTimeout());
     channel.closeFuture().addListener(closed -> end());
     channel.pipeline().addLast(new FirstData());
   }
@@ -77,6 +74,17 @@ final class InboundHandshake extends FrameHandler {
       hasData |= !Wire.isDisconnect(failure); // this process could not read the data
       fail(failure);
     }
+  }
+
+  /** No warning: a starting process can be this slow, and a peer warns if it stays unconnected. */
+  private void timeOut() {
+    String reason = "the handshake was not complete in time";
+    if (hasData && !done) {
+      groups
+          .rateLimitedLog()
+          .info("closed a connection from {}: {}", channel.remoteAddress(), reason);
+    }
+    close(reason, false);
   }
 
   private void end() {
@@ -130,7 +138,7 @@ final class InboundHandshake extends FrameHandler {
       // Clients search for their group, and report the refusal themselves.
       boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
       if (welcome.refusal().needsWarning() && !isSearch) {
-        groups.warnings.onFailedHandshake();
+
         groups
             .rateLimitedLog()
             .warn(
@@ -152,7 +160,7 @@ final class InboundHandshake extends FrameHandler {
   }
 
   private void warn(String reason) {
-    groups.warnings.onFailedHandshake();
+
     groups
         .rateLimitedLog()
         .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);

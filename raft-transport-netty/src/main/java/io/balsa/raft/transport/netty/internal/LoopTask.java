@@ -6,8 +6,6 @@ import java.util.function.Predicate;
 /**
  * A task of the event loop. It runs soon after each request, and once for all requests before the
  * run. Thread-safe.
- *
- * <p>A request can fail because memory is exhausted. The next request then schedules the task.
  */
 public final class LoopTask {
   private final Predicate<Runnable> loop;
@@ -37,7 +35,7 @@ public final class LoopTask {
     try {
       return loop.test(run);
     } catch (Throwable e) {
-      isScheduled.set(false);
+      isScheduled.set(false); // the other groups of a host still need the task
       throw e;
     }
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Lane;
@@ -81,7 +82,9 @@ final class OutboundLane implements NodeConnection.User {
     if (closed || connection != null || retry != null) {
       return; // another attempt has started since the question
     } else if (!isPermitted) {
-      warn("the Authorizer of this node does not permit a peer; the log names it");
+      reactor.problems.report(
+          Condition.AUTHORIZER,
+          "the Authorizer of this node does not permit a peer; the log names it");
       onDisconnected("the Authorizer of this node does not permit " + peer.id() + " as a peer");
       return;
     }
@@ -172,12 +175,9 @@ final class OutboundLane implements NodeConnection.User {
     try {
       SocketChannel.open().close();
     } catch (IOException e) {
-      warn("this node cannot open connections to peers: " + Wire.describe(e));
+      reactor.problems.report(
+          Condition.CONNECTIONS, "this node cannot open connections to peers: " + Wire.describe(e));
     }
-  }
-
-  private void warn(String ownFault) {
-    peer.link().groups.warnings.add(ownFault);
   }
 
   /** Closes the open connection. A new attempt follows. */

@@ -56,6 +56,7 @@ public final class Reactor extends TransportThread {
   private final RandomGenerator random;
   private final AtomicLong queuedBytes = new AtomicLong();
   private final Authorizations authorizations;
+  final RecentProblems problems = new RecentProblems(System::nanoTime);
   private final long process = newProcess();
   private boolean hasLoggedBug;
 
@@ -72,12 +73,7 @@ public final class Reactor extends TransportThread {
     this.names = new NameLookup(resolver, "balsa-names-" + name);
     this.authorizations =
         new Authorizations(this, security, limits.authorizerTimeout(), "balsa-authorizer-" + name);
-    try {
-      security.start(this::execute, check -> repeat(check, limits.keyCheck()));
-    } catch (Throwable e) { // for example, the machine has no thread left
-      close(limits.connectTimeout());
-      throw e;
-    }
+    security.start(this::execute, check -> repeat(check, limits.keyCheck()));
   }
 
   /**

@@ -34,14 +34,16 @@ public final class ReactorRunner implements Runner {
   @Override
   public void start(Runnable nodePoll) {
     poll = nodePoll;
-    Runnable run = this::run;
-    reactor.repeat(run, period); // throws if the transport is closed, so that the start fails
-    reactor.repeatWhenEnded(
-        () -> {
-          reactor.execute(run); // an error of the poll then ends only this poll
-          return stopped;
-        });
+    reactor.repeat(this::run, period); // throws if the transport is closed, so that the start fails
+    reactor.whenEnded(this::continueWithoutConnections);
     task.request();
+  }
+
+  private void continueWithoutConnections() {
+    if (!stopped) {
+      reactor.execute(this::run);
+      reactor.whenEnded(this::continueWithoutConnections);
+    }
   }
 
   private void run() {

@@ -39,15 +39,11 @@ public final class SendQueue {
   /** Adds a frame. Returns false if there is no room. */
   boolean offer(OutboundFrame frame) {
     long more = weightOf(frame);
-    boolean isAdded = false;
-    try {
-      isAdded = reserve(more) && frames.add(frame);
-      return isAdded;
-    } finally {
-      if (!isAdded) {
-        add(-more); // also without memory for the queue
-      }
+    if (!reserve(more)) {
+      add(-more);
+      return false;
     }
+    return frames.add(frame);
   }
 
   private boolean reserve(long more) {

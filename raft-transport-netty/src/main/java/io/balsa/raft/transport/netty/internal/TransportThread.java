@@ -13,86 +13,109 @@ import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a transport or client. It runs the event loop of Netty.
+ * The thread of a transport or client. It has two phases:
  *
- * <p>Whatever a task throws ends the event loop. The thread then continues without connections,
- * because the nodes and clients must still end their requests.
+ * <ol>
+ *   <li>It runs the event loop of Netty, until {@link #close} or until a task throws.
+ *   <li>It runs tasks without connections, because the nodes or the client must still learn of the
+ *       end, and end their requests.
+ * </ol>
  */
 class TransportThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(TransportThread.class);
 
   /** The pause between two rounds after the end of the event loop. */
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final Runnable PAUSE = () -> LockSupport.parkNanos(10_000_000);
 
-  /** The text for unexpected errors. Even a literal can need memory when it is first used. */
-  private final String problem;
-
+  private final String failureLine;
   final EventLoopGroup group;
   private final EventLoop loop;
-
-  /** The tasks of Netty. An error can leave some of them. */
   private final TaskQueue tasks = new TaskQueue(this::isEnding, this::hasEnded);
 
   /** The tasks that Netty has rejected, because the event loop has ended. */
   private final Queue<Runnable> lateTasks = new ConcurrentLinkedQueue<>();
 
-  /** The tasks that wait for the end of the event loop. Each is repeated until it returns true. */
-  private final Queue<BooleanSupplier> lastTasks = new ConcurrentLinkedQueue<>();
+  /** See {@link #whenEnded}. */
+  private final Queue<Runnable> endTasks = new ConcurrentLinkedQueue<>();
 
-  private final Thread thread;
-  private volatile boolean closed;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable Throwable failure;
   private volatile boolean isRunning = true;
+  private volatile boolean closed;
 
-  /** Whether the thread runs no more tasks. */
+  /** Whether the thread accepts no more tasks. */
   private volatile boolean isOver;
 
-  /** The first error. */
-  private volatile @Nullable Throwable failure;
-
+  /** The thread starts with its first task. */
+  @SuppressWarnings("deprecation") // Netty 4.1 lacks the successor of NioEventLoopGroup
   TransportThread(String name) {
-    this.problem = "unexpected error in the event loop of " + name;
-    CompletableFuture<Runnable> eventLoop = new CompletableFuture<>();
-    this.thread =
-        DaemonThreads.ofEventLoop("balsa-transport-" + name, () -> runThread(eventLoop.join()));
-    thread.start(); // before Netty, which would not close its files if no thread could start
-    try {
-      this.group = newGroup(eventLoop::complete);
-    } catch (Throwable e) {
-      closed = true;
-      eventLoop.complete(() -> {});
-      Throwable root = e;
-      while (root.getCause() != null) {
-        root = root.getCause();
-      }
-      throw new IllegalStateException("cannot open connections: " + root, e);
-    }
-    this.loop = group.next();
+    failureLine = "transport " + name + ": an error has ended all connections. Restart the process";
+    group =
+        new NioEventLoopGroup(
+            1,
+            eventLoop -> start("balsa-transport-" + name, eventLoop),
+            DefaultEventExecutorChooserFactory.INSTANCE,
+            SelectorProvider.provider(),
+            () -> this::select,
+            RejectedExecutionHandlers.reject(),
+            capacity -> tasks);
+    loop = group.next();
   }
 
-  /** Works with Netty 4.1 and 4.2; the latter deprecates this class. */
-  @SuppressWarnings("deprecation")
-  private EventLoopGroup newGroup(Executor executor) {
-    return new NioEventLoopGroup(
-        1,
-        executor,
-        DefaultEventExecutorChooserFactory.INSTANCE,
-        SelectorProvider.provider(),
-        () -> this::beginRound,
-        RejectedExecutionHandlers.reject(),
-        capacity -> tasks);
+  // ---- the two phases
+
+  private void start(String name, Runnable eventLoop) {
+    thread = DaemonThreads.ofEventLoop(name, () -> runPhases(eventLoop, this::runLateRound));
+    thread.start();
+  }
+
+  private void runPhases(Runnable eventLoop, Runnable lateRound) {
+    run(eventLoop);
+    isRunning = false;
+    run(lateRound);
+    while (!closed || !endTasks.isEmpty() || !lateTasks.isEmpty()) {
+      run(PAUSE);
+      run(lateRound);
+    }
+    isOver = true;
+    run(lateRound);
+  }
+
+  /** Begins each round of the event loop, and ends the loop after a failure. */
+  private int select(IntSupplier selectNow, boolean hasTasks) throws Exception {
+    if (!isRunning) {
+      group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+    }
+    return hasTasks || !isRunning ? selectNow.get() : SelectStrategy.SELECT;
+  }
+
+  /** Leaves new tasks to the next round, because tasks can add themselves again. */
+  private void runLateRound() {
+    runNext(tasks.size(), tasks::pollLeft);
+    for (Runnable task : List.copyOf(endTasks)) {
+      if (run(task) || closed) {
+        endTasks.remove(task);
+      }
+    }
+    runNext(lateTasks.size(), lateTasks::poll);
+  }
+
+  private void runNext(int count, Supplier<Runnable> queue) {
+    Runnable task;
+    for (int i = 0; i < count && (task = queue.get()) != null; i++) {
+      run(task);
+    }
   }
 
   private boolean isEnding() {
@@ -103,97 +126,17 @@ class TransportThread {
     return loop.isTerminated();
   }
 
-  private void runThread(Runnable eventLoop) {
-    try {
-      eventLoop.run();
-    } catch (Throwable e) {
-      fail(e);
-    }
-    isRunning = false;
-    runLastTasks(0);
-    while (!closed || !lastTasks.isEmpty() || !lateTasks.isEmpty()) {
-      runLastTasks(PAUSE_NANOS);
-    }
-    isOver = true;
-    runLastTasks(0);
-  }
+  // ---- tasks
 
-  /** Memory may be exhausted, so any step can fail. The next round repeats it. */
-  private void runLastTasks(long pauseNanos) {
-    try {
-      LockSupport.parkNanos(pauseNanos);
-      run(tasks.size(), tasks::pollLeft);
-      lastTasks.removeIf(this::isDone);
-      run(lateTasks.size(), lateTasks::poll);
-    } catch (Throwable e) {
-      fail(e);
-    }
-  }
-
-  /** Runs no new tasks, because those of Netty can add themselves again after an error. */
-  private void run(int count, Supplier<Runnable> queue) {
-    for (int i = 0; i < count; i++) {
-      Runnable task = queue.get();
-      if (task != null) {
-        run(task);
-      }
-    }
-  }
-
-  private boolean isDone(BooleanSupplier task) {
-    try {
-      return task.getAsBoolean();
-    } catch (Throwable e) {
-      fail(e);
-      return !(e instanceof VirtualMachineError); // only then can a repetition help
-    }
-  }
-
-  private void run(Runnable task) {
+  /** Runs a task on the calling thread. If it throws, ends the event loop and returns false. */
+  public final boolean run(Runnable task) {
     try {
       task.run();
+      return true;
     } catch (Throwable e) {
       fail(e);
+      return false;
     }
-  }
-
-  /**
-   * Ends the event loop, and with it its nodes or its client. Throws nothing, because this thread
-   * must still end their requests.
-   */
-  public final void fail(Throwable error) {
-    if (failure == null && !closed) {
-      failure = error;
-      LOG.error(problem, error);
-    }
-    isRunning = false;
-  }
-
-  /** Ends the event loop after a failure. If this call fails, too, Netty ends the loop itself. */
-  private int beginRound(IntSupplier selectNow, boolean hasTasks) throws Exception {
-    if (!isRunning) {
-      group.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
-    }
-    return hasTasks || !isRunning ? selectNow.get() : SelectStrategy.SELECT;
-  }
-
-  /** Returns whether {@link #close} was called. Otherwise, an error can end the event loop. */
-  public final boolean isClosed() {
-    return closed;
-  }
-
-  /** Returns false once the event loop was closed, or an error has ended it. */
-  public final boolean isRunning() {
-    return isRunning && !closed;
-  }
-
-  /** Returns the error that has ended the event loop. */
-  public final String failure() {
-    return failure == null ? "its event loop has ended (see the log)" : failure.toString();
-  }
-
-  final boolean inLoop() {
-    return Thread.currentThread() == thread;
   }
 
   /** Runs a task later on this thread. Returns false if the thread has ended. */
@@ -206,7 +149,6 @@ class TransportThread {
     }
   }
 
-  /** Runs a task after the end of the event loop. Returns false if the thread has ended. */
   private boolean executeLate(Runnable task) {
     lateTasks.add(task);
     return !isOver || !lateTasks.remove(task);
@@ -217,10 +159,21 @@ class TransportThread {
     return loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  /** Runs a task periodically on this thread, until the event loop ends. */
+  public final void repeat(Runnable task, Duration period) {
+    long nanos = period.toNanos();
+    loop.scheduleWithFixedDelay(() -> run(task), nanos, nanos, TimeUnit.NANOSECONDS);
+  }
+
   /**
-   * Runs a task on this thread and waits until the task has ended. Returns false if the timeout
-   * expires first.
+   * Runs a task after the end of the event loop. A task that throws runs again, so that a node
+   * fails even if the heap is still full at the first attempt.
    */
+  public final void whenEnded(Runnable task) {
+    endTasks.add(task);
+  }
+
+  /** Runs a task on this thread and waits for its end. Returns false after the timeout. */
   public final boolean call(Runnable task, Duration timeout) {
     return call(this::execute, task, timeout);
   }
@@ -234,38 +187,44 @@ class TransportThread {
     boolean isAccepted =
         executor.test(
             () -> {
-              try {
-                task.run();
-              } finally {
-                done.setSuccess(null);
-              }
+              run(task);
+              done.setSuccess(null);
             });
     return !isAccepted || done.awaitUninterruptibly(timeout.toMillis());
   }
 
-  /** Runs a task periodically on this thread. */
-  public final void repeat(Runnable task, Duration period) {
-    long nanos = period.toNanos();
-    loop.scheduleWithFixedDelay(() -> run(task), nanos, nanos, TimeUnit.NANOSECONDS);
+  final boolean inLoop() {
+    return Thread.currentThread() == thread;
   }
 
-  /** Runs a task after the event loop has ended, whether it was closed or an error has ended it. */
-  public final void whenEnded(Runnable task) {
-    repeatWhenEnded(
-        () -> {
-          task.run();
-          return true;
-        });
+  // ---- the end
+
+  /** Ends the event loop, and with it its nodes or its client. Throws nothing. */
+  final void fail(Throwable error) {
+    if (failure == null && !closed) {
+      failure = error;
+      LOG.error(failureLine, error);
+    }
+    isRunning = false;
   }
 
-  /** Repeats a task after the event loop has ended, until the task returns true. */
-  final void repeatWhenEnded(BooleanSupplier task) {
-    lastTasks.add(task);
+  /** Returns the error that has ended the event loop. */
+  public final String failure() {
+    return failure == null ? "its event loop has ended (see the log)" : failure.toString();
+  }
+
+  /** Returns false after {@link #close} or a failure. */
+  public final boolean isRunning() {
+    return isRunning && !closed;
+  }
+
+  public final boolean isClosed() {
+    return closed;
   }
 
   /**
-   * Ends the event loop, and waits until it has ended. Returns false if the timeout expires first.
-   * The thread ends after its last tasks.
+   * Ends the event loop and waits for its end. Returns false after the timeout. The thread ends
+   * after its last tasks.
    */
   public boolean close(Duration timeout) {
     closed = true;

@@ -1,10 +1,14 @@
 package io.balsa.raft.transport.netty.tls;
 
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * The credentials in use, replaced when their files change.
@@ -17,6 +21,10 @@ import java.time.Instant;
  * </ul>
  */
 final class ReloadingCredentials {
+  private static final String REFUSAL =
+      "this node refuses a certificate that has expired or is not valid yet. See the log, and check"
+          + " the time of day of this machine and of the authority";
+
   private final Tls tls;
   private final BackgroundLogger log;
   private volatile Credentials current;
@@ -54,22 +62,19 @@ final class ReloadingCredentials {
     }
   }
 
-  /** Returns the worst problem of the keys or certificates, or an empty string. Thread-safe. */
-  String warning() {
-    return warning(Instant.now());
-  }
-
-  String warning(Instant now) {
-    String error = lastError;
+  /** Returns the problems of the keys and certificates. Thread-safe. */
+  List<Problem> problems(Instant now) {
+    List<Problem> problems = new ArrayList<>();
     String validity = validityWarning(now);
-    if (!error.isEmpty()) {
-      String rejection = "new keys rejected, the old ones stay in use: " + error;
-      return validity.isEmpty() ? rejection : rejection + "; " + validity;
+    if (!validity.isEmpty() || current.refusesForDates(now)) {
+      problems.add(new Problem(Condition.CERTIFICATE, validity.isEmpty() ? REFUSAL : validity));
     }
-    return validity.isEmpty() && current.refusesForDates(now)
-        ? "this node refuses a certificate that has expired or is not valid yet. See the log, and check"
-            + " the time of day of this machine and of the authority"
-        : validity;
+    String error = lastError;
+    if (!error.isEmpty()) {
+      problems.add(
+          new Problem(Condition.KEYS, "new keys rejected, the old ones stay in use: " + error));
+    }
+    return problems;
   }
 
   private String validityWarning(Instant now) {

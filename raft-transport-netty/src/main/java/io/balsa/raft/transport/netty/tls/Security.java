@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.tls;
 
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Authorizer;
@@ -9,6 +10,7 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
@@ -36,7 +38,7 @@ public interface Security {
    * Starts to check the key files for changes.
    *
    * @param loop runs tasks on the thread that owns the channels
-   * @param periodically repeats a task on that thread, also after an error
+   * @param periodically repeats a task on that thread
    */
   default void start(Executor loop, Executor periodically) {}
 
@@ -76,9 +78,9 @@ public interface Security {
     return null;
   }
 
-  /** Returns a problem of the keys or the authorizer, or an empty string. Thread-safe. */
-  default String warning() {
-    return "";
+  /** Returns the problems of the keys and certificates. Thread-safe. */
+  default List<Problem> problems() {
+    return List.of();
   }
 
   /** Reads the key files immediately. Returns true if the transport now uses new keys. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.tls;
 
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Authorizer;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -38,12 +38,6 @@ final class TlsSecurity implements Security {
   private static final int THREADS = 2;
   private static final Duration CLOSE_NOTIFY_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The time after which a check of the key files hangs, and for which an exception is shown. */
-  private static final long PROBLEM_NANOS = Duration.ofSeconds(15).toNanos();
-
-  private static final String HANGING_CHECK =
-      "a read of the key files has not ended for 15 s, so new keys are not loaded. Check their disk";
-
   private final ReloadingCredentials keys;
   private final Tls tls;
   private final BackgroundLogger log;
@@ -51,15 +45,11 @@ final class TlsSecurity implements Security {
   private final BlockingCalls threads;
   private volatile Executor loop;
 
-  /** The credentials that all channels were checked with. An error can end a check. */
+  /** The credentials that all channels were checked with. */
   private volatile Credentials checked;
 
   /** The latest check of the key files. Only the loop's thread uses it. */
-  private Future<?> check = CompletableFuture.completedFuture(null);
-
-  private long checkBeganAt;
-  private volatile boolean checkHangs;
-  private volatile long authorizerFailedAt = System.nanoTime() - PROBLEM_NANOS;
+  private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
@@ -94,20 +84,8 @@ final class TlsSecurity implements Security {
 
   private void beginCheck() {
     if (check.isDone()) {
-      checkHangs = false;
-      checkBeganAt = System.nanoTime();
-      check = threads.submit(this::reloadOrLog);
-    } else if (!checkHangs && System.nanoTime() - checkBeganAt > PROBLEM_NANOS) {
-      checkHangs = true;
-      log.warn(HANGING_CHECK);
-    }
-  }
-
-  private void reloadOrLog() {
-    try {
-      reload();
-    } catch (Throwable e) {
-      log.error("could not check the key files; trying again", e);
+      check.join(); // an error of the previous check fails the transport
+      check = CompletableFuture.runAsync(this::reload, threads);
     }
   }
 
@@ -157,17 +135,7 @@ final class TlsSecurity implements Security {
 
   @Override
   public boolean permits(Principal principal, Authorizer.Action action, String group) {
-    try {
-      return tls.authorizer().permits(principal, action, group);
-    } catch (Throwable e) { // Kotlin and Scala code can throw checked exceptions
-      authorizerFailedAt = System.nanoTime();
-      log.error(
-          "the Authorizer threw an exception, so the action {} of {} was refused",
-          action,
-          principal,
-          e);
-      return false;
-    }
+    return tls.authorizer().permits(principal, action, group);
   }
 
   @Override
@@ -186,17 +154,14 @@ final class TlsSecurity implements Security {
   }
 
   @Override
-  public String warning() {
-    if (Math.abs(System.nanoTime() - authorizerFailedAt) < PROBLEM_NANOS) {
-      return "the Authorizer threw an exception, so this node refuses some clients or peers";
-    }
-    return checkHangs ? HANGING_CHECK : keys.warning();
+  public List<Problem> problems() {
+    return keys.problems(Instant.now());
   }
 
   @Override
   public boolean reload() {
     boolean changed = keys.reload();
-    if (keys.current() != checked) {
+    if (changed) {
       loop.execute(this::closeUntrusted);
     }
     return changed;

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
@@ -263,5 +264,12 @@ class CodecTest {
     Throwable cause = new SocketException("Too many open files");
     Throwable failure = new ChannelException("Unable to create Channel from class X", cause);
     assertThat(Wire.describe(failure)).isEqualTo("Too many open files");
+  }
+
+  @Test
+  void conditionOfALaterReleaseKeepsItsDetail() throws IOException {
+    ByteBuf frame = Unpooled.wrappedBuffer(HexFormat.of().parseHex("087f" + "120178"));
+    assertThat(RecordCodec.read(NodeStatus.Problem.class, frame))
+        .isEqualTo(new NodeStatus.Problem(NodeStatus.Condition.UNKNOWN, "x"));
   }
 }

@@ -2,6 +2,8 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
@@ -60,21 +62,6 @@ class AuthorizationsTest {
                 new Class<?>[] {Security.class},
                 (proxy, method, arguments) -> respond(method.getName()));
     return new Authorizations(reactor, security, limit, "balsa-test-authorizer");
-  }
-
-  @Test
-  void slowCallIsAWarningUntilItReturns() {
-    Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
-    ask(authorizations, reactor, "ann");
-    while (authorizations.warning().isEmpty()) {
-      Thread.yield();
-    }
-    released.countDown();
-    while (!authorizations.warning().isEmpty()) {
-      Thread.yield();
-    }
-    authorizations.close();
-    reactor.close(Duration.ofSeconds(10));
   }
 
   /** Otherwise, the node would hardly read the connection of a client between slow calls. */
@@ -205,19 +192,19 @@ class AuthorizationsTest {
     reactor.close(Duration.ofSeconds(10));
   }
 
-  /** Clients with a timeout below a second give up in their handshake, and cannot report it. */
   @Test
-  void callIsSlowAfterHalfASecond() {
+  void slowCallIsACondition() {
     Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
     ask(authorizations, reactor, "ann");
-    CompletableFuture<String> warning = new CompletableFuture<>();
+    CompletableFuture<List<Problem>> warning = new CompletableFuture<>();
     reactor.execute(
         () ->
             reactor.schedule(
-                () -> warning.complete(authorizations.warning()), Duration.ofMillis(501)));
+                () -> warning.complete(reactor.problems.current()),
+                Authorizations.SLOW.plusMillis(1)));
     warning.join();
     authorizations.close();
     reactor.close(Duration.ofSeconds(10));
-    assertThat(warning.join()).contains("has not returned in time");
+    assertThat(warning.join()).extracting(Problem::condition).containsExactly(Condition.AUTHORIZER);
   }
 }

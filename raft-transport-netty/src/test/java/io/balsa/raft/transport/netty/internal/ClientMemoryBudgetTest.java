@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
@@ -152,7 +153,7 @@ class ClientMemoryBudgetTest {
   }
 
   @Test
-  void warnsOfResponsesThatAreTooLarge() throws IOException {
+  void refusesResponsesThatAreTooLarge() throws IOException {
     try (TestNode node = node(MIB, Duration.ofMinutes(10));
         RaftClient client = honest(node)) {
       new Echo(node).responseBytes = TransportLimits.DEFAULT.frameBytes();
@@ -160,7 +161,6 @@ class ClientMemoryBudgetTest {
           .failsWithin(Duration.ofMinutes(2))
           .withThrowableThat()
           .withMessageContaining("larger than the limit");
-      assertThat(node.link.warning()).contains("responses to clients are too large");
     }
   }
 
@@ -171,9 +171,9 @@ class ClientMemoryBudgetTest {
       for (int i = 0; i < ClientAdmission.MAX_CLIENTS / 2; i++) {
         assertThat(connect(node, Hello.CLIENT, open)).isEqualTo(Refusal.NONE);
       }
-      assertThat(node.link.warning()).isEmpty();
+      assertThat(node.conditions()).isEmpty();
       assertThat(connect(node, Hello.CLIENT, open)).isEqualTo(Refusal.FULL);
-      assertThat(node.link.warning()).contains("too many connections");
+      assertThat(node.conditions()).contains(Condition.CONNECTIONS);
       assertThat(connect(node, Hello.ADMIN, open)).isEqualTo(Refusal.NONE);
       open.remove(0).close();
       while (connect(node, Hello.CLIENT, open) == Refusal.FULL) {
@@ -259,7 +259,7 @@ class ClientMemoryBudgetTest {
           assertThat(honest.propose(command).join()).hasSize(command.length);
         }
         TestNode.until(() -> ends.stream().filter(CompletableFuture::isDone).count() >= 4);
-        assertThat(node.link.warning()).contains("use too much memory");
+        assertThat(node.conditions()).contains(Condition.CONNECTIONS);
         assertThat(ends).as("there is room for two").anyMatch(release -> !release.isDone());
         assertThat(echo.proposals).as("none was sent again").hasValue(6);
       }

@@ -2,6 +2,8 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.BadInput;
@@ -57,6 +59,7 @@ class ConnectionLimiterTest {
         stranger.say((byte) 0);
         stranger.bytesUntilTheEnd();
       }
+      new RecentProblems(System::nanoTime).report(Condition.CONNECTIONS, "");
       List<FileChannel> files = new ArrayList<>();
       try {
         while (files.size() < 10_000) {
@@ -158,7 +161,7 @@ class ConnectionLimiterTest {
         other.say("GET / HTTP/1.0".getBytes(StandardCharsets.US_ASCII)).bytesUntilTheEnd();
       }
       assertThat(lines).singleElement().asString().startsWith("warn ");
-      assertThat(groups.warnings.text()).as("after a single stranger").isEmpty();
+      assertThat(reactor.problems.current()).as("after a stranger").isEmpty();
     }
 
     @Override
@@ -241,19 +244,12 @@ class ConnectionLimiterTest {
   }
 
   @Test
-  void tr12_warnsUntilItAcceptsConnectionsAgain() throws IOException {
+  void tr12_reportsThatItCannotAcceptConnections() throws IOException {
     try (Port port = new Port(false)) {
-      RecordingReceiver inbox = new RecordingReceiver();
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      GroupLink link =
-          new GroupLink(
-              TestNode.GROUP, identity, "127.0.0.1:1", true, inbox, port.groups, port.reactor);
       port.limiter.exceptionCaught(null, new IOException("Too many open files"));
-      assertThat(link.warning()).contains("cannot accept connections", "Too many open files");
-      try (Socket next = new Socket(port.address.getAddress(), port.address.getPort())) {
-        TestNode.until(() -> link.warning().isEmpty());
-        assertThat(next.isConnected()).isTrue();
-      }
+      assertThat(port.reactor.problems.current())
+          .extracting(Problem::condition)
+          .containsExactly(Condition.CONNECTIONS);
     }
   }
 
@@ -326,7 +322,7 @@ class ConnectionLimiterTest {
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
-            return host.link.warning().contains("new connections to this node fail");
+            return host.conditions().contains(Condition.CONNECTIONS);
           });
       connections.remove(0).close();
       host.inbox.nextLoss();

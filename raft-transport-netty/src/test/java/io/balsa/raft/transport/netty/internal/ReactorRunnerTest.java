@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -219,36 +218,6 @@ class ReactorRunnerTest {
       Thread.onSpinWait();
     }
     awaitPollAfter(polls.get());
-    runner.stop();
-  }
-
-  /** Otherwise, the groups would not learn of the end. A first use of a lambda throws this. */
-  @Test
-  void lastTaskIsRepeatedIfTheMetaspaceWasFull() {
-    Error full = new InternalError(new OutOfMemoryError("Metaspace"));
-    AtomicInteger attempts = new AtomicInteger();
-    CompletableFuture<Integer> ended = new CompletableFuture<>();
-    reactor.whenEnded(
-        () -> {
-          if (attempts.incrementAndGet() < 3) {
-            throw full;
-          }
-          ended.complete(attempts.get());
-        });
-    reactor.execute(() -> reactor.endIfFatal(full));
-    assertThat(ended).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(3);
-  }
-
-  @Test
-  void pollsContinueWhenEachOneEndsWithAnErrorAfterTheEventLoop() throws Exception {
-    ReactorRunner runner = runner(Duration.ofMillis(1));
-    CountDownLatch polled = new CountDownLatch(10);
-    runner.start(
-        () -> {
-          polled.countDown();
-          throw new NoClassDefFoundError("test");
-        });
-    polled.await();
     runner.stop();
   }
 

@@ -81,7 +81,7 @@ class ReactorTest {
   /** After an error has ended the event loop, the tasks of Netty can add themselves again. */
   @Test
   void taskThatRepeatsItselfAfterTheEndDoesNotDelayOthers() {
-    AtomicInteger rounds = new AtomicInteger();
+
     CompletableFuture<Void> repeated = new CompletableFuture<>();
     reactor.whenEnded(
         () ->
@@ -94,7 +94,7 @@ class ReactorTest {
                     }
                   }
                 }));
-    reactor.repeatWhenEnded(() -> rounds.incrementAndGet() == 3 && repeated.complete(null));
+    reactor.whenEnded(() -> reactor.whenEnded(() -> repeated.complete(null)));
     reactor.group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     assertThat(repeated).succeedsWithin(Duration.ofMinutes(2));
     reactor.close(Duration.ofMinutes(2));

@@ -3,19 +3,17 @@ package io.balsa.raft.transport.netty.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ReloadingCredentialsTest {
   private final Authority authority = new Authority("a");
@@ -42,26 +40,10 @@ class ReloadingCredentialsTest {
         .hasMessageContaining(refusal);
   }
 
-  /** For example, the process has no direct memory left to read the files. */
-  @Test
-  void warnsOfAnUncheckedFailureOfTheRenewal(@TempDir Path directory) throws IOException {
-    KeyDirectory keys = KeyDirectory.of(authority, KeyDirectory.node("n1"));
-    ReloadingCredentials failing;
-    try (FileSystem zip =
-        FileSystems.newFileSystem(directory.resolve("keys.zip"), Map.of("create", "true"))) {
-      Path chain = Files.copy(keys.tls().certificateChain(), zip.getPath("own.pem"));
-      failing =
-          new ReloadingCredentials(
-              keys.settings().certificateChain(chain).build(), new BackgroundLogger(getClass()));
-    }
-    assertThat(failing.reload()).isFalse();
-    assertThat(failing.warning()).contains("ClosedFileSystemException");
-  }
-
   @Test
   void computesNothingWithTheKeyOfAStranger() throws IOException {
     present(Authority.withHostileKey().repeat(2), "is not valid before");
-    assertThat(credentials.warning()).isEmpty();
+    assertThat(conditions(Instant.now())).isEmpty();
   }
 
   /** A node with a late clock refuses all clients with new certificates. */
@@ -69,11 +51,11 @@ class ReloadingCredentialsTest {
   void warnsForAWhileOfARefusedCertificateThatIsNotValidYet() throws IOException {
     Instant now = Instant.now();
     presentEarlyCertificate(new Authority("a"));
-    assertThat(credentials.warning(now)).as("a stranger with the same name").isEmpty();
+    assertThat(conditions(now)).as("a stranger with the same name").isEmpty();
 
     presentEarlyCertificate(authority);
-    assertThat(credentials.warning(now)).contains("not valid yet", "time of day");
-    assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
+    assertThat(conditions(now)).containsExactly(Condition.CERTIFICATE);
+    assertThat(conditions(Instant.now().plusSeconds(61))).isEmpty();
   }
 
   /** A node with an early clock refuses all clients with short certificates. */
@@ -83,12 +65,12 @@ class ReloadingCredentialsTest {
     Instant end = now.minusSeconds(3600);
     String name = KeyDirectory.node("n2");
     present(new Authority("a").issue(end.minusSeconds(60), end, name).certificate(), "expired");
-    assertThat(credentials.warning(now)).as("a stranger with the same name").isEmpty();
+    assertThat(conditions(now)).as("a stranger with the same name").isEmpty();
 
     present(authority.issue(end.minusSeconds(60), end, name).certificate(), "expired");
-    assertThat(credentials.warning(now)).contains("has expired", "time of day");
+    assertThat(conditions(now)).containsExactly(Condition.CERTIFICATE);
     assertThat(credentials.current().refusesForDates(end)).as("a corrected clock").isFalse();
-    assertThat(credentials.warning(Instant.now().plusSeconds(61))).isEmpty();
+    assertThat(conditions(Instant.now().plusSeconds(61))).isEmpty();
   }
 
   @Test
@@ -97,16 +79,20 @@ class ReloadingCredentialsTest {
     Authority intermediate = new Authority("b");
     String own = intermediate.issue(KeyDirectory.node("n2")).certificate();
     present(own + new Authority("a").certify(intermediate, end), "CN=b issued by CN=a expired");
-    assertThat(credentials.warning()).as("a stranger with the same name").isEmpty();
+    assertThat(conditions(Instant.now())).as("a stranger with the same name").isEmpty();
 
     present(own + authority.certify(intermediate, end), "CN=b issued by CN=a expired");
-    assertThat(credentials.warning()).contains("has expired");
+    assertThat(conditions(Instant.now())).containsExactly(Condition.CERTIFICATE);
   }
 
   /** The node then refuses the certificates of all new clients. */
   @Test
   void warnsIfTheTimeOfDayWentBack() {
-    assertThat(credentials.warning(Instant.now())).isEmpty();
-    assertThat(credentials.warning(Instant.EPOCH)).contains("is not valid before", "time of day");
+    assertThat(conditions(Instant.now())).isEmpty();
+    assertThat(conditions(Instant.EPOCH)).containsExactly(Condition.CERTIFICATE);
+  }
+
+  private List<Condition> conditions(Instant now) {
+    return credentials.problems(now).stream().map(Problem::condition).toList();
   }
 }

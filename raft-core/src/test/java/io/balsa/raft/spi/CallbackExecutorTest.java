@@ -1,29 +1,21 @@
-package io.balsa.raft.internal;
+package io.balsa.raft.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.internal.monitor.EventRecorder;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Runner;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class CallbackExecutorTest {
   private final AtomicInteger threads = new AtomicInteger();
-  private final EventRecorder events = TestSettings.events();
   private final CallbackExecutor callbacks =
-      new CallbackExecutor(TestSettings.of(this::newRunner), events, Runnable::run);
-
-  private boolean hasThreads = true;
+      new CallbackExecutor(number -> newRunner(), null, Runnable::run);
 
   private Runner newRunner() {
-    if (!hasThreads) {
-      throw new OutOfMemoryError("unable to create native thread");
-    }
+
     return Environment.system().runner("callbacks-" + threads.incrementAndGet(), 0);
   }
 
@@ -38,14 +30,15 @@ class CallbackExecutorTest {
     }
     callbacks.execute(executed::countDown);
     int ticks = 0;
-    while (executed.getCount() > 0) {
-      int running = Math.min(threads.get(), blocked);
-      while (callbacks.busyThreads() < running) {
+    while (threads.get() <= blocked) {
+
+      while (callbacks.busyThreads() < threads.get()) {
         Thread.yield(); // the threads start at the speed of this machine
       }
       callbacks.tick(1, 1);
       ticks++;
     }
+    executed.await();
     assertThat(ticks).isLessThan(15);
     assertThat(callbacks.tick(1, 1)).as("a blocked thread").contains("thread callbacks-");
     released.countDown();
@@ -100,46 +93,25 @@ class CallbackExecutorTest {
     callbacks.stop();
   }
 
-  /** Otherwise, the caller of the request would wait for ever. */
   @Test
-  void callbackIsKeptWhileItsThreadHasNoMemory() throws InterruptedException {
+  void listenerOvertakesWaitingCallbacks() {
     PolledRunner runner = new PolledRunner();
-    CallbackExecutor executor =
-        new CallbackExecutor(TestSettings.of(() -> runner), events, Runnable::run);
-    executor.start(() -> {});
-    AtomicInteger executed = new AtomicInteger();
-    executor.execute(executed::incrementAndGet);
-    Thread withoutMemory =
-        new Thread(
-            () -> assertThatThrownBy(runner.poll::run).isInstanceOf(OutOfMemoryError.class)) {
-          @Override
-          public ClassLoader getContextClassLoader() {
-            throw new OutOfMemoryError("test");
-          }
-        };
-    withoutMemory.start();
-    withoutMemory.join();
-    assertThat(executed).hasValue(0);
-    runner.poll.run();
-    assertThat(executed).hasValue(1);
-  }
-
-  /** No single callback blocks, but each takes a tick. */
-  @Test
-  void backlogIsAProblemAndDelaysNoListener() {
-    PolledRunner runner = new PolledRunner();
-    CallbackExecutor executor =
-        new CallbackExecutor(TestSettings.of(() -> runner), events, Runnable::run);
+    CallbackExecutor executor = new CallbackExecutor(number -> runner, null, Runnable::run);
     executor.start(() -> {});
     List<String> seen = new ArrayList<>();
-    for (int i = 0; i < 20; i++) {
-      executor.execute(() -> seen.add(executor.tick(1, 10)));
-    }
+    executor.execute(() -> seen.add("callback"));
     executor.executeFirst(() -> seen.add("listener"));
     runner.poll.run();
-    assertThat(seen).startsWith("listener", "", "");
-    assertThat(seen.get(20)).contains("callbacks take more time");
-    assertThat(executor.tick(1, 10)).isEmpty();
+    assertThat(seen).containsExactly("listener", "callback");
+  }
+
+  @Test
+  void clientDoesNotKeepItsProcessAlive() {
+    CallbackExecutor executor = CallbackExecutor.ofClient(Runnable::run);
+    CompletableFuture<Thread> thread =
+        CompletableFuture.supplyAsync(Thread::currentThread, executor);
+    assertThat(thread.join().isDaemon()).isTrue();
+    executor.stop();
   }
 
   /** Polls when the test does. */

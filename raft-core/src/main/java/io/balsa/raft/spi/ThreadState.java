@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.monitor;
+package io.balsa.raft.spi;
 
 import java.util.Map;
 import org.slf4j.MDC;
@@ -17,6 +17,7 @@ public final class ThreadState {
     this.loggingContext = loggingContext;
   }
 
+  /** Returns the present state of the calling thread. */
   public static ThreadState ofCurrentThread() {
     return new ThreadState(
         Thread.currentThread().getContextClassLoader(), MDC.getCopyOfContextMap());

@@ -1,0 +1,165 @@
+package io.balsa.raft.internal;
+
+import io.balsa.raft.NodeEvent.Kind;
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Health;
+import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.NodeStatus.State;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.model.Role;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Passes the status from the event loop to other threads and to the listeners. An event loop cannot
+ * report that it does not run, so the reader judges that from the age of the status. Thread-safe.
+ */
+public final class StatusPublisher {
+  /** The silence after which the node is not ready, in election timeouts. */
+  private static final int SILENT = 2;
+
+  /** The silence after which the node is not live, in election timeouts and at least in seconds. */
+  private static final int STOPPED = 30;
+
+  private static final String SILENCE =
+      "the event loop does not run: the process was paused, or the thread of the transport is"
+          + " blocked. Restart the process if this continues";
+
+  /** Completes when the node can serve requests for the first time. */
+  public final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+  private final NodeContext context;
+  private final ListenerNotifier listeners;
+  private final GroupRest rest;
+  private final Mailbox<LoopEvent> loop;
+  private final long timeoutNanos;
+  private volatile NodeStatus published;
+  private volatile long activeAt;
+
+  /** The first error of any thread of the node. */
+  private volatile Throwable error;
+
+  /** The time at which {@link #watch} first saw the present silence, or null. */
+  private Long silenceSeenAt;
+
+  private boolean isSilenceLogged;
+
+  StatusPublisher(
+      NodeContext context, ListenerNotifier listeners, GroupRest rest, Mailbox<LoopEvent> loop) {
+    this.context = context;
+    this.listeners = listeners;
+    this.rest = rest;
+    this.loop = loop;
+    timeoutNanos = context.settings().electionTimeout().toNanos();
+  }
+
+  // ---- the event loop
+
+  void publish(LogState log, Health health) {
+    published = log.status(published, health);
+    markActive();
+    listeners.update(log.leadershipTerm(), published);
+  }
+
+  void markActive() {
+    activeAt = nanoTime();
+  }
+
+  NodeStatus published() {
+    return published;
+  }
+
+  /**
+   * The version of the state machine becomes active soon after the first election of a new cluster.
+   * Callers of {@code ready()} wait for it, unless the leader is an election timeout old.
+   */
+  void completeReady(boolean isLeaderOld) {
+    boolean isActive = context.applier().state.version() >= context.settings().version();
+    if (published.ready().ok() && (isActive || isLeaderOld)) {
+      context.measurements().onReady();
+      ready.complete(null);
+    } else if (published.health().state() == State.OUTDATED) {
+      ready.completeExceptionally(new NotExecutedException(published.health().problem()));
+    }
+  }
+
+  /** Returns the event that fails the node after {@link #failWith}, otherwise null. */
+  LoopEvent.Failed failure() {
+    Throwable thrown = error;
+    if (thrown == null) {
+      return null;
+    }
+    String problem =
+        thrown instanceof Error
+            ? "an error has ended the node: " + thrown + ". Restart the process"
+            : "internal error, please report: " + thrown;
+    return new LoopEvent.Failed(problem, thrown);
+  }
+
+  // ---- other threads
+
+  /** Fails the node. This is the last handler of its threads, so it must not allocate. */
+  public void failWith(Throwable thrown) {
+    if (error == null) {
+      error = thrown;
+    }
+  }
+
+  /** Returns the published status, unless an error or a silence has made it obsolete. */
+  public NodeStatus current() {
+    Health health = unpublishedHealth();
+    return health == null ? published : statusWith(health);
+  }
+
+  private NodeStatus statusWith(Health health) {
+    return ClosedLog.forNow(context, health).status(published, health);
+  }
+
+  private Health unpublishedHealth() {
+    if (published.role() == Role.STOPPED) {
+      return null;
+    } else if (error != null) {
+      return new Health(State.FAILED, failure().problem());
+    }
+    long silence = rest.isResting() ? loop.silentNanos() : nanoTime() - activeAt;
+    if (silence <= SILENT * timeoutNanos) {
+      return null;
+    }
+    boolean hasStopped = silence > STOPPED * Math.max(timeoutNanos, TimeUnit.SECONDS.toNanos(1));
+    Condition condition = hasStopped ? Condition.LOOP_STOPPED : Condition.LOOP_SILENT;
+    return new Health(State.BLOCKED, "", List.of(new Problem(condition, SILENCE)));
+  }
+
+  /**
+   * Ends the leadership for the listeners, and old sessions, while the event loop is silent,
+   * because other nodes have taken over by then. Called periodically.
+   */
+  void watch() {
+    Health health = unpublishedHealth();
+    if (health != null) {
+      listeners.update(0, statusWith(health));
+      context.sessions().endUnconfirmed();
+      loop.wakeReader(); // a node at rest has no ticks
+    }
+    logLastingSilence(health);
+  }
+
+  /** After a pause of the whole process, the event loop resumes at once, and logs the pause. */
+  private synchronized void logLastingSilence(Health health) {
+    if (health == null || health.state() != State.BLOCKED) {
+      silenceSeenAt = null;
+    } else if (silenceSeenAt == null || activeAt - silenceSeenAt >= 0) {
+      silenceSeenAt = nanoTime();
+      isSilenceLogged = false;
+    } else if (!isSilenceLogged && nanoTime() - silenceSeenAt >= timeoutNanos) {
+      isSilenceLogged = true;
+      context.events().warn(Kind.PAUSE, health.problem());
+    }
+  }
+
+  private long nanoTime() {
+    return context.settings().environment().nanoTime();
+  }
+}
