@@ -5,16 +5,15 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Adds this node to a running cluster. This is necessary if the members in the properties were
@@ -22,23 +21,18 @@ import org.slf4j.LoggerFactory;
  * log.
  */
 final class ClusterJoiner {
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
-
   /** A new cluster usually starts within this time, and then needs no request. */
   private static final long PAUSE_SECONDS = 3;
 
-  private static final int FAILURES_UNTIL_WARNING = 5;
-
-  /** The warning is repeated about once a minute, because the cause can change. */
-  private static final int FAILURES_PER_WARNING = 20;
+  /** The other nodes may not have started during the first rounds, so failures are no warnings. */
+  private static final int QUIET_ROUNDS = 4;
 
   private final RaftNode<?> node;
   private final Future<?> ready;
   private final Member self;
   private final List<Member> others;
   private final @Nullable Tls tls;
-
-  private final Map<Member, Integer> failures = new HashMap<>();
+  private final BackgroundLogger log;
 
   private final Thread thread = new Thread(this::run, "balsa-join");
   private volatile boolean isClosed;
@@ -50,23 +44,23 @@ final class ClusterJoiner {
     this.self = self;
     this.others = members.stream().filter(other -> !other.equals(self)).toList();
     this.tls = tls;
+    log = new BackgroundLogger(ClusterJoiner.class).limited(self.id().value(), System::nanoTime);
+    thread.setUncaughtExceptionHandler((ended, cause) -> fail(cause));
     thread.setDaemon(true);
     thread.start();
   }
 
   private void run() {
-    while (!isClosed && !ready.isDone()) {
+    for (int round = 0; !isClosed && !ready.isDone(); round++) {
       try {
         TimeUnit.SECONDS.sleep(PAUSE_SECONDS);
         for (Member other : others) {
           if (!isClosed && isWaiting()) {
-            join(other);
+            join(other, round < QUIET_ROUNDS ? Level.DEBUG : Level.WARN);
           }
         }
       } catch (InterruptedException e) {
         // only close ends the attempts, because the service can interrupt any thread
-      } catch (OutOfMemoryError e) {
-        // there was no memory even for the warning; the next round tries again
       }
     }
   }
@@ -75,26 +69,23 @@ final class ClusterJoiner {
     return node.status().health().state() == NodeStatus.State.WAITING;
   }
 
-  private void join(Member other) throws InterruptedException {
+  private void join(Member other, Level ofFailure) throws InterruptedException {
     try (RaftAdmin admin = connect(other)) {
       Configuration members = admin.status().get().configuration();
       if (!members.members().isEmpty() && members.member(self.id()) == null) {
-        if (failures.getOrDefault(other, 0) < FAILURES_UNTIL_WARNING) {
-          LOG.info(
-              "{}: joining the cluster {}, as balsa.members says", self.id(), members.members());
-        }
+        log.info("joining the cluster {}, as balsa.members says", members.members());
         admin.changeConfiguration(current -> current.withVoter(self)).get();
       }
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Throwable e) { // for example, there is no thread for the connection
-      String text = "{}: cannot join the cluster through {}; trying again: {}";
-      if (failures.merge(other, 1, Integer::sum) % FAILURES_PER_WARNING == FAILURES_UNTIL_WARNING) {
-        LOG.warn(text, self.id(), other, e.toString());
-      } else { // the other node may not have started yet
-        LOG.debug(text, self.id(), other, e.toString());
-      }
+    } catch (IOException | ExecutionException | RuntimeException e) {
+      log.log(
+          ofFailure, "cannot join the cluster through {}; trying again: {}", other, e.toString());
     }
+  }
+
+  /** A closed node fails the liveness probe. An open one would wait for ever. */
+  private void fail(Throwable cause) {
+    log.error("cannot join the cluster; closing the node", cause);
+    node.close();
   }
 
   private RaftAdmin connect(Member other) throws IOException {

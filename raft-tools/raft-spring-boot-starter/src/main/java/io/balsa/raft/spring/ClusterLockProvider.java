@@ -110,29 +110,22 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
       return grant != null && grant.limit(task.getLockAtMostFor())
           ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant), endOfTask(grant)))
           : Optional.empty();
-    } catch (RuntimeException | Error e) { // for example, the time limit is out of range
+    } catch (RuntimeException e) { // for example, the time limit is out of range
       grant.close();
       throw e;
     }
   }
 
-  /** Returns null if another process has the lock, or if the cluster does not respond. */
+  /** Returns null if another process has the lock, or after a failure. The lock logs a timeout. */
   private @Nullable Grant acquire(String name) {
-    long start = System.nanoTime();
-    String reason =
-        "the request for its lock had no result within %d s".formatted(LIMIT.toSeconds());
     try {
-      Grant grant = coordination.lock(name).tryAcquireIfFree(LIMIT);
-      if (grant != null || System.nanoTime() - start < LIMIT.toNanos()) {
-        return grant;
-      }
+      return coordination.lock(name).tryAcquireIfFree(LIMIT);
     } catch (RaftException e) {
-      reason = e.toString();
+      LOG.warn("the scheduled task {} does not run now: {}", name, e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      reason = "its thread was interrupted";
+      LOG.warn("the scheduled task {} does not run now: its thread was interrupted", name);
     }
-    LOG.warn("the scheduled task {} does not run now: {}", name, reason);
     return null;
   }
 }

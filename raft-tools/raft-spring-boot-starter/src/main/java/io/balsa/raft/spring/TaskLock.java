@@ -29,17 +29,14 @@ final class TaskLock extends AbstractSimpleLock {
 
   @Override
   protected void doUnlock() {
-    try {
-      interrupter.end();
-      Duration rest =
-          lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
-      if (rest.toMillis() > 0) {
-        grant.closeAfter(rest);
-      }
-    } finally { // after a lack of memory, all replicas would otherwise skip the task
+    interrupter.end();
+    Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
+    if (rest.toMillis() > 0) {
+      grant.closeAfter(rest);
+    } else {
       grant.close();
-      onEnd.run();
     }
+    onEnd.run();
   }
 
   @Override

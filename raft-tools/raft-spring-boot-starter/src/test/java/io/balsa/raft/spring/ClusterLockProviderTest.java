@@ -1,7 +1,6 @@
 package io.balsa.raft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.coordination.LocalCoordination;
 import java.time.Clock;
@@ -72,20 +71,6 @@ class ClusterLockProviderTest {
     cluster.advance(MINUTE.multipliedBy(2));
     Thread.interrupted();
     assertThat(stopped).isDone();
-  }
-
-  @Test
-  void lockIsReleasedAlthoughMemoryIsExhaustedAtItsEnd() {
-    LockConfiguration task =
-        new LockConfiguration(Instant.now(), "invoices", MINUTE, Duration.ZERO) {
-          @Override
-          public Duration getLockAtLeastFor() {
-            throw new OutOfMemoryError("test");
-          }
-        };
-    SimpleLock lock = new ClusterLockProvider(cluster.connect()).lock(task).orElseThrow();
-    assertThatThrownBy(lock::unlock).isInstanceOf(OutOfMemoryError.class);
-    assertThat(new ClusterLockProvider(cluster.connect()).lock(task("invoices"))).isPresent();
   }
 
   private static LockConfiguration task(String name) {
