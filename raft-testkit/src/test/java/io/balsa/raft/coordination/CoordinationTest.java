@@ -260,17 +260,26 @@ class CoordinationTest {
   }
 
   @Test
-  void statusNamesAWatchWithoutMemory() throws Exception {
-    try (Coordination local = Coordination.of(nodes.get(0))) {
-      local
-          .map("m")
-          .watch(
-              (key, entry) -> {
-                throw new OutOfMemoryError("on purpose");
-              });
-      local.map("m").put("key", "value").get();
-      awaitProblem("the watch of the map m");
-    }
+  void errorOfAListenerStopsTheProcessAndPassesItsLocksOn() throws Exception {
+    bob.lock("b").acquire();
+    CompletableFuture<Grant> waiting = ann.lock("b").acquireAsync();
+    Grant held = ann.lock("a").acquire();
+    CompletableFuture<Void> lost = new CompletableFuture<>();
+    held.onLost(() -> lost.complete(null));
+    ann.map("m")
+        .watch(
+            (key, entry) -> {
+              throw new Error("on purpose");
+            });
+    bob.map("m").put("key", "value");
+
+    assertThat(lost).succeedsWithin(MINUTE);
+    assertThat(held.isValid()).isFalse();
+    assertThat(waiting)
+        .failsWithin(MINUTE)
+        .withThrowableThat()
+        .withCauseInstanceOf(ClosedException.class);
+    assertThat(bob.lock("a").acquire().token()).isGreaterThan(held.token());
   }
 
   private void awaitProblem(String text) throws Exception {

@@ -66,9 +66,14 @@ final class SimulatedAccess implements ClusterAccess {
   @Override
   public CompletableFuture<?> schedule(Duration delay, Runnable task) {
     CompletableFuture<Void> timer = new CompletableFuture<>();
-    timer.thenRun(task);
+    new CallbackGuard(this).then(timer, due -> task.run());
     delayed.add(() -> timer.complete(null));
     return timer;
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    access.fail(cause);
   }
 
   boolean hasDelayedTasks() {

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires a lock for one caller. If the session ends before the caller gets the lock, the caller
@@ -34,10 +33,7 @@ final class Acquisition {
   /** The result, which the caller can cancel. */
   private final DependentFuture<Grant> result = new DependentFuture<>();
 
-  private final CallbackGuard guard = new CallbackGuard(this::fail);
-
-  /** The session of the latest claim. */
-  private volatile @Nullable GrantSession claimedIn;
+  private final CallbackGuard guard;
 
   /** Whether the time limit is so near that no further claim follows. */
   private volatile boolean isLeaving;
@@ -46,6 +42,7 @@ final class Acquisition {
     this.sender = sender;
     this.command = command;
     this.limit = TimeUnit.NANOSECONDS.convert(limit);
+    guard = sender.guard(result);
     startedAt = sender.access().nanoTime();
   }
 
@@ -56,7 +53,7 @@ final class Acquisition {
    */
   static CompletableFuture<Grant> start(RequestSender sender, Acquire command, Duration limit) {
     Acquisition acquisition = new Acquisition(sender, command, limit);
-    acquisition.guard.run(acquisition::start);
+    acquisition.start();
     return acquisition.result;
   }
 
@@ -74,14 +71,6 @@ final class Acquisition {
     } else {
       claimIfFree();
     }
-  }
-
-  private void fail(Throwable failure) {
-    GrantSession session = claimedIn;
-    if (failure instanceof Error && session != null) {
-      session.close(); // else a claim without a caller could keep the lock for ever
-    }
-    result.completeExceptionally(failure);
   }
 
   /** Asks first, because an unsuccessful claim would be an entry of the log. */
@@ -117,7 +106,6 @@ final class Acquisition {
   }
 
   private void claim(GrantSession session) {
-    claimedIn = session;
     long claimedAt = sender.access().nanoTime();
     DependentFuture<CoordinationResult> executed = new DependentFuture<>();
     guard.whenComplete(
@@ -209,8 +197,7 @@ final class Acquisition {
           DependentFuture.prioritize(session.execute(new Withdraw(command.lock(), claim)));
         };
     long left = limit - (sender.access().nanoTime() - startedAt);
-    Future<?> timer =
-        sender.access().schedule(Duration.ofNanos(left - margin), () -> guard.run(withdraw));
+    Future<?> timer = sender.access().schedule(Duration.ofNanos(left - margin), withdraw);
     guard.whenComplete(turn, (token, failure) -> timer.cancel(false));
   }
 

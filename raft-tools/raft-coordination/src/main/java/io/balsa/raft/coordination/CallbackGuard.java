@@ -1,35 +1,38 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.spi.BackgroundLogger;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the callbacks of one operation, and passes each of their errors to one handler.
+ * Enforces fail-stop: an {@link Error} or unexpected exception of a callback fails the node, or
+ * closes the client. The session then ends with all its claims.
  *
- * <p>This package attaches no callbacks to futures in another way. A {@link CompletableFuture}
- * hides the error of a callback, and needs memory to pass a failure on. So a short lack of memory
- * would end a watch or the wait for a lock without a trace.
+ * <p>Futures and scheduled executors swallow the errors of their callbacks. Without a guard, a
+ * claim could lose its caller, and keep its lock for ever.
  *
- * @param handler continues or ends the operation. It is called again while memory is exhausted.
+ * @param onFailure ends the operation to which the callbacks belong
  */
-record CallbackGuard(Consumer<Throwable> handler) {
-  private static final long PAUSE_NANOS = 10_000_000;
+record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
+  private static final BackgroundLogger LOG = new BackgroundLogger(CallbackGuard.class);
+
+  /** Creates a guard for callbacks for which no caller waits. */
+  CallbackGuard(ClusterAccess access) {
+    this(access, failure -> {});
+  }
 
   /** Runs a callback now. */
   void run(Runnable callback) {
     try {
       callback.run();
     } catch (Throwable e) {
-      fail(e);
+      stop(e);
     }
   }
 
-  /** Runs a callback with the result of a future. The handler gets its failure. */
+  /** Runs a callback with the result of a future. An exception of the future ends the operation. */
   <T extends @Nullable Object> void then(CompletableFuture<T> future, Consumer<T> callback) {
     whenComplete(
         future,
@@ -37,7 +40,7 @@ record CallbackGuard(Consumer<Throwable> handler) {
           if (failure == null) {
             callback.accept(value);
           } else {
-            fail(failure);
+            onFailure.accept(failure);
           }
         });
   }
@@ -48,55 +51,22 @@ record CallbackGuard(Consumer<Throwable> handler) {
     future.handle(
         (value, failure) -> {
           try {
-            boolean isWrapped =
-                failure instanceof CompletionException && failure.getCause() != null;
-            callback.accept(value, isWrapped ? failure.getCause() : failure);
+            Throwable cause = DependentFuture.unwrap(failure);
+            if (cause instanceof Error error) {
+              throw error; // an earlier stage has caught it
+            }
+            callback.accept(value, cause);
           } catch (Throwable e) {
-            fail(e);
+            stop(e);
           }
           return null;
         });
   }
 
-  /** Calls the handler. */
-  void fail(Throwable failure) {
-    untilDone(handler, failure);
-  }
-
-  /** Like {@link CompletableFuture#thenApply}. */
-  static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> map(
-      CompletableFuture<T> future, Function<T, R> function) {
-    DependentFuture<R> result = new DependentFuture<>();
-    of(result).then(result.dependOn(future), value -> result.complete(function.apply(value)));
-    return result;
-  }
-
-  /** Like {@link CompletableFuture#thenCompose}. */
-  static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> compose(
-      CompletableFuture<T> future, Function<T, CompletableFuture<R>> function) {
-    CompletableFuture<R> result = new CompletableFuture<>();
-    CallbackGuard guard = of(result);
-    guard.then(future, value -> guard.then(function.apply(value), result::complete));
-    return result;
-  }
-
-  /** Returns a guard whose errors complete a future. */
-  static CallbackGuard of(CompletableFuture<?> result) {
-    return new CallbackGuard(result::completeExceptionally);
-  }
-
-  /** Runs an action, and repeats it while memory is exhausted. */
-  static <T> void untilDone(Consumer<T> action, T argument) {
-    while (true) {
-      try {
-        action.accept(argument);
-        return;
-      } catch (Error e) { // the first use of a lambda can wrap the error
-        if (!(e instanceof OutOfMemoryError || e.getCause() instanceof OutOfMemoryError)) {
-          throw e;
-        }
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
+  private void stop(Throwable cause) {
+    access.fail(cause);
+    LOG.error(
+        "coordination failed, and has stopped its node or client; restart the process", cause);
+    onFailure.accept(new IllegalStateException("coordination failed; restart the process", cause));
   }
 }

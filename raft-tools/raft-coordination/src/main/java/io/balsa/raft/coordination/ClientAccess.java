@@ -1,12 +1,15 @@
 package io.balsa.raft.coordination;
 
-import static io.balsa.raft.coordination.CallbackGuard.map;
+import static io.balsa.raft.coordination.DependentFuture.map;
+import static io.balsa.raft.coordination.DependentFuture.unwrap;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.client.RaftClient;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Uses a client, for a process without a node. */
@@ -15,6 +18,7 @@ final class ClientAccess implements ClusterAccess {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
   private final RaftClient client;
+  private final Timers timers = new Timers(this);
 
   ClientAccess(RaftClient client) {
     this.client = client;
@@ -38,18 +42,17 @@ final class ClientAccess implements ClusterAccess {
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
     DependentFuture<R> result = new DependentFuture<>();
-    CallbackGuard.of(result)
-        .whenComplete(
-            result.dependOn(client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode())),
-            (response, failure) -> {
-              if (failure == null) {
-                result.complete(query.decodeResult(response));
-              } else if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
-                readOnce(query, refusal, result);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+    CompletableFuture<byte[]> response =
+        client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode());
+    result
+        .dependOn(response)
+        .thenApply(query::decodeResult)
+        .exceptionallyCompose(
+            failure ->
+                unwrap(failure) instanceof NotExecutedException refusal && refusal.isOverload()
+                    ? result.dependOn(readOnce(query, refusal))
+                    : CompletableFuture.failedFuture(failure))
+        .whenComplete(result::finish);
     return result;
   }
 
@@ -59,17 +62,18 @@ final class ClientAccess implements ClusterAccess {
   }
 
   /** If too many queries wait, runs the query once. Without a result, the caller tries again. */
-  private <R> void readOnce(
-      CoordinationQuery<R> query, NotExecutedException refusal, DependentFuture<R> result) {
-    CallbackGuard.of(result)
-        .then(
-            result.dependOn(read(query)),
-            value -> {
-              if (value == null) {
-                result.completeExceptionally(refusal);
-              } else {
-                result.complete(value);
-              }
-            });
+  private <R> CompletableFuture<R> readOnce(
+      CoordinationQuery<R> query, NotExecutedException refusal) {
+    return map(read(query), value -> Optional.ofNullable(value).orElseThrow(() -> refusal));
+  }
+
+  @Override
+  public Future<?> schedule(Duration delay, Runnable task) {
+    return timers.schedule(delay, task);
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    client.close();
   }
 }

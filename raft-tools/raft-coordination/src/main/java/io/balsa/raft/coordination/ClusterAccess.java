@@ -38,6 +38,11 @@ interface ClusterAccess {
     return true;
   }
 
+  /** Returns whether this process has a node, and the node knows no leader. */
+  default boolean lacksLeader() {
+    return false;
+  }
+
   /** Reports a task that has not returned after the loss of its lock, or its end. */
   default void setLate(Object task, boolean isLate) {}
 
@@ -55,11 +60,12 @@ interface ClusterAccess {
   }
 
   /**
-   * Runs a task after a delay. The task is repeated while memory is exhausted.
+   * Runs a task after a delay. If the task throws, the access {@linkplain #fail fails}.
    *
    * @return a timer, which can be cancelled
    */
-  default Future<?> schedule(Duration delay, Runnable task) {
-    return Timers.SHARED.schedule(delay, task);
-  }
+  Future<?> schedule(Duration delay, Runnable task);
+
+  /** Fails the node, or closes the client, so that its sessions and requests end. Idempotent. */
+  void fail(Throwable cause);
 }

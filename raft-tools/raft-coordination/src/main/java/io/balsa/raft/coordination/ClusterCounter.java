@@ -26,7 +26,7 @@ public final class ClusterCounter {
    * @return the new value
    */
   public CompletableFuture<Long> add(long delta) {
-    return CallbackGuard.map(
+    return DependentFuture.map(
         sender.execute(new CoordinationCommand.Add(name, delta)), CoordinationResult::value);
   }
 

@@ -5,12 +5,9 @@ import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLock {
   static final Duration UNLIMITED = Duration.ofSeconds(Long.MAX_VALUE);
-  private static final Consumer<Future<?>> CANCEL = request -> request.cancel(false);
-  private static final Consumer<CompletableFuture<Grant>> GIVE_UP = ClusterLock::giveUp;
 
   private final RequestSender sender;
   private final ReentrantAdapter.Owners owners;
@@ -86,8 +81,7 @@ public final class ClusterLock {
    * Works like {@link #tryAcquire()}, with another time limit for the response of the cluster.
    * Unlike {@link #tryAcquire(Duration)}, the call never waits for another caller.
    *
-   * @param limit the positive time limit. If the call reaches it, the log and the status of a local
-   *     node report that.
+   * @param limit the positive time limit. If the call reaches it, a warning is logged.
    * @return the grant; or null if another caller has the lock, or if the cluster does not respond
    *     within the limit
    * @throws IllegalArgumentException if the limit is not positive
@@ -98,40 +92,36 @@ public final class ClusterLock {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("limit must be positive: " + limit);
     }
-    long start = sender.access().nanoTime();
-    return reportIfLate(start, limit, await(tryAcquireAsync(), limit));
+    CompletableFuture<Grant> request = tryAcquireAsync();
+    Grant grant = await(request, limit);
+    logTimeout(request, limit);
+    return grant;
   }
 
   @Nullable Grant tryAcquireUninterruptibly() {
-    long start = sender.access().nanoTime();
-    Duration limit = Coordination.SHORTEST_SESSION;
-    return reportIfLate(start, limit, awaitUninterruptibly(tryAcquireAsync(), limit));
+    CompletableFuture<Grant> request = tryAcquireAsync();
+    Grant grant = awaitUninterruptibly(request, Coordination.SHORTEST_SESSION);
+    logTimeout(request, Coordination.SHORTEST_SESSION);
+    return grant;
   }
 
-  private @Nullable Grant reportIfLate(long start, Duration limit, @Nullable Grant grant) {
-    if (grant == null
-        && sender.access().nanoTime() - start >= TimeUnit.NANOSECONDS.convert(limit)) {
-      sender.attemptTimedOut();
+  /** The caller cannot tell a timeout from a lock that another process has. */
+  private void logTimeout(CompletableFuture<Grant> request, Duration limit) {
+    if (request.isCancelled()) {
+      sender.attemptTimedOut(command.lock(), limit);
     }
-    return grant;
   }
 
   /** Returns null after the time limit. Without a result, the caller leaves the queue. */
   static @Nullable Grant await(CompletableFuture<Grant> request, Duration limit)
       throws InterruptedException {
     try {
-      DependentFuture.prioritize(request);
-      if (!request.isDone()) {
-        resultOrLimit(request, limit).acquire();
-        CallbackGuard.untilDone(CANCEL, request);
-      }
-      return request.isCancelled() ? null : request.get();
-    } catch (ExecutionException e) {
-      throw unchecked(e.getCause());
-    } catch (InterruptedException | Error e) {
-      CallbackGuard.untilDone(GIVE_UP, request);
+      awaitEnd(request, TimeUnit.NANOSECONDS.convert(limit));
+    } catch (InterruptedException e) {
+      giveUp(request);
       throw e;
     }
+    return takeOrCancel(request);
   }
 
   private static void giveUp(CompletableFuture<Grant> request) {
@@ -143,53 +133,44 @@ public final class ClusterLock {
     }
   }
 
-  private static RuntimeException unchecked(Throwable failure) {
-    return failure instanceof RuntimeException known ? known : new IllegalStateException(failure);
-  }
-
   /** Like {@link #await}, but waits also if the thread is interrupted, and preserves its status. */
   static @Nullable Grant awaitUninterruptibly(CompletableFuture<Grant> request, Duration limit) {
-    try {
-      DependentFuture.prioritize(request);
-      if (!request.isDone()) {
-        resultOrLimit(request, limit).acquireUninterruptibly();
-        request.complete(null);
+    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit);
+    boolean isInterrupted = false;
+    while (true) {
+      try {
+        awaitEnd(request, deadline - System.nanoTime());
+        break;
+      } catch (InterruptedException e) {
+        isInterrupted = true;
       }
-      return request.join();
-    } catch (CompletionException e) {
-      throw unchecked(e.getCause());
-    } catch (Error e) {
-      CallbackGuard.untilDone(GIVE_UP, request);
-      throw e;
     }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return takeOrCancel(request);
   }
 
   /**
-   * Returns a semaphore that gets a permit at the end of the request, or after the limit.
-   *
-   * <ul>
-   *   <li>In a fork-join pool, a wait for a future runs other tasks. One of them could wait for the
-   *       same lock, so the caller below it would get the lock and never continue.
-   *   <li>The timers of the JDK are unreliable: a callback of the service can block that of {@code
-   *       orTimeout}, and Java 25 loses a virtual thread if its timer thread cannot start.
-   * </ul>
+   * Uses a latch, because a wait for a future runs other tasks in a fork-join pool. One of them
+   * could wait for the same lock, so the caller below it would get the lock and never continue.
    */
-  private static Semaphore resultOrLimit(CompletableFuture<Grant> request, Duration limit) {
-    if (limit.isNegative()) {
-      return new Semaphore(1);
+  private static void awaitEnd(CompletableFuture<Grant> request, long nanos)
+      throws InterruptedException {
+    DependentFuture.prioritize(request);
+    if (!request.isDone()) {
+      CountDownLatch end = new CountDownLatch(1);
+      request.whenComplete((grant, failure) -> end.countDown());
+      end.await(nanos, TimeUnit.NANOSECONDS);
     }
-    Semaphore end = new Semaphore(0);
-    Future<?> timer = limit.equals(UNLIMITED) ? null : Timers.SHARED.release(limit, end);
-    new CallbackGuard(failure -> end.release())
-        .whenComplete(
-            request,
-            (grant, failure) -> {
-              end.release();
-              if (timer != null) {
-                timer.cancel(false);
-              }
-            });
-    return end;
+  }
+
+  private static @Nullable Grant takeOrCancel(CompletableFuture<Grant> request) {
+    try {
+      return request.cancel(false) ? null : request.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.balsa.raft.coordination;
 
-import static io.balsa.raft.coordination.CallbackGuard.compose;
-import static io.balsa.raft.coordination.CallbackGuard.map;
+import static io.balsa.raft.coordination.DependentFuture.map;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
@@ -50,19 +49,21 @@ public final class ClusterMap {
    * @return a new map, in the order of the keys
    */
   public CompletableFuture<NavigableMap<String, MapEntry>> entries() {
-    return readBehind("", new TreeMap<>());
+    NavigableMap<String, MapEntry> found = new TreeMap<>();
+    return map(readBehind("", found), done -> found);
   }
 
-  private CompletableFuture<NavigableMap<String, MapEntry>> readBehind(
+  private CompletableFuture<@Nullable Void> readBehind(
       String key, NavigableMap<String, MapEntry> found) {
-    return compose(
-        sender.read(new AwaitChanges(name, -1, key)),
-        part -> {
-          part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
-          return part.hasMore()
-              ? readBehind(part.entries().lastKey(), found)
-              : CompletableFuture.completedFuture(found);
-        });
+    return sender
+        .read(new AwaitChanges(name, -1, key))
+        .thenCompose(
+            part -> {
+              part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
+              return part.hasMore()
+                  ? readBehind(part.entries().lastKey(), found)
+                  : CompletableFuture.completedFuture(null);
+            });
   }
 
   /**
@@ -93,7 +94,12 @@ public final class ClusterMap {
             });
     CompletableFuture<Map<String, String>> result =
         map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
-    new CallbackGuard(failure -> watch.close()).then(result, listed -> {});
+    result.whenComplete(
+        (listed, failure) -> {
+          if (failure != null) {
+            watch.close();
+          }
+        });
     return result;
   }
 
@@ -218,8 +224,7 @@ public final class ClusterMap {
    *
    * @param listener gets a key and its new entry, or null after a removal. The calls come one after
    *     the other, on the threads that complete the futures of the node or the client. An exception
-   *     of the listener is logged. After an {@link OutOfMemoryError}, the listener gets the key
-   *     again.
+   *     of the listener is logged.
    * @return the watch
    */
   public MapWatch watch(BiConsumer<String, @Nullable MapEntry> listener) {

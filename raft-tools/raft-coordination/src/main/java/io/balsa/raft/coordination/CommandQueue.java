@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,45 +15,26 @@ final class CommandQueue {
    */
   static final int LIMIT = 128;
 
-  /**
-   * A task that sends a command, and its place in a ring. The collections of the JDK either remove
-   * elements slowly, or break if the stack overflows in them.
-   */
-  static final class Place {
-    private final Runnable command;
-    private Place previous = this;
-    private Place next = this;
-
-    Place(Runnable command) {
-      this.command = command;
-    }
-  }
-
-  /** Precedes the first waiting task, and follows the last one. */
-  private final Place ring = new Place(() -> {});
+  /** A set, so that a caller that gives up leaves a long queue quickly. */
+  private final Set<Runnable> waiting = new LinkedHashSet<>();
 
   private int inFlight;
   private @Nullable Thread sending;
 
-  /** Runs a task that sends a command, now or later. Call {@link #completed} after its result. */
-  void add(Place place) {
+  /**
+   * Runs a task that sends a command, now or later. Call {@link #completed} after its result. Each
+   * task must be a new object, and must not throw.
+   */
+  void add(Runnable task) {
     synchronized (this) {
-      place.previous = ring.previous;
-      place.next = ring;
-      ring.previous.next = place;
-      ring.previous = place;
+      waiting.add(task);
     }
     send();
   }
 
   /** Removes a task, and returns false if it has begun. */
-  synchronized boolean remove(Place place) {
-    boolean waits = place.next != place;
-    place.previous.next = place.next;
-    place.next.previous = place.previous;
-    place.previous = place;
-    place.next = place;
-    return waits;
+  synchronized boolean remove(Runnable task) {
+    return waiting.remove(task);
   }
 
   void completed() {
@@ -63,7 +46,7 @@ final class CommandQueue {
 
   /** Returns whether all commands have a result. */
   synchronized boolean isIdle() {
-    return inFlight == 0 && ring.next == ring;
+    return inFlight == 0 && waiting.isEmpty();
   }
 
   /** Returns whether all further commands wait for the current thread. */
@@ -75,26 +58,22 @@ final class CommandQueue {
   private void send() {
     Runnable next = next();
     while (next != null) {
-      try {
-        next.run();
-      } finally {
-        synchronized (this) {
-          sending = null;
-        }
+      next.run();
+      synchronized (this) {
+        sending = null;
       }
       next = next();
     }
   }
 
   private synchronized @Nullable Runnable next() {
-    if (sending != null || inFlight >= LIMIT || ring.next == ring) {
+    if (sending != null || inFlight >= LIMIT || waiting.isEmpty()) {
       return null;
     }
-    Place first = ring.next;
-    Thread self = Thread.currentThread();
-    remove(first); // the last call, because each call can overflow the stack
-    sending = self;
+    Runnable first = waiting.iterator().next();
+    waiting.remove(first);
+    sending = Thread.currentThread();
     inFlight++;
-    return first.command;
+    return first;
   }
 }

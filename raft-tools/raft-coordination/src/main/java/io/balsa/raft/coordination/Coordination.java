@@ -29,6 +29,9 @@ import java.util.function.Function;
  * processes can then get the locks. The session timeout is 10 seconds, or 10 election timeouts if
  * they are longer. After the end of a session, the next request opens another one.
  *
+ * <p>An {@link Error} in an elected task, a listener or the work of this object fails the node, or
+ * closes the client. The session then ends, too, and the process needs a restart.
+ *
  * <p>Thread-safe. Create one object for each process, and close it before the node.
  */
 public final class Coordination implements AutoCloseable {
@@ -77,15 +80,9 @@ public final class Coordination implements AutoCloseable {
     return of(node, service -> state);
   }
 
-  private static Coordination open(ClusterAccess access, Duration sessionTimeout) {
-    Coordination opened = new Coordination(access, sessionTimeout);
-    Timers.SHARED.addUser(opened);
-    return opened;
-  }
-
   private static Coordination of(RaftNode<?> node, Function<Object, CoordinationState> state) {
     Duration elections = node.status().electionTimeout().multipliedBy(ELECTIONS_PER_SESSION);
-    return open(
+    return new Coordination(
         new NodeAccess(node, state),
         elections.compareTo(SHORTEST_SESSION) > 0 ? elections : SHORTEST_SESSION);
   }
@@ -108,7 +105,7 @@ public final class Coordination implements AutoCloseable {
    * @return the object
    */
   public static Coordination connect(RaftClient client) {
-    return open(new ClientAccess(client), SHORTEST_SESSION);
+    return new Coordination(new ClientAccess(client), SHORTEST_SESSION);
   }
 
   /**
@@ -188,7 +185,6 @@ public final class Coordination implements AutoCloseable {
     candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
     awaitCandidates();
     sender.close(); // interrupts the remaining tasks
-    Timers.SHARED.removeUser(this);
   }
 
   private void awaitCandidates() {

@@ -38,7 +38,7 @@ sealed interface CoordinationCommand {
   /** Sends this command with a function of a node, client or session. */
   default CompletableFuture<CoordinationResult> send(
       Function<byte[], CompletableFuture<byte[]>> propose) {
-    return CallbackGuard.map(propose.apply(CODEC.encode(this)), CODEC::decodeResult);
+    return DependentFuture.map(propose.apply(CODEC.encode(this)), CODEC::decodeResult);
   }
 
   /**

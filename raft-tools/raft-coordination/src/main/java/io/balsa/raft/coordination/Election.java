@@ -3,7 +3,6 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Elects one process of the cluster for a task. The election is independent of the leader of the
@@ -18,13 +17,13 @@ public final class Election {
   private final Coordination coordination;
   private final ClusterLock lock;
   private final String name;
-  private final FailureReporter failures;
+  private final RequestSender sender;
 
   Election(Coordination coordination, ClusterLock lock, String name) {
     this.coordination = coordination;
     this.lock = lock;
     this.name = name;
-    failures = new FailureReporter(coordination.sender().access());
+    sender = coordination.sender();
   }
 
   /**
@@ -37,6 +36,7 @@ public final class Election {
    *   <li>If the task returns or throws an exception, another candidate is elected. The exception
    *       is logged, at most once a minute, and the status of the local node names the problem for
    *       5 seconds.
+   *   <li>If the task throws an {@link Error}, the node fails, or the client is closed.
    *   <li>1 second after the end of the task, this process is a candidate again.
    * </ul>
    *
@@ -44,9 +44,8 @@ public final class Election {
    * @throws ClosedException if the {@link Coordination} is closed
    */
   public void whenElected(Grant.Task task) {
-    Consumer<Grant.Task> compete = this::compete;
-    coordination.start(
-        new Thread(() -> CallbackGuard.untilDone(compete, task), "balsa-election-" + name));
+    Runnable candidate = () -> compete(task);
+    coordination.start(new Thread(() -> sender.guard().run(candidate), "balsa-election-" + name));
   }
 
   ClusterLock lock() {
@@ -74,10 +73,10 @@ public final class Election {
   private void run(Grant.Task task, Grant grant) {
     try {
       task.run(grant);
-    } catch (Throwable e) {
+    } catch (Exception e) {
       if ((grant.isValid() || grant.isClosed()) && !coordination.isClosed()) {
         String problem = "the task of the election " + name + " threw an exception";
-        failures.report(problem, "another candidate is elected", e);
+        sender.report(problem, "another candidate is elected", e);
       } else {
         LOG.debug("the task of the election {} has ended after its loss", name, e);
       }
@@ -91,8 +90,8 @@ public final class Election {
       throw e;
     } catch (GrantLostException e) {
       LOG.info("this process has lost the election {}, and becomes a candidate again", name);
-    } catch (Throwable e) {
-      failures.report("this process cannot take part in the election " + name, "trying again", e);
+    } catch (Exception e) {
+      sender.report("this process cannot take part in the election " + name, "trying again", e);
     }
   }
 }

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A holder that hangs keeps its lock, unless the grant has a {@linkplain #limit time limit}.
  *
- * <p>Thread-safe. Any thread can close the grant. No method waits for the cluster. While the heap
- * is full, a release waits for memory, so free large objects first.
+ * <p>Thread-safe. Any thread can close the grant. No method waits for the cluster.
  */
 public final class Grant implements AutoCloseable {
 
@@ -130,7 +129,12 @@ public final class Grant implements AutoCloseable {
   /** Returns the name of the lock and the token, for log lines. */
   @Override
   public String toString() {
-    return lock.replace('\n', '?').replace('\r', '?') + " with token " + token;
+    return printable(lock) + " with token " + token;
+  }
+
+  /** A name can come from a user, and must not forge log lines. */
+  static String printable(String lock) {
+    return lock.replace('\n', '?').replace('\r', '?');
   }
 
   /**
@@ -160,16 +164,15 @@ public final class Grant implements AutoCloseable {
 
   private void runLossActions() {
     session.lockLost();
-    for (int i = 0; i < lossActions.size(); i++) { // needs no memory, unlike an iterator
-      run(lossActions.get(i));
+    for (Runnable action : lossActions) {
+      session.guard().run(() -> run(action));
     }
   }
 
-  /** An exception must not prevent the actions of other grants. */
-  private void run(Runnable action) {
+  private static void run(Runnable action) {
     try {
       action.run();
-    } catch (Throwable e) {
+    } catch (Exception e) {
       LOG.error("an action of Grant.onLost failed", e);
     }
   }
@@ -206,28 +209,23 @@ public final class Grant implements AutoCloseable {
       if (state != State.HELD) {
         return false;
       }
-      long next = access().nanoTime() + time.toNanos();
-      checkLimitAfter(time); // first, because it needs memory
-      end = next;
+      end = access().nanoTime() + time.toNanos();
+      checkLimitAfter(time);
       return true;
     }
   }
 
   private void checkLimitAfter(Duration delay) {
-    Future<?> before = endTimer;
-    endTimer = access().schedule(delay, this::checkLimit);
-    if (before != null) {
-      before.cancel(false);
+    if (endTimer != null) {
+      endTimer.cancel(false);
     }
+    endTimer = access().schedule(delay, this::checkLimit);
   }
 
   private void checkLimit() {
-    try {
-      access().setLate(this, true); // the status names an action that does not return
-      loseAtLimit();
-    } finally {
-      access().setLate(this, false);
-    }
+    access().setLate(this, true); // the status names an action that does not return
+    loseAtLimit();
+    access().setLate(this, false);
   }
 
   /** The grant is not valid any more when the cluster gets the release. */
@@ -238,7 +236,7 @@ public final class Grant implements AutoCloseable {
         return;
       }
       long left = nanosLeft();
-      if (left > 0) { // extended at the same time, or the clock of this processor is behind
+      if (left > 0) { // extended at the same time
         checkLimitAfter(Duration.ofNanos(left));
         return;
       }

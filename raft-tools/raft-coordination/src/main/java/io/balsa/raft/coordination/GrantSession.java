@@ -2,7 +2,6 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
-import io.balsa.raft.coordination.CommandQueue.Place;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
  * A session with the cluster, and the grants that end with it. The session also ends if a command
@@ -33,19 +31,15 @@ final class GrantSession {
 
   private final WaitingClaims waitingClaims;
   private final Set<Grant> grants = new LinkedHashSet<>();
-
-  /** Closes the session after an error, because the cluster could keep a lock for ever. */
-  private final CallbackGuard closing = new CallbackGuard(error -> close());
-
   private boolean hasEnded;
 
   GrantSession(RequestSender sender, Session session, Duration timeout) {
     this.sender = sender;
     this.session = session;
     this.timeout = timeout;
-    waitingClaims = new WaitingClaims(sender.access(), timeout.dividedBy(CHECKS));
-    Consumer<GrantSession> end = GrantSession::loseGrants;
-    session.onEnd(() -> CallbackGuard.untilDone(end, this));
+    waitingClaims = new WaitingClaims(sender, timeout.dividedBy(CHECKS));
+    Runnable end = this::loseGrants;
+    session.onEnd(() -> guard().run(end));
   }
 
   /** Returns whether the cluster certainly has the session. Once false, the result stays false. */
@@ -62,7 +56,6 @@ final class GrantSession {
     session.close();
   }
 
-  /** Ends all grants. The action must not fail, because their tasks would never stop. */
   private void loseGrants() {
     List<Grant> lost;
     synchronized (this) {
@@ -109,13 +102,9 @@ final class GrantSession {
 
   /** Ends a claim now, or after some time if it has the lock. */
   void release(String lock, long claim, Duration delay) {
-    try {
-      CoordinationCommand release =
-          new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
-      DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
-    } catch (Error e) {
-      closing.fail(e);
-    }
+    CoordinationCommand release =
+        new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
+    DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
   }
 
   boolean isIdle() {
@@ -124,6 +113,10 @@ final class GrantSession {
 
   ClusterAccess access() {
     return sender.access();
+  }
+
+  CallbackGuard guard() {
+    return sender.guard();
   }
 
   /** Executes a command exactly once. The future fails only if the session has ended. */
@@ -138,26 +131,21 @@ final class GrantSession {
       CoordinationCommand claim,
       DependentFuture<CoordinationResult> result,
       CompletableFuture<?> caller) {
-    Place place = execute(claim, result);
-    closing.whenComplete(caller, (grant, failure) -> commands.remove(place));
+    Runnable task = execute(claim, result);
+    guard().whenComplete(caller, (grant, failure) -> commands.remove(task));
   }
 
   /**
    * Completes a future that has its callbacks already. So they never run on the thread of the
    * caller, for which other requests may wait.
    *
-   * @return the place of the command in the queue
+   * @return the task that waits in the queue
    */
-  Place execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
-    CallbackGuard guard =
-        new CallbackGuard(
-            error -> {
-              close();
-              result.completeExceptionally(error);
-            });
-    Place place = new Place(() -> guard.run(() -> send(command, result, guard)));
-    guard.run(() -> commands.add(place)); // an error can lose the command of any caller
-    return place;
+  Runnable execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
+    CallbackGuard guard = sender.guard(result);
+    Runnable task = () -> guard.run(() -> send(command, result, guard));
+    commands.add(task);
+    return task;
   }
 
   private void send(
@@ -176,18 +164,14 @@ final class GrantSession {
             sender.retry(
                 () -> command.send(bytes -> propose(bytes, freePlace)), RequestSender::isRefused)),
         (response, failure) -> {
-          if (failure instanceof RaftException || failure instanceof Error) {
+          if (failure instanceof RaftException) {
             close();
           }
           freePlace.run();
-          Runnable finish =
-              failure == null
-                  ? () -> result.complete(response)
-                  : () -> result.completeExceptionally(failure);
           if (commands.isSendingThread()) { // a callback of the service would block all commands
-            access().runElsewhere(() -> guard.run(finish));
+            access().runElsewhere(() -> result.finish(response, failure));
           } else {
-            finish.run();
+            result.finish(response, failure);
           }
         });
   }
@@ -196,7 +180,7 @@ final class GrantSession {
   private CompletableFuture<byte[]> propose(byte[] command, Runnable freePlace) {
     CompletableFuture<byte[]> response = session.propose(command, timeout);
     if (response instanceof ServiceFuture<?> future) {
-      future.onWaitingResult(() -> closing.run(freePlace));
+      future.onWaitingResult(() -> guard().run(freePlace));
     }
     return response;
   }

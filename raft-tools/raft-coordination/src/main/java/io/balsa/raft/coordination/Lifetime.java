@@ -4,7 +4,6 @@ import java.time.Duration;
 
 /** How long an entry of a {@link ClusterMap} exists, unless it is removed or replaced before. */
 public final class Lifetime {
-  // Constants, so that the release of a lock does not fail in its check for a lack of memory.
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofDays(365);
 

@@ -91,10 +91,7 @@ public final class LocalCoordination {
     if (!(process.sender().access() instanceof LocalAccess access) || access.cluster() != this) {
       throw new IllegalArgumentException("the process does not belong to this cluster");
     }
-    LocalSession session = access.session;
-    if (session != null) {
-      session.close();
-    }
+    access.endSession();
   }
 
   /**
@@ -237,9 +234,22 @@ public final class LocalCoordination {
     @Override
     public CompletableFuture<?> schedule(Duration delay, Runnable task) {
       CompletableFuture<@Nullable Void> timer = new CompletableFuture<>();
-      timer.thenRun(task);
+      new CallbackGuard(this).then(timer, due -> task.run());
       addTimer(time().plus(delay), () -> timer.complete(null));
       return timer;
+    }
+
+    /** There is no node that could fail. */
+    @Override
+    public void fail(Throwable cause) {
+      endSession();
+    }
+
+    void endSession() {
+      LocalSession last = session;
+      if (last != null) {
+        last.close();
+      }
     }
   }
 

@@ -138,7 +138,7 @@ public final class MapUpdate {
    * @throws IllegalArgumentException if the update has no changes, or more than 1,000
    */
   public CompletableFuture<@Nullable Long> execute() {
-    return CallbackGuard.map(
+    return DependentFuture.map(
         send(), result -> result.status() == Status.DONE ? result.value() : null);
   }
 

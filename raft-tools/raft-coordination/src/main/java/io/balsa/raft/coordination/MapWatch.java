@@ -4,7 +4,6 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
 import io.balsa.raft.coordination.MapTable.Entry;
 import io.balsa.raft.spi.BackgroundLogger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +21,10 @@ public final class MapWatch implements AutoCloseable {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(MapWatch.class);
 
-  /** The listener may have processed only a part of the latest change. */
+  /** Stands for a version of another cluster. */
   private static final Long UNKNOWN_VERSION = 0L;
 
   private final RequestSender sender;
-  private final FailureReporter listenerFailures;
   private final String map;
   private final BiConsumer<String, @Nullable MapEntry> listener;
 
@@ -45,24 +43,19 @@ public final class MapWatch implements AutoCloseable {
   /** The index at which the listing began. Its later parts can be more recent. */
   private long listedAt;
 
-  /** The answer that the watch waits for. */
+  /** The response that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
 
   private final CompletableFuture<@Nullable Void> listed = new CompletableFuture<>();
-  private final CallbackGuard guard = new CallbackGuard(this::onError);
   private volatile boolean isListed;
 
   /** The changes that the listener gets at the moment. */
   private volatile @Nullable MapChanges reporting;
 
-  /** Whether an error has ended the latest attempt. */
-  private volatile boolean isRepeating;
-
   private volatile boolean isClosed;
 
   MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
     this.sender = sender;
-    listenerFailures = new FailureReporter(sender.access());
     this.map = map;
     this.listener = listener;
   }
@@ -84,37 +77,45 @@ public final class MapWatch implements AutoCloseable {
 
   /** Starts the watch, or continues it after a failure. */
   void start() {
-    if (!isClosed) {
-      guard.run(this::awaitChange);
+    if (isClosed) {
+      return;
+    }
+    CompletableFuture<MapChanges> response = request();
+    // A loop, because a series of immediate responses would overflow the stack in callbacks.
+    while (response.isDone() && !response.isCompletedExceptionally() && !hasEnded()) {
+      reportInTime(response.join());
+      response = request();
+    }
+    sender.guard(listed).whenComplete(response, this::onResponse);
+    if (isListed) {
+      listed.complete(null); // only now, because a callback of the service may block
     }
   }
 
-  private void awaitChange() {
-    CompletableFuture<MapChanges> answer =
+  private CompletableFuture<MapChanges> request() {
+    CompletableFuture<MapChanges> response =
         behind.isEmpty()
             ? sender.await(MapTable.topic(map), this::query)
-            : sender.retry(() -> sender.read(query()), RequestSender::isTemporary);
-    next = answer;
+            : sender.retry(() -> sender.read(query()), RequestSender::isRefused);
+    next = response;
     if (isClosed) { // meanwhile
-      answer.cancel(false);
+      response.cancel(false);
     }
-    guard.whenComplete(
-        answer,
-        (changes, failure) -> {
-          if (isClosed || sender.isClosed()) {
-            listed.completeExceptionally(Coordination.closedException());
-          } else if (failure != null) {
-            onFailed(failure);
-          } else {
-            if (!restartInOtherCluster()) {
-              reportInTime(changes);
-            }
-            isRepeating = false;
-            awaitChange();
-          }
-        });
-    if (isListed) {
-      listed.complete(null); // only now, because a callback of the service may block
+    return response;
+  }
+
+  private boolean hasEnded() {
+    return isClosed || sender.isClosed();
+  }
+
+  private void onResponse(MapChanges changes, @Nullable Throwable failure) {
+    if (hasEnded()) {
+      listed.completeExceptionally(Coordination.closedException());
+    } else if (failure != null) {
+      onFailed(failure);
+    } else {
+      reportInTime(changes);
+      start();
     }
   }
 
@@ -136,18 +137,6 @@ public final class MapWatch implements AutoCloseable {
     return true;
   }
 
-  /** For example, there is no memory for a part of the listing. */
-  private void onError(Throwable error) {
-    String problem = "the watch of the map " + map + " could not report all changes; trying again";
-    if (!isRepeating) {
-      LOG.error(problem, error);
-    }
-    Duration pause = isRepeating ? ClusterAccess.REPORT_PERIOD : RequestSender.RETRY_DELAY;
-    isRepeating = true;
-    sender.access().report(problem);
-    sender.access().schedule(pause, this::start);
-  }
-
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */
   private void onFailed(Throwable cause) {
     if (!isListed) {
@@ -157,17 +146,16 @@ public final class MapWatch implements AutoCloseable {
       LOG.error("the watch of the map {} has ended: {}", map, cause.toString());
       return;
     }
-    if (!isRepeating) {
-      LOG.error("the watch of the map {} gets no changes; trying again: {}", map, cause.toString());
-    }
-    isRepeating = true;
-    sender.access().report("the watch of the map " + map + " gets no changes; see the log");
+    sender.report("the watch of the map " + map + " gets no changes", "trying again", cause);
     sender.access().schedule(ClusterAccess.REPORT_PERIOD, this::start);
   }
 
   private void reportInTime(MapChanges changes) {
+    if (restartInOtherCluster()) {
+      return;
+    }
     reporting = changes;
-    Future<?> timer = checkLater(changes, true);
+    Future<?> timer = checkLater(changes);
     try {
       report(changes);
     } finally {
@@ -177,19 +165,13 @@ public final class MapWatch implements AutoCloseable {
   }
 
   /** The node itself does not notice a listener that blocks an executor of the service. */
-  private Future<?> checkLater(MapChanges changes, boolean isFirst) {
+  private Future<?> checkLater(MapChanges changes) {
     Runnable check =
         () -> {
-          if (reporting == changes && !isClosed && !sender.isClosed()) {
-            String problem =
-                "the listener of the map "
-                    + map
-                    + " has not returned for seconds, so it gets no changes";
-            if (isFirst) {
-              LOG.warn("{}", problem);
-            }
-            sender.access().report(problem);
-            checkLater(changes, false);
+          if (reporting == changes && !hasEnded()) {
+            String problem = "the listener of the map " + map + " has not returned for seconds";
+            sender.report(problem, "it gets no changes meanwhile", null);
+            checkLater(changes);
           }
         };
     return sender.access().schedule(ClusterAccess.REPORT_PERIOD, check);
@@ -226,14 +208,11 @@ public final class MapWatch implements AutoCloseable {
     if (isClosed) {
       return;
     }
-    reported.put(key, UNKNOWN_VERSION);
     try {
       listener.accept(key, MapEntry.of(entry));
-    } catch (OutOfMemoryError e) {
-      throw e; // else a local copy would lack the change for ever
-    } catch (Throwable e) {
+    } catch (Exception e) {
       String problem = "the listener of the map " + map + " threw an exception";
-      listenerFailures.report(problem, "the key was " + key, e);
+      sender.report(problem, "the key was " + key, e);
     }
     if (entry == null) {
       reported.remove(key);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   private final Function<Object, CoordinationState> state;
   private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
   private final RecentProblems problems = new RecentProblems();
+  private final Timers timers = new Timers(this);
   private boolean isListening;
 
   /** Creates the access. {@code state} returns the state of the node for its state machine. */
@@ -81,6 +83,11 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     return !lateTasks.isEmpty();
   }
 
+  @Override
+  public boolean lacksLeader() {
+    return node.status().leader() == null;
+  }
+
   /** Without a leader, the state does not change. A closed node refuses all queries. */
   @Override
   public boolean isUpToDate() {
@@ -88,5 +95,30 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     return status.ready().ok()
         || !status.live().ok()
         || status.health().state() == NodeStatus.State.OK && status.leader() == null;
+  }
+
+  @Override
+  public Future<?> schedule(Duration delay, Runnable task) {
+    return timers.schedule(delay, task);
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    node.addListener(new FailingListener(cause));
+  }
+
+  /** A node reports its health to each new listener, and fails if a {@link TaskListener} throws. */
+  private record FailingListener(Throwable cause) implements TaskListener {
+    @Override
+    public void healthChanged(NodeStatus.Health health) {
+      if (health.state() != NodeStatus.State.FAILED) {
+        throw new IllegalStateException("coordination failed: " + cause, cause);
+      }
+    }
+
+    @Override
+    public boolean isStopping() {
+      return false;
+    }
   }
 }

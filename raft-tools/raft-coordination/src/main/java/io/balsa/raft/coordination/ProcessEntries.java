@@ -1,7 +1,6 @@
 package io.balsa.raft.coordination;
 
-import static io.balsa.raft.coordination.CallbackGuard.compose;
-import static io.balsa.raft.coordination.CallbackGuard.map;
+import static io.balsa.raft.coordination.DependentFuture.map;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
@@ -52,7 +51,6 @@ final class ProcessEntries {
 
   private final RequestSender sender;
   private final Duration sessionTimeout;
-  private final FailureReporter failures;
 
   /** Each change holds the monitor of this map. */
   private final Map<Key, Known> entries = new ConcurrentHashMap<>();
@@ -72,14 +70,13 @@ final class ProcessEntries {
   ProcessEntries(RequestSender sender, Duration sessionTimeout) {
     this.sender = sender;
     this.sessionTimeout = sessionTimeout;
-    failures = new FailureReporter(sender.access());
   }
 
   /** Records a write before it is sent. Its result follows the call of {@link #written}. */
   void writing(GrantSession session, CompletableFuture<?> result) {
     Set<CompletableFuture<?>> writes = addWriter(session).writes;
     writes.add(result);
-    CallbackGuard.of(result).whenComplete(result, (value, failure) -> writes.remove(result));
+    result.whenComplete((value, failure) -> writes.remove(result));
   }
 
   private Writer addWriter(GrantSession session) {
@@ -156,47 +153,46 @@ final class ProcessEntries {
   }
 
   private synchronized void restoreInTurn(Key key) {
-    if (queued.contains(key)) {
+    if (!queued.add(key)) {
       return;
     }
-    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    CallbackGuard guard = new CallbackGuard(failure -> done.complete(failed(key, failure)));
-    Runnable step =
-        () -> {
-          queued.remove(key);
-          if (entries.size() > CommandQueue.LIMIT) { // a few wait only during an outage
-          }
-          guard.then(restore(key, MapTable.ABSENT), done::complete);
-        };
     int lane = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), LANES);
-    guard.run(
-        () -> {
-          queued.add(key);
-          // A series of steps that end at once would overflow the stack.
-          guard.then(
-              lanes.get(lane), before -> sender.access().runElsewhere(() -> guard.run(step)));
-          lanes.set(lane, done);
-        });
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    CompletableFuture<@Nullable Void> before = lanes.set(lane, done);
+    // On one thread, a series of restorations that end at once would overflow the stack.
+    sender.guard().then(before, over -> sender.access().runElsewhere(() -> restoreNow(key, done)));
+  }
+
+  private void restoreNow(Key key, CompletableFuture<@Nullable Void> done) {
+    queued.remove(key);
+    sender
+        .guard()
+        .whenComplete(
+            restore(key, MapTable.ABSENT),
+            (restored, failure) -> {
+              if (failure != null) {
+                retryLater(key, failure);
+              }
+              done.complete(null);
+            });
   }
 
   /** For example, the maps are full for some time. */
-  private @Nullable Void failed(Key key, Throwable failure) {
-    queued.remove(key);
+  private void retryLater(Key key, Throwable failure) {
     doubtful.add(key);
     if (!sender.isClosed() && !(failure instanceof ClosedException)) {
-      failures.report("an entry of this process is missing in a map", "trying again", failure);
+      sender.report("an entry of this process is missing in a map", "trying again", failure);
       sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(key));
     }
-    return null;
   }
 
   private CompletableFuture<@Nullable Void> restore(Key key, long expected) {
     if (!entries.containsKey(key)) {
       return CompletableFuture.completedFuture(null);
     }
-    return compose(
-        sender.retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isRefused),
-        open -> restore(key, expected, open));
+    return sender
+        .retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isRefused)
+        .thenCompose(open -> restore(key, expected, open));
   }
 
   /** A write of an earlier session can still turn out to be later than the known one. */
@@ -216,41 +212,43 @@ final class ProcessEntries {
     }
     addWriter(open);
     Change change = new Change(key.key, known.value, expected, Lifetime.ofProcess());
-    return compose(
-        open.execute(new Write(key.map, List.of(change))),
-        result -> {
-          if (result.checkLimit().status() == Status.CONFLICT) {
-            return resolve(key, known, open);
-          }
-          Restored restored = new Restored(result.value(), open);
-          if (!replace(
-              key, known, new Known(known.value, known.cluster, known.version, restored))) {
-            undo(key, restored);
-          }
-          return CompletableFuture.completedFuture(null);
-        });
+    return open.execute(new Write(key.map, List.of(change)))
+        .thenCompose(
+            result -> {
+              if (result.checkLimit().status() == Status.CONFLICT) {
+                return resolve(key, known, open);
+              }
+              Restored restored = new Restored(result.value(), open);
+              if (!replace(
+                  key, known, new Known(known.value, known.cluster, known.version, restored))) {
+                undo(key, restored);
+              }
+              return CompletableFuture.completedFuture(null);
+            });
   }
 
   /** Replaces an entry of an earlier session of this process, because it ends with that session. */
   private CompletableFuture<@Nullable Void> resolve(Key key, Known known, GrantSession open) {
     GetEntry query = new GetEntry(key.map, key.key);
-    return compose(
-        sender.retry(() -> sender.read(query), RequestSender::isRefused),
-        found -> {
-          if (found == null) {
-            return restore(key, MapTable.ABSENT);
-          } else if (findWriter(found.session()) == null) {
-            giveUp(key, known);
-          } else if (found.session() != open.id() && open.isOpen()) { // else it may be a later one
-            return restore(key, found.version());
-          }
-          return CompletableFuture.completedFuture(null);
-        });
+    return sender
+        .retry(() -> sender.read(query), RequestSender::isRefused)
+        .thenCompose(
+            found -> {
+              if (found == null) {
+                return restore(key, MapTable.ABSENT);
+              } else if (findWriter(found.session()) == null) {
+                giveUp(key, known);
+              } else if (found.session() != open.id()
+                  && open.isOpen()) { // else it may be a later one
+                return restore(key, found.version());
+              }
+              return CompletableFuture.completedFuture(null);
+            });
   }
 
   private void giveUp(Key key, Known known) {
     if (replace(key, known, null)) {
-      failures.report(
+      sender.report(
           "this process has given up an entry, because another process has written its key",
           "the key was %s in the map %s. Give each process its own key".formatted(key.key, key.map),
           null);

@@ -13,7 +13,6 @@ final class ReentrantAdapter implements Lock {
 
   /** The locks of all threads. All adapters of a {@link Coordination} share them. */
   static final class Owners {
-    /** By name. A look-up needs no memory, so that {@code unlock} works without any. */
     private final ThreadLocal<Map<String, Ownership>> ofThread =
         ThreadLocal.withInitial(HashMap::new);
   }
@@ -44,12 +43,7 @@ final class ReentrantAdapter implements Lock {
 
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
-      try {
-        ownerships().put(name, new Ownership(grant));
-      } catch (Error e) { // the caller will not unlock
-        grant.close();
-        throw e;
-      }
+      ownerships().put(name, new Ownership(grant));
     }
     return grant != null;
   }

@@ -1,12 +1,13 @@
 package io.balsa.raft.coordination;
 
-import static io.balsa.raft.coordination.CallbackGuard.map;
+import static io.balsa.raft.coordination.DependentFuture.map;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +24,12 @@ final class RequestSender {
   static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final ClusterAccess access;
+  private final CallbackGuard guard;
   private final Duration sessionTimeout;
   private @Nullable SharedResult<GrantSession> session;
 
   private final ProcessEntries processEntries;
-  private final FailureReporter failures;
+  private final BackgroundLogger log;
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicLong lostLocks = new AtomicLong();
   private volatile boolean isClosing;
@@ -36,12 +38,22 @@ final class RequestSender {
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
     this.access = access;
     this.sessionTimeout = sessionTimeout;
-    failures = new FailureReporter(access);
+    guard = new CallbackGuard(access);
+    log = new BackgroundLogger(Coordination.class).limited("coordination", access::nanoTime);
     processEntries = new ProcessEntries(this, sessionTimeout);
   }
 
   ClusterAccess access() {
     return access;
+  }
+
+  CallbackGuard guard() {
+    return guard;
+  }
+
+  /** Returns a guard that passes failures on to the caller that waits for a result. */
+  CallbackGuard guard(CompletableFuture<?> result) {
+    return new CallbackGuard(access, result::completeExceptionally);
   }
 
   boolean isClosed() {
@@ -100,7 +112,7 @@ final class RequestSender {
       last = session == null ? null : session.request();
     }
     if (last != null) {
-      CallbackGuard.of(last).then(last, GrantSession::close);
+      guard.then(last, GrantSession::close);
     }
   }
 
@@ -112,7 +124,7 @@ final class RequestSender {
     CompletableFuture<GrantSession> opened = session == null ? null : session.request();
     if (opened == null
         || opened.isDone() && (opened.isCompletedExceptionally() || !opened.join().isOpen())) {
-      session = new SharedResult<>(openSession());
+      session = new SharedResult<>(openSession(), guard);
     }
     return session.share();
   }
@@ -130,11 +142,6 @@ final class RequestSender {
     return failure instanceof NotExecutedException refusal && !refusal.isPermanent();
   }
 
-  /** Returns whether a query can succeed later, for example after a lack of memory. */
-  static boolean isTemporary(Throwable failure) {
-    return isRefused(failure) || failure instanceof VirtualMachineError;
-  }
-
   /** Sends a request again after a pause while it fails with certain exceptions. */
   <T> CompletableFuture<T> retry(
       Supplier<CompletableFuture<T>> request, Predicate<Throwable> isRetryable) {
@@ -150,24 +157,27 @@ final class RequestSender {
     if (result.isDone()) {
       return; // the caller has given up
     }
-    CallbackGuard guard =
-        new CallbackGuard(
-            failure -> {
-              if (!isRetryable.test(failure)) {
-                result.completeExceptionally(failure); // a command may have been executed
+    guard(result)
+        .whenComplete(
+            result.dependOn(attempt(request)),
+            (value, failure) -> {
+              if (failure == null || !isRetryable.test(failure)) {
+                result.finish(value, failure); // a command may have been executed
               } else if (isClosed) {
                 result.completeExceptionally(Coordination.closedException());
               } else {
-                if (failure instanceof VirtualMachineError) {
-                  failures.report(
-                      "a watch or a waiting lock has no memory for its answer",
-                      "trying again",
-                      failure);
-                }
                 access.schedule(RETRY_DELAY, () -> send(request, isRetryable, result));
               }
             });
-    guard.run(() -> guard.then(result.dependOn(request.get()), result::complete));
+  }
+
+  /** Invalid input, such as a name that is too long, fails only its request. */
+  private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> request) {
+    try {
+      return request.get();
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /** Executes a command that needs no session of this process. */
@@ -182,8 +192,8 @@ final class RequestSender {
       return map(execute(write), result -> record(write, result));
     }
     CompletableFuture<CoordinationResult> written = new CompletableFuture<>();
-    CallbackGuard.of(written).then(sessionInTime(), open -> write(open, write, written));
-    return written;
+    guard(written).then(sessionInTime(), open -> write(open, write, written));
+    return map(written, CoordinationResult::checkLimit);
   }
 
   /** Like {@link #session}, but fails after the session timeout. */
@@ -194,7 +204,7 @@ final class RequestSender {
       Future<?> timer =
           access.schedule(
               sessionTimeout, () -> opened.completeExceptionally(new NotExecutedException(reason)));
-      CallbackGuard.of(opened).whenComplete(opened, (open, failure) -> timer.cancel(false));
+      opened.whenComplete((open, failure) -> timer.cancel(false));
     }
     return opened;
   }
@@ -202,26 +212,27 @@ final class RequestSender {
   private void write(
       GrantSession open, Write write, CompletableFuture<CoordinationResult> written) {
     DependentFuture<CoordinationResult> executed = new DependentFuture<>();
-    CallbackGuard guard = CallbackGuard.of(written);
-    guard.whenComplete(
-        executed,
-        (result, failure) -> {
-          if (failure == null) {
-            record(write, result);
-          } else {
-            processEntries.mayBeWritten(write);
-          }
-          if (!open.isOpen() && !isClosed) { // perhaps before the write was recorded
-            processEntries.restore(write);
-          }
-          if (failure == null) {
-            written.complete(result.checkLimit());
-          } else if (failure instanceof ClosedException && !isClosed) {
-            guard.fail(new NotExecutedException("the session ended before the write: try again"));
-          } else {
-            guard.fail(failure);
-          }
-        });
+    guard(written)
+        .whenComplete(
+            executed,
+            (result, failure) -> {
+              if (failure == null) {
+                record(write, result);
+              } else {
+                processEntries.mayBeWritten(write);
+              }
+              if (!open.isOpen() && !isClosed) { // perhaps before the write was recorded
+                processEntries.restore(write);
+              }
+              if (failure == null) {
+                written.complete(result);
+              } else if (failure instanceof ClosedException && !isClosed) {
+                written.completeExceptionally(
+                    new NotExecutedException("the session ended before the write: try again"));
+              } else {
+                written.completeExceptionally(failure);
+              }
+            });
     processEntries.writing(open, written);
     open.execute(write, executed);
   }
@@ -233,12 +244,20 @@ final class RequestSender {
     return result;
   }
 
-  /** The caller cannot tell this from a lock that another process has. */
-  void attemptTimedOut() {
-    failures.report(
-        "an attempt to get a lock had no result within its time limit, so a job may not have run",
-        "check the latency of commands, and whether callbacks are slow",
-        null);
+  void attemptTimedOut(String lock, Duration limit) {
+    String reason = access.lacksLeader() ? "no leader" : "no response from a leader";
+    log.warn(
+        "could not acquire {} within {} ms: {}", Grant.printable(lock), limit.toMillis(), reason);
+  }
+
+  /**
+   * Reports a problem in the status of the local node, and in the log, which omits repetitions.
+   *
+   * @param details only for the log
+   */
+  void report(String problem, String details, @Nullable Throwable cause) {
+    log.error(problem + "; {}", details, cause); // each problem has its own limit
+    access.report(problem + "; see the log");
   }
 
   void sessionEnded() {
@@ -251,7 +270,7 @@ final class RequestSender {
     return access.read(query);
   }
 
-  /** Waits until a query has a result, also after a lack of memory. */
+  /** Waits until a query has a result. */
   <R> CompletableFuture<R> await(String topic, CoordinationQuery<R> query) {
     return await(topic, () -> query);
   }
@@ -266,16 +285,14 @@ final class RequestSender {
               sent.set(request);
               return request;
             },
-            RequestSender::isTemporary);
-    CallbackGuard.of(result)
-        .whenComplete(
-            result,
-            (value, failure) -> {
-              CompletableFuture<?> last = sent.get();
-              if (last != null) {
-                last.cancel(false); // else the query of a caller that has given up would still wait
-              }
-            });
+            RequestSender::isRefused);
+    result.whenComplete(
+        (value, failure) -> {
+          CompletableFuture<?> last = sent.get();
+          if (last != null) {
+            last.cancel(false); // else the query of a caller that has given up would still wait
+          }
+        });
     return result;
   }
 }

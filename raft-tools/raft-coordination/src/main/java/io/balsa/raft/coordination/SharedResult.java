@@ -1,22 +1,22 @@
 package io.balsa.raft.coordination;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the result of one request to many callers, in their order. Unlike a callback of a future,
- * a caller that gives up needs no more memory. Thread-safe.
+ * Passes the result of one request to many callers, in their order. A future would keep the
+ * callbacks of all callers that give up during an outage. Thread-safe.
  */
 final class SharedResult<T> {
   private final CompletableFuture<T> request;
-  private final Set<CompletableFuture<T>> waiting = new LinkedHashSet<>();
-  private final CallbackGuard guard = new CallbackGuard(error -> completeAll());
+  private final Set<DependentFuture<T>> waiting = new LinkedHashSet<>();
 
-  SharedResult(CompletableFuture<T> request) {
+  SharedResult(CompletableFuture<T> request, CallbackGuard guard) {
     this.request = request;
-    guard.whenComplete(request, (value, failure) -> completeAll());
+    guard.whenComplete(request, this::completeAll);
   }
 
   CompletableFuture<T> request() {
@@ -30,27 +30,23 @@ final class SharedResult<T> {
     }
     DependentFuture<T> own = new DependentFuture<>();
     own.dependOn(request);
-    CallbackGuard.of(own).whenComplete(own, (value, failure) -> remove(own));
+    own.whenComplete((value, failure) -> remove(own));
     return add(own) ? own : request;
   }
 
-  private synchronized boolean add(CompletableFuture<T> caller) {
+  private synchronized boolean add(DependentFuture<T> caller) {
     return !request.isDone() && waiting.add(caller);
   }
 
-  private synchronized void remove(CompletableFuture<T> caller) {
+  private synchronized void remove(DependentFuture<T> caller) {
     waiting.remove(caller);
   }
 
-  private synchronized @Nullable CompletableFuture<T> first() {
-    return waiting.isEmpty() ? null : waiting.iterator().next();
+  private synchronized List<DependentFuture<T>> callers() {
+    return List.copyOf(waiting);
   }
 
-  private void completeAll() {
-    CompletableFuture<T> next;
-    while ((next = first()) != null) {
-      CallbackGuard.of(next).then(request, next::complete);
-      remove(next);
-    }
+  private void completeAll(T value, @Nullable Throwable failure) {
+    callers().forEach(caller -> caller.finish(value, failure));
   }
 }

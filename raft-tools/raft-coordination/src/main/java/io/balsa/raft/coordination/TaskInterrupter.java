@@ -38,24 +38,25 @@ public final class TaskInterrupter {
   }
 
   void run(Grant.Task task) throws Exception {
+    Exception failure = null;
+    boolean wasInterrupted;
     try {
       task.run(grant);
-    } catch (Exception | Error e) {
-      if (endsAfterLoss()) {
-        GrantLostException lost = grant.lostException();
-        lost.addSuppressed(e);
-        throw lost;
+    } catch (Exception e) {
+      failure = e;
+    } finally {
+      wasInterrupted = end();
+    }
+    // After a pause of the process, the task can end before its interrupt.
+    if (wasInterrupted || !grant.isValid() && !grant.isClosed()) {
+      GrantLostException lost = grant.lostException();
+      if (failure != null) {
+        lost.addSuppressed(failure);
       }
-      throw e;
+      throw lost;
+    } else if (failure != null) {
+      throw failure;
     }
-    if (endsAfterLoss()) {
-      throw grant.lostException();
-    }
-  }
-
-  /** After a pause of the process, the task can end before its interrupt. */
-  private boolean endsAfterLoss() {
-    return end() || !grant.isValid() && !grant.isClosed();
   }
 
   private void onLost() {

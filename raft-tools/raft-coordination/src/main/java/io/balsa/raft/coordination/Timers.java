@@ -1,88 +1,70 @@
 package io.balsa.raft.coordination;
 
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Runs delayed tasks, each on a thread of its own. The timer thread and the common pool of the JDK
- * are not used, because the service can block them.
- *
- * <p>While a {@link Coordination} is open, the timer thread and one thread for tasks stay, because
- * a later start may fail. Other idle threads for tasks end after a second.
+ * are not used, because the service can block them. Idle threads end, so there is nothing to close.
  */
 final class Timers {
-  static final Timers SHARED = new Timers(Timers::newThread);
+  private static final long IDLE_SECONDS = 5;
 
-  private static final Consumer<Runnable> RUN = Runnable::run;
+  private final CallbackGuard guard;
+  private final Clock clock = new Clock(this::newThread);
+  private final Executor workers =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          this::newThread);
 
-  private final TimerThread clock;
-  private final ThreadPoolExecutor workers;
-
-  private final Set<Object> users = new HashSet<>();
-
-  Timers(ThreadFactory threads) {
-    clock = new TimerThread(threads);
-    workers =
-        new ThreadPoolExecutor(
-            1, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
-    keepThreads();
+  /** Creates timers whose errors {@linkplain ClusterAccess#fail fail} the given access. */
+  Timers(ClusterAccess access) {
+    guard = new CallbackGuard(access);
   }
 
-  synchronized void addUser(Object user) {
-    users.add(user);
-    keepThreads();
-  }
-
-  synchronized void removeUser(Object user) {
-    users.remove(user);
-    keepThreads();
-  }
-
-  private void keepThreads() {
-    clock.keep(!users.isEmpty());
-    workers.allowCoreThreadTimeOut(users.isEmpty());
-    if (!users.isEmpty()) {
-      workers.prestartCoreThread();
-    }
-  }
-
-  /** Runs a task after a delay, and repeats it while memory is exhausted. */
   Future<?> schedule(Duration delay, Runnable task) {
-    Runnable repeated = () -> CallbackGuard.untilDone(RUN, task);
-    return clock.schedule(delay, () -> start(repeated));
-  }
-
-  /** Releases a permit after a delay. Needs no other thread. */
-  Future<?> release(Duration delay, Semaphore semaphore) {
+    Runnable start = () -> workers.execute(task);
     return clock.schedule(
-        delay,
-        () -> {
-          semaphore.release();
-          return true;
-        });
+        () -> guard.run(start), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
   }
 
-  /** Returns false if there is no thread or no memory for the task. */
-  private boolean start(Runnable task) {
-    try {
-      workers.execute(task);
-      return true;
-    } catch (OutOfMemoryError e) {
-      return false;
-    }
-  }
-
-  private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(null, task, "balsa-coordination", 0, false);
+  private Thread newThread(Runnable worker) {
+    Thread thread = new Thread(null, () -> guard.run(worker), "balsa-coordination", 0, false);
     thread.setDaemon(true);
     return thread;
+  }
+
+  /**
+   * Takes the lock of its queue only in a monitor, because some callers hold one. In Java 21, these
+   * pin their carriers, so they must never wait behind a virtual thread that needs a carrier.
+   */
+  private static final class Clock extends ScheduledThreadPoolExecutor {
+    Clock(ThreadFactory threads) {
+      super(1, threads);
+      setRemoveOnCancelPolicy(true);
+      setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+      allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public synchronized ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+      return super.schedule(task, delay, unit);
+    }
+
+    @Override
+    public synchronized boolean remove(Runnable task) {
+      return super.remove(task);
+    }
   }
 }

@@ -11,9 +11,8 @@ import java.util.Map;
  * claims leave their queues, so that other processes can get the locks.
  */
 final class WaitingClaims {
-  private final ClusterAccess access;
+  private final RequestSender sender;
   private final Duration period;
-  private final FailureReporter reporter;
   private final Map<Long, Runnable> withdrawals = new HashMap<>();
   private boolean isCheckScheduled;
   private boolean wasBehind;
@@ -24,10 +23,9 @@ final class WaitingClaims {
    * @param period the time between two checks; a node that is behind at two successive checks
    *     counts
    */
-  WaitingClaims(ClusterAccess access, Duration period) {
-    this.access = access;
+  WaitingClaims(RequestSender sender, Duration period) {
+    this.sender = sender;
     this.period = period;
-    reporter = new FailureReporter(access);
   }
 
   synchronized void add(long claim, Runnable withdrawal) {
@@ -41,7 +39,7 @@ final class WaitingClaims {
 
   private void scheduleCheck() {
     if (!isCheckScheduled && !withdrawals.isEmpty()) {
-      access.schedule(period, this::check);
+      sender.access().schedule(period, this::check);
       isCheckScheduled = true;
     }
   }
@@ -50,18 +48,17 @@ final class WaitingClaims {
     List<Runnable> due = claimsToWithdraw();
     due.forEach(Runnable::run);
     if (!due.isEmpty()) {
-      reporter.report(
+      sender.report(
           "requests for locks have lost their places in the queues, because this node is behind",
           "check whether commands or queries take too long",
           null);
     }
   }
 
-  /** Each withdrawal removes its claim, so that the next check repeats those that have failed. */
   private synchronized List<Runnable> claimsToWithdraw() {
     isCheckScheduled = false;
-    scheduleCheck(); // first, because an error may follow
-    boolean isBehind = !access.isUpToDate();
+    scheduleCheck();
+    boolean isBehind = !sender.access().isUpToDate();
     List<Runnable> due = isBehind && wasBehind ? List.copyOf(withdrawals.values()) : List.of();
     wasBehind = isBehind;
     return due;

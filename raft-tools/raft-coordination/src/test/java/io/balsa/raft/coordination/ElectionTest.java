@@ -30,12 +30,7 @@ class ElectionTest {
   void candidateThatCannotTakePartIsAProblem() {
     CompletableFuture<String> problem = new CompletableFuture<>();
     ClusterAccess broken =
-        new MapWatchTest.UnusedAccess() {
-          @Override
-          public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-            throw new UnsupportedOperationException();
-          }
-
+        new UnusedAccess() {
           @Override
           public void report(String text) {
             problem.complete(text);

@@ -16,8 +16,8 @@ final class FaultyAccess implements ClusterAccess {
   final List<Runnable> timers = new ArrayList<>();
   boolean losesNextResponse;
   final List<String> reports = new ArrayList<>();
+  final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   long now;
-  long nanosOfRead;
   Object clusterId = "first";
   boolean isBroken;
   Runnable duringCommand = () -> {};
@@ -66,6 +66,12 @@ final class FaultyAccess implements ClusterAccess {
     return timer;
   }
 
+  @Override
+  public void fail(Throwable cause) {
+    cluster.fail(cause);
+    failure.complete(cause);
+  }
+
   void passTime() {
     List<Runnable> due = List.copyOf(timers);
     timers.clear();
@@ -82,7 +88,6 @@ final class FaultyAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-    now += nanosOfRead;
     return cluster.read(query);
   }
 

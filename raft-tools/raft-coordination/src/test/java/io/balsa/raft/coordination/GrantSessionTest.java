@@ -10,12 +10,9 @@ import io.balsa.raft.spi.ServiceFuture;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,26 +33,7 @@ class GrantSessionTest {
         }
       };
 
-  private final List<String> reports = new ArrayList<>();
-  private long now;
-
-  private final ClusterAccess cluster =
-      new MapWatchTest.UnusedAccess() {
-        @Override
-        public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-          throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void report(String problem) {
-          reports.add(problem);
-        }
-
-        @Override
-        public long nanoTime() {
-          return now;
-        }
-      };
+  private final ClusterAccess cluster = new UnusedAccess();
 
   private static Session sessionOf(InvocationHandler calls) {
     Class<?>[] type = {Session.class};
@@ -112,31 +90,5 @@ class GrantSessionTest {
     IntStream.range(0, CommandQueue.LIMIT + 2).forEach(this::complete);
     assertThat(sent).hasSize(CommandQueue.LIMIT + 2);
     assertThat(grants.isIdle()).isTrue();
-  }
-
-  /** Otherwise, an elected task would continue beside that of the next process. */
-  @Test
-  void grantsAreLostAlthoughThereIsNoMemoryAtFirst() {
-    Queue<Runnable> actions = new ArrayDeque<>();
-    AtomicBoolean hasMemory = new AtomicBoolean();
-    InvocationHandler calls =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("onEnd")) {
-            actions.add((Runnable) arguments[0]);
-          } else if (!hasMemory.getAndSet(true)) {
-            throw new OutOfMemoryError("test");
-          }
-          return null;
-        };
-    GrantSession grants =
-        new GrantSession(new RequestSender(cluster, TIMEOUT), sessionOf(calls), TIMEOUT);
-    Grant grant = new Grant(grants, "lock", 1, 1);
-    grants.add(grant);
-    AtomicBoolean isLost = new AtomicBoolean();
-    grant.onLost(() -> isLost.set(true));
-    while (!actions.isEmpty()) {
-      actions.remove().run();
-    }
-    assertThat(isLost).isTrue();
   }
 }

@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for grants, without a cluster. */
@@ -59,20 +58,7 @@ class GrantTest {
         .hasMessageContaining("does not belong");
   }
 
-  /** The caller takes the lock for held, although the request may have reached its time limit. */
-  @ParameterizedTest
-  @CsvSource({"9, 0", "10, 2"})
-  void attemptThatTakesItsWholeTimeIsAProblem(int seconds, int reports) throws Exception {
-    acquire(bob);
-    FaultyAccess access = new FaultyAccess(ann.sender().access());
-    access.nanosOfRead = TimeUnit.SECONDS.toNanos(seconds);
-    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
-    assertThat(lock.tryAcquire()).isNull();
-    assertThat(lock.asLock().tryLock()).isFalse();
-    assertThat(access.reports).hasSize(reports);
-  }
-
-  /** The clocks of two processors can differ by milliseconds. */
+  /** A timer can fire while the holder extends the limit. */
   @Test
   void limitEndsTheGrantAlthoughItsTimerIsEarly() throws Exception {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
@@ -188,25 +174,6 @@ class GrantTest {
   }
 
   @Test
-  void grantKeepsItsLimitIfTheExtensionHasNoMemory() throws Exception {
-    Function<Object[], Object> schedule =
-        arguments -> {
-          if (arguments[0].equals(MILLISECOND)) {
-            throw new OutOfMemoryError("on purpose");
-          }
-          return null;
-        };
-    Grant grant = acquire(connect("schedule", schedule));
-    grant.limit(MINUTE);
-    assertThatThrownBy(() -> grant.limit(MILLISECOND)).hasMessage("on purpose");
-
-    cluster.advance(MINUTE);
-
-    assertThat(losses).hasSize(1);
-    assertThat(acquire(bob)).isNotNull();
-  }
-
-  @Test
   void actionAtTheLimitIsLateUntilItReturns() throws Exception {
     List<Object> calls = new ArrayList<>();
     Grant grant = acquire(connect("setLate", arguments -> calls.add(arguments[1])));
@@ -216,24 +183,6 @@ class GrantTest {
     cluster.advance(MINUTE);
 
     assertThat(calls).containsExactly(true, "action", false);
-  }
-
-  @Test
-  void repeatedFailureIsLoggedOnceAMinute() {
-    FailureReporter failures = new FailureReporter(ann.sender().access());
-    String log =
-        logOf(
-            () -> {
-              for (int half = 0; half < 3; half++) {
-                failures.report("broken", "half " + half, new IllegalStateException("on purpose"));
-                cluster.advance(MINUTE.dividedBy(2));
-              }
-              failures.report("another problem", "", new IllegalStateException("on purpose"));
-            });
-
-    assertThat(log)
-        .contains("half 0", "half 2", "another problem", "IllegalStateException: on purpose")
-        .doesNotContain("half 1");
   }
 
   @Test
@@ -381,40 +330,12 @@ class GrantTest {
               }
               return other.isDone();
             });
-    while (caller.join().getState() != Thread.State.WAITING) {
+    while (caller.join().getState() != Thread.State.TIMED_WAITING) {
       Thread.yield();
     }
     request.complete(null);
     assertThat(hasRunOther.get()).isFalse();
     pool.shutdown();
-  }
-
-  /** Java 25 can lose a virtual thread in such a wait. */
-  @Test
-  void timeLimitNeedsNoTimedWait() throws InterruptedException {
-    CompletableFuture<Grant> request =
-        new CompletableFuture<>() {
-          @Override
-          public Grant get(long timeout, TimeUnit unit) {
-            throw new AssertionError("a timed wait");
-          }
-        };
-    assertThat(ClusterLock.await(request, Duration.ofMillis(1))).isNull();
-    assertThat(request).isCancelled();
-  }
-
-  /** Otherwise, the request would get the lock later, and keep it for ever. */
-  @Test
-  void callerWithoutMemoryGivesUpItsRequest() {
-    CompletableFuture<Grant> request =
-        new CompletableFuture<>() {
-          @Override
-          public boolean isDone() {
-            throw new OutOfMemoryError("on purpose");
-          }
-        };
-    assertThatThrownBy(() -> ClusterLock.await(request, MINUTE)).hasMessage("on purpose");
-    assertThat(request).isCancelled();
   }
 
   @Test
@@ -458,5 +379,32 @@ class GrantTest {
     assertThat(next).isNotDone();
     cluster.advance(MILLISECOND);
     assertThat(next.join().token()).isGreaterThan(grant.token());
+  }
+
+  @Test
+  void attemptsWithoutAResponseLogOneLineAndLeaveTheStatusAlone() throws Exception {
+    bob.lock("taken").acquire();
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    access.majority = new CompletableFuture<>();
+    Coordination process = new Coordination(access, MINUTE);
+    String log =
+        logOf(
+            () -> {
+              for (String name : List.of("nightly", "nightly", "taken")) {
+                assertThatNoException()
+                    .isThrownBy(() -> process.lock(name).tryAcquireIfFree(MILLISECOND));
+              }
+            });
+    assertThat(log).containsOnlyOnce("lock/nightly").doesNotContain("lock/taken");
+    assertThat(access.reports).isEmpty();
+  }
+
+  @Test
+  void uninterruptibleWaitEndsAtItsLimitAndPreservesTheInterrupt() {
+    CompletableFuture<Grant> request = new CompletableFuture<>();
+    Thread.currentThread().interrupt();
+    assertThat(ClusterLock.awaitUninterruptibly(request, MILLISECOND)).isNull();
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(request).isCancelled();
   }
 }

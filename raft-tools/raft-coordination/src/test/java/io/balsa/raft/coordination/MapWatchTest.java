@@ -3,7 +3,6 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,13 +10,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,29 +139,11 @@ class MapWatchTest {
     map.watch(
         (key, entry) -> {
           reported.add(key);
-          throw new NoClassDefFoundError("on purpose");
+          throw new IllegalStateException("on purpose");
         });
     map.put("a", "1").join();
     map.put("b", "1").join();
     assertThat(reported).containsExactly("a", "b");
-  }
-
-  /** The access of a process that only watches. */
-  abstract static class UnusedAccess implements ClusterAccess {
-    @Override
-    public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Session> openSession(Duration timeout) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<byte[]> propose(byte[] command) {
-      throw new UnsupportedOperationException();
-    }
   }
 
   /** Executes no query. */
@@ -204,12 +183,6 @@ class MapWatchTest {
                 new CompletableFuture<>()));
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private String problem = "";
-    private long now;
-
-    @Override
-    public long nanoTime() {
-      return now;
-    }
 
     void passTime() {
       for (int due = timers.size(); due > 0; due--) {
@@ -298,79 +271,6 @@ class MapWatchTest {
     assertThat(access.queries).hasSize(1).allMatch(CompletableFuture::isCancelled);
   }
 
-  /** Has no memory for the first query. */
-  private static final class SmallHeap extends UnusedAccess {
-    private final List<String> problems = new CopyOnWriteArrayList<>();
-    private int queries;
-
-    @Override
-    public void report(String problem) {
-      problems.add(problem);
-    }
-
-    @Override
-    public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-      if (queries++ == 0) {
-        throw new OutOfMemoryError("on purpose");
-      }
-      return CompletableFuture.completedFuture(query.execute(new CoordinationState()));
-    }
-  }
-
-  @Test
-  void queryIsRepeatedAfterLackOfMemory() {
-    SmallHeap access = new SmallHeap();
-    RequestSender sender = new RequestSender(access, Duration.ofMinutes(1));
-    assertThat(sender.await("map/m", new CoordinationQuery.GetCounter("c")).join()).isZero();
-    assertThat(access.problems).singleElement().asString().contains("has no memory");
-  }
-
-  /** Has no memory for the first part of a listing behind a key. */
-  private static final class SmallHeapDuringListing extends UnusedAccess {
-    private final CoordinationState state = new CoordinationState();
-    private int queries;
-    private int parts;
-
-    @Override
-    public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-      NavigableMap<String, MapTable.Entry> first = new TreeMap<>();
-      first.put("a", new MapTable.Entry("1", 1, 0, 0));
-      @SuppressWarnings("unchecked")
-      R answer = (R) new MapChanges(1, true, true, first);
-      return queries++ == 0 ? CompletableFuture.completedFuture(answer) : new CompletableFuture<>();
-    }
-
-    @Override
-    public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-      return parts++ == 0
-          ? CompletableFuture.failedFuture(new OutOfMemoryError("on purpose"))
-          : CompletableFuture.completedFuture(query.execute(state));
-    }
-  }
-
-  @Test
-  void largeMapIsListedAlsoAfterLackOfMemory() {
-    SmallHeapDuringListing access = new SmallHeapDuringListing();
-    Coordination process = new Coordination(access, Duration.ofMinutes(1));
-    assertThat(process.map("m").localCopy()).succeedsWithin(Duration.ofMinutes(1));
-    assertThat(access.parts).isEqualTo(2);
-  }
-
-  @Test
-  void listenerThatLacksMemoryAgainIsCalledRarely() {
-    List<String> calls = new ArrayList<>();
-    map.put("a", "1").join();
-    map.watch(
-        (key, entry) -> {
-          calls.add(key);
-          throw new OutOfMemoryError("on purpose");
-        });
-    cluster.advance(Duration.ofSeconds(3));
-    assertThat(calls).hasSize(2);
-    cluster.advance(Duration.ofSeconds(2));
-    assertThat(calls).hasSize(3);
-  }
-
   /** A backup was restored, or a group of hosts was deleted and created again. */
   @Test
   void watchOfAReplacedClusterGetsItsEntries() {
@@ -383,46 +283,6 @@ class MapWatchTest {
       assertThat(changes.isListing()).isTrue();
       assertThat(changes.index()).isLessThan(ofEarlierCluster);
     }
-  }
-
-  /** Has no memory for the second change of the first answer. */
-  private static final class ErrorBetweenChanges extends TreeMap<String, MapTable.Entry> {
-    private static final long serialVersionUID = 1;
-    private boolean hasMemory;
-
-    @Override
-    public void forEach(BiConsumer<? super String, ? super MapTable.Entry> action) {
-      if (hasMemory) {
-        super.forEach(action);
-        return;
-      }
-      hasMemory = true;
-      action.accept(firstKey(), get(firstKey()));
-      throw new OutOfMemoryError("on purpose");
-    }
-  }
-
-  /** Otherwise, a local copy would stay as it is for ever. */
-  @Test
-  void watchContinuesAfterAnErrorBetweenChanges() {
-    ErrorBetweenChanges changes = new ErrorBetweenChanges();
-    changes.put("a", new MapTable.Entry("1", 1, 0, 0));
-    changes.put("b", new MapTable.Entry("1", 2, 0, 0));
-    MapChanges answer = new MapChanges(2, false, false, changes);
-    IdleAccess access = new IdleAccess();
-    CompletableFuture<List<String>> reported = new CompletableFuture<>();
-    List<String> keys = new ArrayList<>();
-    ClusterMap watched = new Coordination(access, Duration.ofMinutes(1)).map("m");
-    watched.watch(
-        (key, entry) -> {
-          keys.add(key);
-          if (key.equals("b")) {
-            reported.complete(keys);
-          }
-        });
-    access.answer(0, answer);
-    access.answer(1, answer);
-    assertThat(reported.join()).containsExactly("a", "b");
   }
 
   /** For example, the service runs its main loop in the callback. */
@@ -452,11 +312,6 @@ class MapWatchTest {
           public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
             return CompletableFuture.completedFuture((R) answers.remove());
           }
-
-          @Override
-          public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-            throw new UnsupportedOperationException();
-          }
         };
     assertThat(new Coordination(access, Duration.ofMinutes(1)).map("m").entries().join())
         .containsOnlyKeys("a");
@@ -467,5 +322,19 @@ class MapWatchTest {
     Coordination closed = cluster.connect();
     closed.close();
     assertThat(closed.map("m").localCopy()).isCompletedExceptionally();
+  }
+
+  @Test
+  void immediateResponsesNeedNoStack() {
+    ClusterMap busy = cluster.connect().map("busy");
+    busy.watch(
+        (key, entry) -> {
+          int left = Integer.parseInt(entry.value());
+          if (left > 0) {
+            busy.put(key, Integer.toString(left - 1));
+          }
+        });
+    busy.put("left", "10000");
+    assertThat(busy.get("left").join().value()).isEqualTo("0");
   }
 }

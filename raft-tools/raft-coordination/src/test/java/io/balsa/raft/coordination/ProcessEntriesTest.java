@@ -237,7 +237,6 @@ class ProcessEntriesTest {
     assertThat(value()).isNull();
   }
 
-  /** Thousands of them would delay all other timers of a process that can start no thread. */
   @Test
   void writeThatGetsItsSessionLeavesNoTimer() {
     FaultyAccess access = new FaultyAccess(ann.sender().access());

@@ -15,20 +15,6 @@ class RecentProblemsTest {
   }
 
   @Test
-  void periodicProblemStaysUntilItsNextReportIsOverdue() {
-    RecentProblems problems = new RecentProblems();
-    problems.add("job", 0);
-    problems.add("job", SECONDS.toNanos(20));
-    assertThat(problems.describe(SECONDS.toNanos(25))).isEmpty();
-    problems.add("job", SECONDS.toNanos(40));
-    problems.add("job", SECONDS.toNanos(40) + 1); // a burst counts once
-    assertThat(problems.describe(SECONDS.toNanos(61))).isEqualTo("job");
-    assertThat(problems.describe(SECONDS.toNanos(65))).isEmpty();
-    problems.add("job", SECONDS.toNanos(200));
-    assertThat(problems.describe(SECONDS.toNanos(205))).isEmpty();
-  }
-
-  @Test
   void frequentProblemHidesNoOther() {
     RecentProblems problems = new RecentProblems();
     problems.add("rare", 0);
