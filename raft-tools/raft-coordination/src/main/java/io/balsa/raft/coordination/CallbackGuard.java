@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
   private static final BackgroundLogger LOG = new BackgroundLogger(CallbackGuard.class);
+  private static final long PAUSE_NANOS = 10_000_000;
 
   /** Creates a guard for callbacks for which no caller waits. */
   CallbackGuard(ClusterAccess access) {
@@ -63,10 +65,23 @@ record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
         });
   }
 
-  private void stop(Throwable cause) {
-    access.fail(cause);
+  /** Fails the node or closes the client, and ends the operation. */
+  void stop(Throwable cause) {
+    failAccess(cause);
     LOG.error(
         "coordination failed, and has stopped its node or client; restart the process", cause);
     onFailure.accept(new IllegalStateException("coordination failed; restart the process", cause));
+  }
+
+  /** Waits for memory, because a node can outlast a full heap, and would keep the session alive. */
+  private void failAccess(Throwable cause) {
+    while (true) {
+      try {
+        access.fail(cause);
+        return;
+      } catch (OutOfMemoryError | InternalError e) { // the first use of a lambda wraps the error
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
   }
 }

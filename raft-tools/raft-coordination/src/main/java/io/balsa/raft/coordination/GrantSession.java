@@ -102,9 +102,13 @@ final class GrantSession {
 
   /** Ends a claim now, or after some time if it has the lock. */
   void release(String lock, long claim, Duration delay) {
-    CoordinationCommand release =
-        new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
-    DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
+    try {
+      CoordinationCommand release =
+          new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
+      DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
+    } catch (Error e) { // the holder cannot repeat a release
+      guard().stop(e);
+    }
   }
 
   boolean isIdle() {

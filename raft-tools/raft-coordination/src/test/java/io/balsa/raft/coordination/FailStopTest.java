@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** No future, executor or thread swallows an error. */
@@ -61,6 +62,23 @@ class FailStopTest {
     UnusedAccess withTimers = new UnusedAccess();
     withTimers.schedule(Duration.ZERO, this::throwError);
     assertThat(withTimers.failure).succeedsWithin(LIMIT).isSameAs(error);
+  }
+
+  @Test
+  void nodeFailsAlthoughTheHeapIsFullAtFirst() {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    UnusedAccess node =
+        new UnusedAccess() {
+          @Override
+          public void fail(Throwable cause) {
+            if (isFull.getAndSet(false)) {
+              throw new OutOfMemoryError("on purpose");
+            }
+            super.fail(cause);
+          }
+        };
+    node.schedule(Duration.ZERO, this::throwError);
+    assertThat(node.failure).succeedsWithin(LIMIT).isSameAs(error);
   }
 
   @Test
