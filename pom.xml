@@ -39,7 +39,6 @@
     <url>https://github.com/balsa-raft/balsa</url>
   </scm>
 
-  <!-- raft-testkit and raft-benchmarks are added by the profile "all-modules", see there. -->
   <modules>
     <module>raft-core</module>
     <module>raft-storage</module>
@@ -47,6 +46,14 @@
     <module>raft-tools/raft-cli</module>
     <module>raft-tools/raft-coordination</module>
     <module>raft-examples</module>
+    <module>raft-tools/raft-micrometer</module>
+    <module>raft-tools/raft-spring-boot-starter</module>
+    <module>raft-tools/raft-spring-example</module>
+    <module>raft-testkit</module>
+    <module>raft-benchmarks</module>
+    <module>raft-tools/raft-bom</module>
+    <module>raft-tools/raft-install-test</module>
+    <module>raft-tools/raft-page</module>
   </modules>
 
   <properties>
@@ -452,9 +459,7 @@
           <artifactId>exec-maven-plugin</artifactId>
           <!-- Later versions need more files before they can print the first line of counter-cluster. -->
           <version>3.1.0</version>
-          <!-- exec:exec runs in every module of the reactor, and in one of them it has work. -->
           <configuration>
-            <skip>true</skip>
             <executable>${java.home}/bin/java</executable>
           </configuration>
         </plugin>
@@ -542,59 +547,16 @@
   </build>
 
   <profiles>
-    <!-- On unless another profile of this file is named; every other profile except
-         counter-cluster therefore repeats the two modules. -->
-    <profile>
-      <id>all-modules</id>
-      <activation>
-        <activeByDefault>true</activeByDefault>
-      </activation>
-      <modules>
-        <module>raft-tools/raft-micrometer</module>
-        <module>raft-tools/raft-spring-boot-starter</module>
-        <module>raft-tools/raft-spring-example</module>
-        <module>raft-testkit</module>
-        <module>raft-benchmarks</module>
-        <module>raft-tools/raft-bom</module>
-        <module>raft-tools/raft-install-test</module>
-        <module>raft-tools/raft-page</module>
-      </modules>
-    </profile>
-
-    <!-- mvn -q -Pcounter-cluster: builds what the bundled cluster needs, and runs it. -->
+    <!-- mvn -q -Pcounter-cluster -pl raft-examples -am: compiles an example cluster, which the
+         profile of the same name in raft-examples runs. -->
     <profile>
       <id>counter-cluster</id>
       <properties>
         <phase.rules>none</phase.rules>
       </properties>
       <build>
-        <!-- Not exec:exec, for which Maven downloads every plugin named above to find the prefix.
-             Not "package", which needs 140 more files on the first run. -->
-        <defaultGoal>compile org.codehaus.mojo:exec-maven-plugin:exec</defaultGoal>
-        <plugins>
-          <!-- The first module says so before Maven downloads the plugins of the others. -->
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>announcement</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>false</skip>
-                  <executable>echo</executable>
-                  <arguments>
-                    <argument>Building Balsa, then starting the demonstration. The first build downloads 25 MB, and takes about a minute.</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
+        <!-- Not "package", which needs 140 more files on the first run. -->
+        <defaultGoal>compile</defaultGoal>
       </build>
     </profile>
 
@@ -605,13 +567,6 @@
         <gpg.skip>${maven.deploy.skip}</gpg.skip>
         <skipPublishing>${maven.deploy.skip}</skipPublishing>
       </properties>
-      <modules>
-        <module>raft-testkit</module>
-        <module>raft-tools/raft-micrometer</module>
-        <module>raft-tools/raft-spring-boot-starter</module>
-        <module>raft-tools/raft-bom</module>
-        <module>raft-tools/raft-install-test</module>
-      </modules>
       <build>
         <plugins>
           <plugin>

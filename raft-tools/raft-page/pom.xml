@@ -107,7 +107,6 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <skip>false</skip>
                   <commandlineArgs>-classpath %classpath io.balsa.raft.page.build.BuiltPage</commandlineArgs>
                 </configuration>
               </execution>
