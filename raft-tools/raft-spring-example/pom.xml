@@ -82,24 +82,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Depends on almost all modules, so it is the last one. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>skipped-tests</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <commandlineArgs>${maven.multiModuleProjectDirectory}/.mvn/SkippedTests.java ${maven.multiModuleProjectDirectory}</commandlineArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit;
 
-import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -22,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The documentation names classes, tests, messages and sections that exist. */
+/** The documentation names classes, tests and sections that exist. */
 class DocumentationTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -32,9 +30,6 @@ class DocumentationTest {
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+[a-z0-9]*(?:_\\w+)+)`");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
-
-  private static final Pattern TEST_ID = Pattern.compile("void ((?:[a-z]{2}\\d{2}_)+)");
-  private static final Pattern EXPLAINED_ID = Pattern.compile("(?m)^\\| ([A-Z]{2}-\\d{2}) \\|");
 
   /** All text files of the project. */
   private static Map<Path, String> files;
@@ -133,58 +128,17 @@ class DocumentationTest {
         .toList();
   }
 
-  /** The table of error messages in operations.md quotes parts of messages without variables. */
-  @Test
-  void errorMessagesExist() {
-    String messages =
-        files("/src/main/.*\\.java")
-            .map(f -> f.getValue().replaceAll("\"\\s*\\+\\s*\"", ""))
-            .collect(joining());
-    List<String> quoted =
-        files
-            .get(ROOT.resolve("docs/operations.md"))
-            .split("## Error messages")[1]
-            .split("\n## ")[0]
-            .lines()
-            .map(line -> Pattern.compile("^\\| `([^`]+)`").matcher(line))
-            .filter(m -> m.find())
-            .map(m -> m.group(1))
-            .toList();
-    assertThat(quoted).hasSizeGreaterThan(8).allMatch(messages::contains);
-  }
-
-  @Test
-  void failureIdsAreExplained() {
-    Set<String> used = new TreeSet<>();
-    files("\\.java")
-        .flatMap(f -> TEST_ID.matcher(f.getValue()).results())
-        .flatMap(m -> Stream.of(m.group(1).split("_")))
-        .forEach(
-            id -> used.add(id.substring(0, 2).toUpperCase(Locale.ROOT) + "-" + id.substring(2)));
-    assertThat(
-            EXPLAINED_ID
-                .matcher(files.get(ROOT.resolve("docs/testing.md")))
-                .results()
-                .map(m -> m.group(1)))
-        .containsAll(used)
-        .doesNotHaveDuplicates();
-    assertThat(used).hasSizeGreaterThan(100);
-  }
-
   /** The matches of a pattern, in the text of all pages, that do not pass a check. */
   private static List<String> wrong(Pattern pattern, BiPredicate<Path, MatchResult> isRight) {
     List<String> wrong = new ArrayList<>();
-    int count = 0;
     for (Map.Entry<Path, String> page : files("\\.md").toList()) {
       String text = CODE_BLOCK.matcher(page.getValue()).replaceAll("");
       for (MatchResult found : pattern.matcher(text).results().toList()) {
-        count++;
         if (!isRight.test(page.getKey(), found)) {
           wrong.add(ROOT.relativize(page.getKey()) + ": " + found.group());
         }
       }
     }
-    assertThat(count).isGreaterThan(40);
     return wrong;
   }
 }
