@@ -20,8 +20,8 @@ import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.ByteArrayResource;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 
 /** The blocks in {@code docs/spring.md} are valid, and the service in them works. */
@@ -58,7 +58,8 @@ class GuideTest {
 
   @Test
   void propertiesExist() throws IOException {
-    StandardEnvironment environment = new StandardEnvironment();
+    // Has no variables of the machine: BALSA_HOME would be an unknown property.
+    MockEnvironment environment = new MockEnvironment();
     MutablePropertySources sources = environment.getPropertySources();
     sources.addLast(new MapPropertySource("arguments", Map.of("balsa.id", "n1")));
     new YamlPropertySourceLoader()
