@@ -99,8 +99,10 @@
     <!-- Only for tests that hang: JUnit interrupts them and prints all stacks. A JVM with tests is
          killed after surefire.timeout seconds. -->
     <test.timeout>15 m</test.timeout>
-    <!-- Tests that measure time pass on a quiet machine only; see docs/testing.md. -->
-    <test.excluded.groups>timing</test.excluded.groups>
+    <!-- JUnit tags; see docs/testing.md. -->
+    <test.excluded.groups>slow,timing</test.excluded.groups>
+    <!-- Tests cause errors on purpose. Their logs are in target/*-reports/*-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- JVMs with tests at the same time. -->
     <test.forks>2</test.forks>
     <surefire.timeout>3600</surefire.timeout>
@@ -492,10 +494,6 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
@@ -516,6 +514,35 @@
   </build>
 
   <profiles>
+    <!-- mvn verify -Pfull: adds the slow tests, the integration tests and the page of raft-page. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.excluded.groups>timing</test.excluded.groups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- A test that -Dtest selects runs also if it is slow. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups>timing</test.excluded.groups>
+      </properties>
+    </profile>
+
     <!-- mvn -q -Pcounter-cluster -pl raft-examples -am: compiles an example cluster, which the
          profile of the same name in raft-examples runs. -->
     <profile>

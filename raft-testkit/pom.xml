@@ -107,13 +107,17 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Clients from outside reach the nodes by their names, and without the proxies. -->
-          <argLine>${test.options} -Djdk.net.hosts.file=${project.basedir}/src/test/hosts</argLine>
-        </configuration>
-      </plugin>
     </plugins>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <!-- Clients from outside reach the nodes by their names, and without the proxies. -->
+            <argLine>${test.options} -Djdk.net.hosts.file=${project.basedir}/src/test/hosts</argLine>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 </project>

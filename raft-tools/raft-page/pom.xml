@@ -60,12 +60,7 @@
   <profiles>
     <!-- Compiles the Java code to JavaScript, and writes target/index.html for PageIT. -->
     <profile>
-      <id>page</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
+      <id>full</id>
       <dependencies>
         <dependency>
           <groupId>org.teavm</groupId>

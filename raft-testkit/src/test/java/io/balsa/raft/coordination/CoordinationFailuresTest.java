@@ -29,12 +29,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The effects of failures, as docs/coordination.md lists them. Other tests kill and suspend real
  * processes.
  */
+@Tag("slow")
 class CoordinationFailuresTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
   private static final Duration SHORT = Duration.ofSeconds(5);

@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The command {@code balsa status} leads to the node with a problem, and names the cause. The
  * command {@code balsa explain} names the consequences.
  */
+@Tag("slow")
 class HiddenProblemsTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(400);
   private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -29,9 +29,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breaks each rule of the contracts on purpose, and expects the contract to fail. */
+@Tag("slow")
 class ContractsCanFailTest {
   /** A state machine without a state: only its responses matter. */
   @FunctionalInterface

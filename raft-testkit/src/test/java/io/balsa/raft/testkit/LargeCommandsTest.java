@@ -20,10 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that travel in parts. */
+@Tag("slow")
 class LargeCommandsTest {
   private static final int MIB = 1 << 20;
   private static final Duration LONG = Duration.ofMinutes(15);

@@ -7,9 +7,11 @@ import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The transport behaves with TLS as without it. */
+@Tag("slow")
 class TlsTransportContractTest extends TransportContract<NettyTransport> {
   private static final Authority AUTHORITY = new Authority("authority");
 

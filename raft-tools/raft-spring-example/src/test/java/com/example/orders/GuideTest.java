@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -41,6 +42,7 @@ class GuideTest {
   }
 
   @Test
+  @Tag("slow")
   void replicaSharesSettingsAndThePrinter() {
     try (ConfigurableApplicationContext service =
         SpringApplication.run(Orders.class, "--server.port=0")) {

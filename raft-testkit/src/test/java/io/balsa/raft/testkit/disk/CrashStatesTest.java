@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Crashes the durable log at every operation on its files. It must open again with all acknowledged
  * data and without unwritten data. Opening it twice must give the same log.
  */
+@Tag("slow")
 class CrashStatesTest {
   private static final boolean EXHAUSTIVE = Boolean.getBoolean("balsa.exhaustive");
   private static final int MOST = EXHAUSTIVE ? 600 : 16;

@@ -19,9 +19,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Common mistakes in state machines and workloads, and the failures that they cause. */
+@Tag("slow")
 class BadStateMachinesTest {
   private static final int SEEDS = 40;
   private static final String SECOND_RUN_DIFFERS =

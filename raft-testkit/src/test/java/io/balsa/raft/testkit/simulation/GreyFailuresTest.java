@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *   <li>After the fault all nodes become equal, and the results are linearizable.
  * </ul>
  */
+@Tag("slow")
 class GreyFailuresTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
   private static final long ET = ELECTION_TIMEOUT.toNanos();

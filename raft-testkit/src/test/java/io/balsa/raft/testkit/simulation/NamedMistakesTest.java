@@ -24,12 +24,14 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Mistakes that would harm the cluster or the simulation. The failure names the mistake, not its
  * effect.
  */
+@Tag("slow")
 class NamedMistakesTest {
   private static final String THE_STATE_MACHINE = "the state machine of n\\d ";
 

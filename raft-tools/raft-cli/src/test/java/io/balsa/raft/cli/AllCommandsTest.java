@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -33,6 +34,7 @@ import picocli.CommandLine;
  * Runs each command against one cluster. The tool is outside the network of the nodes: it cannot
  * resolve the names in the configuration, and reaches the nodes at the given addresses only.
  */
+@Tag("slow")
 class AllCommandsTest {
   private static final String DOMAIN = ".inside.invalid";
 

@@ -23,10 +23,12 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backup of a running cluster, restore, and the commands for data directories. */
+@Tag("slow")
 class BackupCommandTest {
   @TempDir static Path directory;
   private static LocalCluster cluster;
