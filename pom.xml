@@ -261,9 +261,6 @@
               <arg>-Xlint:finally,missing-explicit-ctor,module,opens,overloads,overrides,path,preview</arg>
               <arg>-Xlint:rawtypes,removal,requires-transitive-automatic,serial,static,strictfp</arg>
               <arg>-Xlint:synchronization,text-blocks,try,unchecked,varargs</arg>
-              <!-- Otherwise, the first run of each concatenation generates classes. This is slow, and
-                   fails in the code that reports a lack of memory. -->
-              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
           <executions>

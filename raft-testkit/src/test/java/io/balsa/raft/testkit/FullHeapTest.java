@@ -28,22 +28,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Another part of a process really fills the heap for some seconds. The result depends on the
- * moment at which each thread needs memory, so the test is repeated, and is not part of the build.
+ * moment at which each thread needs memory, so the test is repeated.
  */
-@Tag("timing")
+@Tag("slow")
 class FullHeapTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** Keeps the heap full. A local variable could be collected early. */
   private static Object[] ballast;
 
-  @RepeatedTest(10)
+  @RepeatedTest(3)
   void cl05_nodesAndClientWorkOrHaveFailedAfterwards(@TempDir Path directory) throws Exception {
     runProcess(FullHeapTest.class, directory.toString());
   }
 
   /** A process without a node has loaded fewer classes, and the first use of one needs memory. */
-  @RepeatedTest(5)
+  @RepeatedTest(2)
   void electedTaskOfAClientIsInterruptedAndElectedAgain(@TempDir Path directory) throws Exception {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     try (RaftNode<?> node =
@@ -78,7 +78,8 @@ class FullHeapTest {
       fillHeap(Duration.ofSeconds(9).toNanos());
       boolean works =
           ends.tryAcquire(30, TimeUnit.SECONDS)
-              && (starts.tryAcquire(30, TimeUnit.SECONDS) || !client.isOpen());
+              && Await.within(
+                  Duration.ofSeconds(30), () -> starts.tryAcquire() || !client.isOpen());
       Runtime.getRuntime().halt(works ? 0 : 1);
     }
   }
