@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,13 +15,18 @@ record DirectoryImage(Map<String, byte[]> files) {
     Map<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path path : paths.filter(Files::isRegularFile).toList()) {
-        String name = directory.relativize(path).toString();
+        String name = directory.relativize(path).toString().replace('\\', '/');
         if (!name.equals("LOCK")) {
           files.put(name, Files.readAllBytes(path));
         }
       }
     }
     return new DirectoryImage(files);
+  }
+
+  /** Returns the name of a file as messages report it: with backslashes on Windows. */
+  static String platformPath(String name) {
+    return name.replace('/', File.separatorChar);
   }
 
   DirectoryImage with(String name, byte[] content) {

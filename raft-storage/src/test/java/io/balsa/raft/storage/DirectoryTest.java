@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ownership, locks and required files of a directory. */
@@ -78,6 +81,7 @@ class DirectoryTest {
 
   /** A new disk, or an empty mount point, while the node was running. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "moves a directory with open files")
   void cm15_refusesAnotherDirectoryInThePlaceOfTheOriginal() throws IOException {
     fill();
     Path away = parent.resolve("away");
@@ -110,6 +114,7 @@ class DirectoryTest {
 
   /** A vote in another directory would be lost as soon as the original one is back. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "moves a directory with open files")
   void cm15_writesVotesIntoTheOriginalDirectoryOnly() throws IOException {
     Path away = parent.resolve("away");
     HardState vote = new HardState(7, StorageFixture.IDENTITY.nodeId());
@@ -331,6 +336,7 @@ class DirectoryTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
   void refusesADirectoryThatIsNotWritable() {
     assertThatThrownBy(() -> opened(Path.of("/proc/self/balsa")))
         .isInstanceOf(StorageException.class)
@@ -346,6 +352,7 @@ class DirectoryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
   void createsFilesForTheirOwnerOnly() throws IOException {
     fill();
     try (Stream<Path> files = Files.walk(directory)) {

@@ -32,6 +32,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,6 +206,7 @@ class FailureTest {
 
   /** An operator may have restored an old copy. A restart would find that copy. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs file keys")
   void reportsAReplacedSegment() throws IOException {
     LogStore log = fixture.openInTerm100();
     Path copy = Files.copy(fixture.segment(1), fixture.directory.resolve("copy"));

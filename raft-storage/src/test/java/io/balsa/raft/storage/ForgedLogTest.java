@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static io.balsa.raft.storage.StorageFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,7 +101,7 @@ class ForgedLogTest {
     forged.layOut(fixture.directory);
     assertThatThrownBy(() -> fixture.open())
         .isExactlyInstanceOf(type)
-        .hasMessageContaining(message);
+        .hasMessageContaining(platformPath(message));
   }
 
   @Test

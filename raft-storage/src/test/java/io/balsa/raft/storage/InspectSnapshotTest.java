@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,7 +160,7 @@ class InspectSnapshotTest {
       Result code = verify();
       boolean newer = tool.error().contains("newer version");
       assertThat(code).as("at %d", at).isEqualTo(newer ? Result.UNREADABLE : Result.CORRUPT);
-      assertThat(tool.output() + tool.error()).contains(name(snapshot));
+      assertThat(tool.output() + tool.error()).contains(platformPath(name(snapshot)));
       assertThat(DirectoryImage.of(fixture.directory).files())
           .containsAllEntriesOf(changed.files());
       reportsTheSameAsTheStartOfANode();
@@ -197,7 +198,7 @@ class InspectSnapshotTest {
     byte[] content = DirectoryImage.of(elsewhere).files().get(name(snapshot));
     image.with(name(snapshot), content).layOut(fixture.directory);
     assertThat(verify()).isEqualTo(Result.CORRUPT);
-    assertThat(tool.output()).contains("orders", "counter", name(snapshot));
+    assertThat(tool.output()).contains("orders", "counter", platformPath(name(snapshot)));
   }
 
   @Test

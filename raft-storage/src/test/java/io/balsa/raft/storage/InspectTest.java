@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static io.balsa.raft.storage.StorageFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -115,7 +116,7 @@ class InspectTest {
   void reportsCorruptionAndListsTheEntriesBeforeIt() throws IOException {
     image.withFlippedBit(SEGMENT_2, 700, random).layOut(fixture.directory);
     assertThat(log()).isEqualTo(Result.CORRUPT);
-    assertThat(tool.output()).contains(SEGMENT_2);
+    assertThat(tool.output()).contains(platformPath(SEGMENT_2));
     assertThat(tool.entries()).isNotEmpty().hasSizeLessThan(log.size());
     assertThat(verify()).isEqualTo(Result.CORRUPT);
   }
@@ -129,7 +130,7 @@ class InspectTest {
     }
     image.without(SEGMENT_1).without(SEGMENT_2).without(SEGMENT_3).layOut(fixture.directory);
     assertThat(verify()).isEqualTo(Result.CORRUPT);
-    assertThat(tool.output()).contains(SEGMENT_1);
+    assertThat(tool.output()).contains(platformPath(SEGMENT_1));
   }
 
   /** A flipped bit or zeros at any fixture. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static io.balsa.raft.storage.StorageFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,7 +118,7 @@ class LogRecoveryTest {
           .as("corrupt %s from %d on", name, offset)
           .isEqualTo(referenceEntries());
     } catch (CorruptDataException corruption) {
-      assertThat(corruption.file()).endsWith(name);
+      assertThat(corruption.file()).endsWith(platformPath(name));
       assertThat(corruption.offset()).isBetween(0L, offset + 8L);
       assertThat(corruption.index()).isBetween(1L, 61L);
     }
@@ -130,7 +131,7 @@ class LogRecoveryTest {
     CorruptDataException corruption = corruption(image.withFlippedBit(SEGMENT_1, offset, random));
     assertThat(corruption.index()).isEqualTo(1);
     assertThat(corruption.offset()).isEqualTo(StorageFixture.FIRST_ENTRY);
-    assertThat(corruption.file()).endsWith(SEGMENT_1);
+    assertThat(corruption.file()).endsWith(platformPath(SEGMENT_1));
   }
 
   @Test
@@ -165,7 +166,7 @@ class LogRecoveryTest {
       byte[] content = image.files().get(name);
       for (int length = 0; length < content.length; length += step() + step()) {
         DirectoryImage shorter = image.with(name, Arrays.copyOf(content, length));
-        assertThat(corruption(shorter).file()).endsWith(name);
+        assertThat(corruption(shorter).file()).endsWith(platformPath(name));
       }
       DirectoryImage longer = image.with(name, Arrays.copyOf(content, content.length + 8));
       assertThat(corruption(longer).offset()).isEqualTo(content.length);
@@ -175,12 +176,12 @@ class LogRecoveryTest {
   @Test
   void reportsAMissingSegment() throws IOException {
     DirectoryImage image = referenceLog();
-    assertThat(corruption(image.without(SEGMENT_1)).file()).endsWith(SEGMENT_1);
-    assertThat(corruption(image.without(SEGMENT_2)).file()).endsWith(SEGMENT_2);
-    assertThat(corruption(image.without(SEGMENT_3)).file()).endsWith(SEGMENT_3);
+    assertThat(corruption(image.without(SEGMENT_1)).file()).endsWith(platformPath(SEGMENT_1));
+    assertThat(corruption(image.without(SEGMENT_2)).file()).endsWith(platformPath(SEGMENT_2));
+    assertThat(corruption(image.without(SEGMENT_3)).file()).endsWith(platformPath(SEGMENT_3));
     Files.createDirectory(fixture.directory.resolve("groups"));
     DirectoryImage none = image.without(SEGMENT_1).without(SEGMENT_2).without(SEGMENT_3);
-    assertThat(corruption(none).file()).endsWith(SEGMENT_1);
+    assertThat(corruption(none).file()).endsWith(platformPath(SEGMENT_1));
   }
 
   /** A crash can leave a segment without its seal, which shows that the next one has existed. */
@@ -194,7 +195,7 @@ class LogRecoveryTest {
     fixture.close();
     DirectoryImage opened = DirectoryImage.of(fixture.directory);
     assertThat(opened.files().get(SEGMENT_2)).isEqualTo(image.files().get(SEGMENT_2));
-    assertThat(corruption(opened.without(SEGMENT_3)).file()).endsWith(SEGMENT_3);
+    assertThat(corruption(opened.without(SEGMENT_3)).file()).endsWith(platformPath(SEGMENT_3));
   }
 
   /** A file-system check can remove a file. The later segments have no entries then. */
@@ -207,9 +208,9 @@ class LogRecoveryTest {
     }
     fixture.close();
     DirectoryImage image = DirectoryImage.of(fixture.directory);
-    assertThat(corruption(image.without(SEGMENT_1)).file()).endsWith(SEGMENT_1);
-    assertThat(corruption(image.without(SEGMENT_2)).file()).endsWith(SEGMENT_2);
-    assertThat(corruption(image.without(SEGMENT_3)).file()).endsWith(SEGMENT_3);
+    assertThat(corruption(image.without(SEGMENT_1)).file()).endsWith(platformPath(SEGMENT_1));
+    assertThat(corruption(image.without(SEGMENT_2)).file()).endsWith(platformPath(SEGMENT_2));
+    assertThat(corruption(image.without(SEGMENT_3)).file()).endsWith(platformPath(SEGMENT_3));
   }
 
   @Test
@@ -217,7 +218,7 @@ class LogRecoveryTest {
     DirectoryImage image = referenceLog();
     assertThat(corruption(image.with(SEGMENT_2, image.files().get(SEGMENT_1))).offset()).isZero();
     assertThat(corruption(image.with(SEGMENT_2, new byte[SEGMENT_BYTES])).file())
-        .endsWith(SEGMENT_2);
+        .endsWith(platformPath(SEGMENT_2));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -136,12 +137,12 @@ class NewerFormatTest {
     newer.layOut(fixture.directory);
     assertThatThrownBy(() -> fixture.open())
         .isInstanceOf(NewerFormatException.class)
-        .hasMessageContaining(name + " has " + found + ", ")
+        .hasMessageContaining(platformPath(name) + " has " + found + ", ")
         .hasMessageContaining("supports at most " + supported + ".")
         .hasMessageContaining("Start the node with the newer version");
     InspectRun tool = new InspectRun();
     assertThat(tool.verify(fixture.directory)).isEqualTo(InspectRun.Result.UNREADABLE);
-    assertThat(tool.error()).contains(name + " has " + found + ", ");
+    assertThat(tool.error()).contains(platformPath(name) + " has " + found + ", ");
     assertThat(DirectoryImage.of(fixture.directory).files())
         .containsExactlyEntriesOf(newer.files());
     image.layOut(fixture.directory);

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import static io.balsa.raft.storage.DirectoryImage.platformPath;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corrupt and missing files of snapshots, and the log that depends on them. */
@@ -113,6 +116,7 @@ class SnapshotFilesTest {
 
   /** The process may have no permission for a directory, or the disk does not respond. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs symbolic links")
   void reportsADirectoryThatCannotBeReadInsteadOfLostFiles() throws IOException {
     compacted(publish(150));
     Path away = parent.resolve("away");
@@ -221,7 +225,7 @@ class SnapshotFilesTest {
     for (String file : image.files().keySet()) {
       none = file.startsWith("wal/") ? none.without(file) : none;
     }
-    assertThat(corruption(none).file()).endsWith(segment(1));
+    assertThat(corruption(none).file()).endsWith(platformPath(segment(1)));
   }
 
   @Test
@@ -237,10 +241,10 @@ class SnapshotFilesTest {
     for (int length : new int[] {0, 1, 60, 80, 200, IMAGE, content.length - 1}) {
       CorruptDataException corruption =
           corruption(both.with(name(late), Arrays.copyOf(content, length)));
-      assertThat(corruption.file()).endsWith(name(late));
+      assertThat(corruption.file()).endsWith(platformPath(name(late)));
     }
     byte[] longer = Arrays.copyOf(content, content.length + 1);
-    assertThat(corruption(both.with(name(late), longer)).file()).endsWith(name(late));
+    assertThat(corruption(both.with(name(late), longer)).file()).endsWith(platformPath(name(late)));
     both.layOut(fixture.directory);
     assertThat(fixture.open().snapshots().latest()).isEqualTo(late);
     assertThat(DirectoryImage.of(fixture.directory).files()).doesNotContainKey(name(early));
@@ -279,7 +283,7 @@ class SnapshotFilesTest {
             .with(name(low), withLow.files().get(name(low)))
             .withFlippedBit(name(low), middle, random)
             .withFlippedBit(name(high), middle, random);
-    assertThat(corruption(all).file()).contains("groups/1/snapshots/");
+    assertThat(corruption(all).file()).contains(platformPath("groups/1/snapshots/"));
   }
 
   @Test
@@ -290,7 +294,7 @@ class SnapshotFilesTest {
     int header = size - 3 * BLOCK;
     for (int at = 0; at < header; at++) {
       assertThat(corruption(image.withFlippedBit(name(snapshot), at, random)).file())
-          .endsWith(name(snapshot));
+          .endsWith(platformPath(name(snapshot)));
     }
     for (int i = 0; i < 50; i++) {
       int at = header + random.nextInt(size - header);
@@ -364,7 +368,7 @@ class SnapshotFilesTest {
         new SnapshotMetadata(new UUID(1, 1), new LogPosition(1, 151), 0, MEMBERS, 0);
     DirectoryImage renamed =
         image.without(name(snapshot)).with(name(other), image.files().get(name(snapshot)));
-    assertThat(corruption(renamed).file()).endsWith(name(other));
+    assertThat(corruption(renamed).file()).endsWith(platformPath(name(other)));
   }
 
   @Test

@@ -42,10 +42,15 @@ class DocumentationTest {
       files =
           found
               .filter(f -> f.toString().matches(".*\\.(java|md|proto|txt)"))
-              .filter(f -> !ROOT.relativize(f).toString().contains("target/"))
+              .filter(f -> !name(f).contains("target/"))
               .collect(toMap(f -> f, DocumentationTest::read));
     }
     words = files("\\.(java|proto)").flatMap(f -> words(f.getValue())).collect(toSet());
+  }
+
+  /** Returns the path in the project, with slashes on all systems. */
+  private static String name(Path file) {
+    return ROOT.relativize(file).toString().replace('\\', '/');
   }
 
   private static String read(Path file) {
@@ -58,7 +63,7 @@ class DocumentationTest {
 
   private static Stream<Map.Entry<Path, String>> files(String ending) {
     Pattern pattern = Pattern.compile(ending + "$");
-    return files.entrySet().stream().filter(f -> pattern.matcher(f.getKey().toString()).find());
+    return files.entrySet().stream().filter(f -> pattern.matcher(name(f.getKey())).find());
   }
 
   @Test
@@ -135,7 +140,7 @@ class DocumentationTest {
       String text = CODE_BLOCK.matcher(page.getValue()).replaceAll("");
       for (MatchResult found : pattern.matcher(text).results().toList()) {
         if (!isRight.test(page.getKey(), found)) {
-          wrong.add(ROOT.relativize(page.getKey()) + ": " + found.group());
+          wrong.add(name(page.getKey()) + ": " + found.group());
         }
       }
     }

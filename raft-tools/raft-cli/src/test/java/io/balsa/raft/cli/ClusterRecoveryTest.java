@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery of a cluster from one node, after a confirmation only. */
@@ -97,6 +99,7 @@ class ClusterRecoveryTest {
   }
 
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the directory can be on another drive")
   void acceptsRelativePaths() {
     Path relative = Path.of("").toAbsolutePath().relativize(directory);
     assertThat(recovery(false, relative, directory).compare()).isEqualTo(ClusterRecovery.SUCCESS);
@@ -151,6 +154,7 @@ class ClusterRecoveryTest {
 
   /** The node could not read files of another user. */
   @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
   void refusesAnotherUserThanTheOwner() throws IOException {
     String owner = user;
     user = "another";

@@ -24,6 +24,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -251,6 +253,7 @@ class FaultyLinkTest {
 
   /** TR-15: a peer may move to another address and keep its name. */
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the local address 127.0.0.3")
   void tr15_resolvesNameForEachAttempt() throws IOException {
     AtomicInteger lookups = new AtomicInteger();
     NameLookup.Resolver resolver =

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -268,6 +270,7 @@ class NettyTransportTest {
 
   /** SE-07: listens where it was told to and nowhere else. */
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the local address 127.0.0.2")
   void se07_bindsOnlyTheGivenAddress() throws IOException {
     try (NettyTransport transport = NettyTransport.insecure("127.0.0.1:0")) {
       int port = HostPort.parse(transport.address()).port();
