@@ -22,7 +22,8 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: mvn -B -ntp verify
+      - run: sudo apt-get -qq update && sudo apt-get -qq install -y strace
+      - run: mvn -B -ntp verify -Pfull
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -35,6 +36,29 @@ jobs:
         uses: actions/upload-pages-artifact@v4
         with:
           path: site
+
+  # The commands of the README, with the Maven wrapper.
+  systems:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -q -Pcounter-cluster -pl raft-examples -am
+      - run: ./mvnw -B verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ matrix.os }}
+          path: '**/target/*-reports'
 
   # Needs the setting Pages > Source: GitHub Actions.
   publish-page:
