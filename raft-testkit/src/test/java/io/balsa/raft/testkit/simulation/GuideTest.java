@@ -72,6 +72,7 @@ class GuideTest {
         .contains(
             "```\n"
                 + exampleOfAFailure()
+                    .replace("\r", "")
                     .replace("GuideTest", "CounterSimulationTest")
                     .replace("exampleOfAFailure", "countsEachAdditionOnceUnderFaults")
                     .replace("showsTheReportOfAFailure", "countsEachAdditionOnceUnderFaults")

@@ -72,7 +72,7 @@ class ClusterRecoveryTest {
   @Test
   void showsTheStateAndChangesNothing() throws IOException {
     assertThat(recovery(false, directory).compare()).isEqualTo(ClusterRecovery.SUCCESS);
-    assertThat(out.toString(UTF_8))
+    assertThat(out.toString(UTF_8).replace("\r", ""))
         .contains("node n1  group orders  incarnation " + StoppedNode.INCARNATION)
         .contains("  cluster " + StoppedNode.CLUSTER)
         .contains("lastIndex 40  lastTerm 5  committed 2  term 7  votedFor n2")
