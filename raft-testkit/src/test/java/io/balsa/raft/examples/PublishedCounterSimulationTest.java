@@ -6,8 +6,10 @@ import io.balsa.raft.testkit.simulation.Simulation;
 import io.balsa.raft.testkit.simulation.Workload;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PublishedCounterSimulationTest {
   @Test
   void countsEachAdditionOnceUnderFaults() {

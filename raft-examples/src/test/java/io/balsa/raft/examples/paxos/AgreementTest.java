@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.paxos.StateSearch.Report;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * No two servers decide different values: in every state that three servers can reach with a few
  * proposals, and in random runs. If Paxos breaks one of its rules, both checks find it.
  */
+@Tag("slow")
 class AgreementTest {
   private static final int MAJORITY = 2;
   private static final int RUNS = 300;

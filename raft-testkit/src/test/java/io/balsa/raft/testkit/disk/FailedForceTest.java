@@ -6,6 +6,7 @@ import io.balsa.raft.CorruptDataException;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Fails one force, at any point of writing, closing or recovering. The unforced data stays
  * readable. The storage is opened again and writes some segments, and then the power fails.
  */
+@Tag("slow")
 class FailedForceTest {
   private static final boolean EXHAUSTIVE = Boolean.getBoolean("balsa.exhaustive");
   private static final int SESSIONS = 6;

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Histories of a thousand operations on one key, and the work to check them, which never varies.
  */
+@Tag("slow")
 class LongHistoriesTest {
   private static final int OPERATIONS = 1000;
 

@@ -8,10 +8,12 @@ import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends messages of another cluster's node to this cluster. */
+@Tag("slow")
 class ForeignClusterNodeTest {
   private static final long LONG = 20 * RunParameters.SECOND;
 

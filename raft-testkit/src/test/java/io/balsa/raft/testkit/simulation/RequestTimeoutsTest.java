@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Commands that were reported as not executed never are, and each session command is executed once
  * at most.
  */
+@Tag("slow")
 class RequestTimeoutsTest {
   private static final long ET = RunParameters.SECOND;
   private static final Duration TIMEOUT = Duration.ofMillis(500);

@@ -17,7 +17,8 @@ class SimulationTest {
   void clustersRecoverFromAllFaults() throws InterruptedException {
     String seeds = System.getProperty("balsa.seeds", "20");
     assertThat(new Campaign(Campaign.Arguments.parse(new String[] {"--seeds", seeds})).run())
-        .as("what has failed is above")
+        .as(
+            "all seeds pass; the reports are in target/surefire-reports/*.SimulationTest-output.txt")
         .isTrue();
   }
 
