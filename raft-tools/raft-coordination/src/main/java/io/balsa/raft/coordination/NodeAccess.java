@@ -112,6 +112,9 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     @Override
     public void healthChanged(NodeStatus.Health health) {
       if (health.state() != NodeStatus.State.FAILED) {
+        if (cause instanceof Error error) {
+          throw error;
+        }
         throw new IllegalStateException("coordination failed: " + cause, cause);
       }
     }
