@@ -16,7 +16,6 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -95,12 +94,6 @@ class RaftHostTest {
 
   private static long add(RaftNode<?> node, long number) throws Exception {
     return TestCluster.number(node.proposeOnce(TestCluster.bytes(number)).get(1, TimeUnit.MINUTES));
-  }
-
-  private long leaders(String host) {
-    return hosts.get(host).groups().values().stream()
-        .filter(node -> node.status().role() == Role.LEADER)
-        .count();
   }
 
   @Test
