@@ -93,7 +93,6 @@ public final class LeaderTask implements TaskListener {
 
   @Override
   public void leadershipGained(long term) {
-
     latest = new Run(term);
     thread.execute(latest.future);
   }

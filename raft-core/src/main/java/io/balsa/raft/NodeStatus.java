@@ -235,7 +235,10 @@ public record NodeStatus(
     APPLY_BLOCKED,
     /** The results of voters differ, and no majority decides. */
     RESULTS_DIFFER,
-    /** A callback or listener has blocked a thread of the node for two election timeouts. */
+    /**
+     * A callback or listener has blocked a thread of the node, or the whole {@code
+     * callbackExecutor}, for two election timeouts.
+     */
     CALLBACKS_BLOCKED,
     /** A listener, or the task of a leadership or lock, has failed or does not stop. */
     TASK_FAILED,

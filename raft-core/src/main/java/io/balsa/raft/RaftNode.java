@@ -843,9 +843,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      *
      * @param executor runs one task for each request. A task that the executor refuses, or runs on
      *     the calling thread, runs on one of the node's threads for callbacks. The executor must
-     *     not discard tasks. If a task has not begun after two election timeouts, the status of the
-     *     node says so. The node does not watch a task that has begun, so it does not report a
-     *     callback that blocks there.
+     *     not discard tasks. If tasks wait, and none begins for two election timeouts, the node has
+     *     the condition {@code CALLBACKS_BLOCKED}.
      * @return this
      */
     public Builder<M> callbackExecutor(Executor executor) {

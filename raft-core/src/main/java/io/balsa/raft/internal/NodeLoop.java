@@ -575,7 +575,6 @@ public final class NodeLoop {
       events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
       return;
     }
-
     end(
         NodeStatus.State.FAILED,
         problem,

@@ -79,7 +79,6 @@ final class SnapshotRateLimiter {
 
   void tick() {
     long now = nanoTime.getAsLong();
-
     while (!waiting.isEmpty() && nextAt - now <= AHEAD) {
       Object receiver = waiting.keySet().iterator().next();
       Queue<DiskReader.Piece> pieces = waiting.remove(receiver);

@@ -202,7 +202,9 @@ public class BackgroundLogger {
     try {
       long dropped = DROPPED.get();
       if (dropped > 0) {
-        target.warn("{} log lines were lost: the logging backend failed or blocked", dropped);
+        target.warn(
+            "{} log lines were lost: memory ran out, or the logging backend failed or blocked",
+            dropped);
         DROPPED.addAndGet(-dropped);
       }
       switch (level) {

@@ -6,6 +6,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +39,19 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
   private Runnable periodic;
   private volatile Worker current;
-  private volatile boolean stopped;
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private int workersStarted;
 
   /** The number of workers that take over at the next tick. */
   private int replacements = 1;
 
   private long ticksSinceReplacement;
+
+  /** The tasks for the executor of the service, and those of them that have begun. */
+  private final AtomicLong dispatched = new AtomicLong();
+
+  private final AtomicLong begun = new AtomicLong();
+  private final Stall serviceStall = new Stall();
 
   /**
    * Creates an executor without workers.
@@ -103,7 +111,7 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
 
   private void add(Queue<Runnable> queue, Runnable task) {
     queue.add(task);
-    if (stopped && queue.remove(task)) {
+    if (stopped.get() && queue.remove(task)) {
       guard.execute(task);
     } else if (current.thread != Thread.currentThread()) { // otherwise, its poll runs the task
       current.runner.wake();
@@ -112,15 +120,18 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
 
   /** Runs on a worker, because the executor of the service may block, or run the task in place. */
   private void dispatch(Runnable completion) {
+    dispatched.incrementAndGet();
     try {
       serviceExecutor.execute(
           () -> {
+            begun.incrementAndGet();
             ThreadState before = ThreadState.ofCurrentThread();
             guard.execute(completion);
             before.restore();
           });
     } catch (RuntimeException e) {
       LOG.debug("the callbackExecutor refused a callback, so a thread of the node runs it", e);
+      begun.incrementAndGet();
       completion.run();
     }
   }
@@ -139,8 +150,8 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
   public String tick(long ticks, long limit) {
     Thread blocked = null;
     for (Worker worker : workers) {
-      worker.tick(ticks);
-      blocked = worker.ticksBlocked >= limit ? worker.thread : blocked;
+      worker.stall.tick(ticks, worker.steps / 2, !worker.isIdle());
+      blocked = worker.stall.ticks >= limit ? worker.thread : blocked;
     }
     ticksSinceReplacement += ticks;
     if (ticksSinceReplacement >= limit) {
@@ -150,19 +161,27 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
       replacements = 1;
     } else if (current.isIdle()) {
       current.runner.wake(); // a task may have woken the worker that was current before
-    } else if (workers.stream().allMatch(worker -> worker.isIdle() || worker.ticksBlocked > 0)) {
+    } else if (workers.stream().allMatch(worker -> worker.isIdle() || worker.stall.ticks > 0)) {
       replaceCurrent(replacements);
       replacements = Math.min(2 * replacements, MAX_REPLACEMENTS);
       ticksSinceReplacement = 0;
+    }
+    serviceStall.tick(ticks, begun.get(), waitsForService());
+    if (serviceStall.ticks >= limit) {
+      return "the callbackExecutor begins no task; check whether its threads block, or it discards tasks";
     }
     return blocked == null
         ? ""
         : "a callback blocks thread " + blocked.getName() + "; run long tasks on another executor";
   }
 
-  /** Returns whether no callback runs, and no listener waits. */
+  private boolean waitsForService() {
+    return begun.get() < dispatched.get();
+  }
+
+  /** Returns whether no callback runs, and no listener or task for the service waits. */
   public boolean isIdle() {
-    return busyThreads() == 0 && urgent.isEmpty();
+    return busyThreads() == 0 && urgent.isEmpty() && !waitsForService();
   }
 
   /** Returns the number of threads that run a callback now. */
@@ -193,16 +212,29 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
 
   /**
    * Completes the futures that are left and ends the threads, within some seconds. Called after the
-   * last tick.
+   * last tick. Idempotent.
    */
   public void stop() {
-    stopped = true;
+    if (stopped.getAndSet(true)) {
+      return;
+    }
     replaceCurrent(1);
     workers.stream()
         .filter(worker -> worker == current || worker.isIdle())
         .forEach(worker -> worker.runner.stop());
     for (int left = urgent.size() + tasks.size(); left > 0 && hasTasks(); left--) {
       newWorker(); // the last worker is blocked, too
+    }
+  }
+
+  /** Counts the ticks with work, but without progress. */
+  private static final class Stall {
+    private long lastProgress;
+    long ticks;
+
+    void tick(long passed, long progress, boolean hasWork) {
+      ticks = hasWork && progress == lastProgress ? ticks + passed : 0;
+      lastProgress = progress;
     }
   }
 
@@ -216,8 +248,7 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
     volatile long steps;
 
     volatile boolean isSurplus;
-    long finishedAtLastTick;
-    long ticksBlocked;
+    final Stall stall = new Stall();
 
     Worker(Runner runner) {
       this.runner = runner;
@@ -233,7 +264,7 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
       } finally {
         thread = null;
       }
-      if (stopped || isSurplus) {
+      if (stopped.get() || isSurplus) {
         runner.stop(); // no other thread stops a worker that is blocked or surplus
       }
     }
@@ -252,12 +283,6 @@ public final class CallbackExecutor implements ServiceFuture.Callbacks {
         steps++;
         clean.restore();
       }
-    }
-
-    void tick(long ticks) {
-      long finished = steps / 2;
-      ticksBlocked = finished == finishedAtLastTick && !isIdle() ? ticksBlocked + ticks : 0;
-      finishedAtLastTick = finished;
     }
 
     boolean isIdle() {

@@ -50,7 +50,6 @@ class OpenRequestsTest {
     timedOut.completeExceptionally(new TimeoutException());
     successful.succeed(null);
     open.add(new RequestFuture<>(Runnable::run, 10, false));
-
     assertThat(open.expire(0)).isZero();
     assertThat(open.expire(10)).isEqualTo(1);
   }

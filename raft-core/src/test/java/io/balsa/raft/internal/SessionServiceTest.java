@@ -57,7 +57,6 @@ class SessionServiceTest {
 
   /** Proposes like a node that may be overloaded. */
   private RequestFuture.OfCommand propose(byte[] data, long deadline) {
-
     Proposal proposal =
         new Proposal(
             EntryType.SESSION,

@@ -15,7 +15,6 @@ class CallbackExecutorTest {
       new CallbackExecutor(number -> newRunner(), null, Runnable::run);
 
   private Runner newRunner() {
-
     return Environment.system().runner("callbacks-" + threads.incrementAndGet(), 0);
   }
 
@@ -136,5 +135,24 @@ class CallbackExecutorTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** For example, the callback of each failed request closes the client. */
+  @Test
+  void callbacksThatStopTheExecutorNeedFewThreads() throws InterruptedException {
+    CountDownLatch queued = new CountDownLatch(1);
+    CountDownLatch executed = new CountDownLatch(100);
+    callbacks.start(() -> {});
+    for (int i = 0; i < 100; i++) {
+      callbacks.execute(
+          () -> {
+            await(queued);
+            callbacks.stop();
+            executed.countDown();
+          });
+    }
+    queued.countDown();
+    executed.await();
+    assertThat(threads).hasValue(2);
   }
 }

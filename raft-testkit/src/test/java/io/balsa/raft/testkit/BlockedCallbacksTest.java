@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
@@ -134,5 +135,13 @@ class BlockedCallbacksTest {
     environment.runUntilIdle();
     transport.receiver().stopped("no memory");
     environment.runUntil(() -> !lost.isEmpty());
+  }
+
+  @Test
+  void areAConditionUntilTheExecutorContinues() {
+    node.propose(TestCluster.bytes(1));
+    environment.runUntil(() -> node.status().health().has(Condition.CALLBACKS_BLOCKED));
+    callbacks.forEach(Runnable::run);
+    environment.runUntil(() -> node.status().health().conditions().isEmpty());
   }
 }

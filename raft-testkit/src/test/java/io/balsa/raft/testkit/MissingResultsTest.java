@@ -295,7 +295,6 @@ class MissingResultsTest {
     assertThat(leader.status().role()).as("queries would follow a transfer").isEqualTo(Role.LEADER);
     assertThat(leader.events()).filteredOn(e -> e.text().contains("has lagged")).hasSize(1);
     resume();
-
     runFor(1000);
     assertThat(leader.status().health().problem()).isEmpty();
   }

@@ -71,7 +71,6 @@ class RequestDispatcherTest {
     @Override
     public void send(long id, ClientRequest request) {
       checkIsAlive();
-
       sent.add(new Sent(id, request));
       checkMemory();
     }

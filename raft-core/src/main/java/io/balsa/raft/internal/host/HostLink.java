@@ -412,7 +412,6 @@ public final class HostLink implements Transport.Receiver {
 
   @Override
   public synchronized void disconnected(NodeId host) {
-
     groups.values().forEach(group -> group.onLost(host));
     processes.remove(host);
     silentTicks.remove(host);

@@ -17,7 +17,6 @@ class RunnerPoolTest {
   private final class Worker implements Runner {
     @Override
     public void start(Runnable poll) {
-
       polls.add(poll);
     }
 

@@ -106,7 +106,6 @@ class SharedLinkTest {
 
     @Override
     public boolean send(NodeId to, Packet packet) {
-
       boolean isLost = packet instanceof Packet.HostedGroups m && isLost(to, m);
       if (!isLost) {
         hosts.get(to).received(self, packet);

@@ -131,7 +131,6 @@ public final class RaftMetrics implements MeterBinder {
   }
 
   private void bindStatus(MeterRegistry registry) {
-
     gauge(registry, "ready", "1 if the node can serve requests", null, s -> is(s.ready().ok()));
     gauge(
         registry,

@@ -168,7 +168,6 @@ class KeysReloadTest {
   @Test
   void reloadsChangedFilesPeriodicallyAlsoAfterAnInvalidOne() throws Exception {
     Path file = keys1.file("own.pem");
-
     try (NettyTransport impatient =
         NettyTransport.open(
             "127.0.0.1:0",

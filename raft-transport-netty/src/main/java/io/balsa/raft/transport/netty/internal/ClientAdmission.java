@@ -53,7 +53,6 @@ final class ClientAdmission {
   }
 
   private Decision deny(Principal principal, String group) {
-
     return Decision.refuse(
         Refusal.NOT_PERMITTED,
         "%s may neither read nor write in group %s: %s"

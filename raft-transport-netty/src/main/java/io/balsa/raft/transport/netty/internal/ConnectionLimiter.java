@@ -40,7 +40,6 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
 
   /** Starts the handshake on a new connection, or closes the connection. */
   public void accept(Channel channel) {
-
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     if (!hasRoom(address)) {
       groups
@@ -70,7 +69,6 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
     reactor.endIfFatal(failure);
-
     String problem = "cannot accept connections: " + failure;
     reactor.problems.report(Condition.CONNECTIONS, problem);
     groups.rateLimitedLog().warn("{}; trying again in a second", problem);

@@ -138,7 +138,6 @@ final class InboundHandshake extends FrameHandler {
       // Clients search for their group, and report the refusal themselves.
       boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
       if (welcome.refusal().needsWarning() && !isSearch) {
-
         groups
             .rateLimitedLog()
             .warn(
@@ -160,7 +159,6 @@ final class InboundHandshake extends FrameHandler {
   }
 
   private void warn(String reason) {
-
     groups
         .rateLimitedLog()
         .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);

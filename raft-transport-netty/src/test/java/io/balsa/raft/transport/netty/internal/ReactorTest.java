@@ -81,7 +81,6 @@ class ReactorTest {
   /** After an error has ended the event loop, the tasks of Netty can add themselves again. */
   @Test
   void taskThatRepeatsItselfAfterTheEndDoesNotDelayOthers() {
-
     CompletableFuture<Void> repeated = new CompletableFuture<>();
     reactor.whenEnded(
         () ->
