@@ -80,7 +80,7 @@ final class OpenRequests {
   int expire(long nanoTime) {
     int late = 0;
     for (RequestFuture<?> future : futures) {
-      if (!future.isDone() && future.isExpired(nanoTime)) {
+      if (future.hasMissedDeadline(nanoTime)) {
         future.timeOut();
         late += future.waitsForState() ? 0 : 1;
       }

@@ -70,6 +70,11 @@ class RequestFuture<T> extends ServiceFuture<T> {
     return isExpired(nanoTime);
   }
 
+  /** Also true if {@link #expire} has already completed this future. */
+  boolean hasMissedDeadline(long nanoTime) {
+    return isExpired(nanoTime) && (hasReason || !isDone());
+  }
+
   /** The deadline of the request has passed, wherever the request is. */
   void timeOut() {
     if (!hasReason) {

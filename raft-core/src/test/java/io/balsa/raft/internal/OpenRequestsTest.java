@@ -53,4 +53,15 @@ class OpenRequestsTest {
     assertThat(open.expire(0)).isZero();
     assertThat(open.expire(10)).isEqualTo(1);
   }
+
+  /** The thread for callbacks can complete the future within the same tick. */
+  @Test
+  void countsARequestThatHasJustExpiredWithoutALeader() {
+    OpenRequests open = new OpenRequests();
+    RequestFuture<Void> future = new RequestFuture<>(Runnable::run, 10, false);
+    open.add(future);
+    future.expire(10, "no leader", future::failed);
+    assertThat(open.expire(10)).isOne();
+    assertThat(open.expire(11)).isZero();
+  }
 }
