@@ -413,6 +413,7 @@ public final class NodeLoop {
     if (log.leader() == null) {
       requests.onLeaderLost(now);
     } else {
+      decisions.onLeaderFound();
       log.read(List.of(), false); // asks for the commit index
       requests.onNewLeader(log);
       performEffects();

@@ -575,4 +575,18 @@ class MissingResultsTest {
     turns.pause(Duration.ofSeconds(2));
     assertThat(leader.status().live().ok()).isFalse();
   }
+
+  @Test
+  void formerCandidateRecordsALaterTransfer() {
+    RaftNode<?> former = followerAfter(1);
+    String id = former.status().id().value();
+    String next = followerAfter(2).status().id().value();
+    network.cut(id, leader.status().id().value());
+    turns.runUntil(() -> former.status().role() == Role.PRE_CANDIDATE);
+    turns.runUntil(leader.transferLeadership(next)::isDone);
+    network.heal();
+    runFor(3000);
+    turns.runUntil(followerAfter(2).transferLeadership(id)::isDone);
+    assertThat(former.events()).anyMatch(event -> event.kind() == NodeEvent.Kind.TRANSFER);
+  }
 }

@@ -64,6 +64,11 @@ public final class DecisionLogger {
     }
   }
 
+  /** The loser of an election learns of the winner without another change of its role. */
+  public void onLeaderFound() {
+    campaigning = false;
+  }
+
   private boolean isRepeated(Role role, NodeId leader) {
     boolean hasLeader = leader != null || role == Role.LEADER;
     boolean isRepeated = campaigning && !hasLeader && role != Role.STOPPED;
