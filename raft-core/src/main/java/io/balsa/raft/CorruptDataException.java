@@ -24,7 +24,7 @@ public final class CorruptDataException extends StorageException {
     super(
         (file + " is corrupt at offset " + offset)
             + (", from log index " + index + " on: " + detail)
-            + ". No file was changed. If the other nodes have a majority, move the directory away"
+            + ". No file was changed. If a healthy majority has the data, move the directory away"
             + " and start this node with an empty directory: the cluster adds the node again. If"
             + " the directory belongs to a RaftHost, delete only each group that does not start. Do not"
             + " restore an older copy of the directory: acknowledged commands could be lost.");

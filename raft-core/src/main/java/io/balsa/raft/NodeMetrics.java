@@ -32,6 +32,8 @@ package io.balsa.raft;
  * @param staleRead the time from the call of {@code staleRead} to its result
  * @param readAfter the time from the call of {@code readAfter} to its result
  * @param snapshot the time to write a snapshot to the disk
+ * @param differentResults the number of checkpoints at which this node, as the leader, found other
+ *     results on another node; see {@link NodeStatus.Condition#RESULTS_DIFFER}
  */
 public record NodeMetrics(
     long elections,
@@ -50,7 +52,8 @@ public record NodeMetrics(
     LatencyHistogram leaseRead,
     LatencyHistogram staleRead,
     LatencyHistogram readAfter,
-    LatencyHistogram snapshot) {
+    LatencyHistogram snapshot,
+    long differentResults) {
 
   /**
    * The number of times that a node became the leader, for each reason.

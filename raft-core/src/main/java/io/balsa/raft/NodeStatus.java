@@ -233,7 +233,10 @@ public record NodeStatus(
     LOOP_STOPPED,
     /** No call of the state machine has ended for two election timeouts. */
     APPLY_BLOCKED,
-    /** The results of voters differ, and no majority decides. */
+    /**
+     * The latest results of a running member differ from those of this leader. Both keep serving.
+     * The condition also reports different states until a majority decides.
+     */
     RESULTS_DIFFER,
     /**
      * A callback or listener has blocked a thread of the node, or the whole {@code
@@ -272,10 +275,13 @@ public record NodeStatus(
     /**
      * Returns whether this condition is only a warning, which does not fail {@code balsa status}.
      *
-     * @return true for the conditions of the transport
+     * @return true for {@link #RESULTS_DIFFER} and the conditions of the transport
      */
     public boolean isWarning() {
-      return this == CERTIFICATE || this == KEYS || this == AUTHORIZER || this == CONNECTIONS;
+      return switch (this) {
+        case RESULTS_DIFFER, CERTIFICATE, KEYS, AUTHORIZER, CONNECTIONS -> true;
+        default -> false;
+      };
     }
   }
 
@@ -299,10 +305,10 @@ public record NodeStatus(
      */
     OUTDATED,
     /**
-     * The results of commands on this node differ from the results of a majority. A diverged node
-     * is out of service, also after a restart: it neither votes nor stores entries, and refuses all
-     * requests. Find the cause, then start the node with an empty directory. {@link Health#problem}
-     * names the commands whose results differ.
+     * The state of this node differs from that of a majority: it has another {@link
+     * StateMachine#digest()}, or has {@linkplain CommandRejectedException rejected} other commands.
+     * A diverged node still votes and replicates, but applies no commands, and neither takes nor
+     * provides snapshots. It recovers after a restart with a release that rebuilds the right state.
      */
     DIVERGED,
     /**

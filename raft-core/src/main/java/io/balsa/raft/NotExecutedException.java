@@ -1,13 +1,15 @@
 package io.balsa.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown for a request that was not executed and never will be. The caller can safely send the
  * request again, unless {@link #isPermanent()} returns true.
  */
-public final class NotExecutedException extends RaftException {
+public sealed class NotExecutedException extends RaftException permits CommandRejectedException {
   private static final long serialVersionUID = 1L;
 
-  private enum Kind {
+  enum Kind {
     UNAVAILABLE,
     OVERLOAD,
     PERMANENT
@@ -22,11 +24,11 @@ public final class NotExecutedException extends RaftException {
    * @param message the reason
    */
   public NotExecutedException(String message) {
-    this(message, Kind.UNAVAILABLE);
+    this(message, Kind.UNAVAILABLE, null);
   }
 
-  private NotExecutedException(String message, Kind kind) {
-    super(message, null);
+  NotExecutedException(String message, Kind kind, @Nullable Throwable cause) {
+    super(message, cause);
     this.kind = kind;
   }
 
@@ -37,7 +39,7 @@ public final class NotExecutedException extends RaftException {
    * @return the exception
    */
   public static NotExecutedException overload(String message) {
-    return new NotExecutedException(message, Kind.OVERLOAD);
+    return new NotExecutedException(message, Kind.OVERLOAD, null);
   }
 
   /**
@@ -47,7 +49,7 @@ public final class NotExecutedException extends RaftException {
    * @return the exception
    */
   public static NotExecutedException permanent(String message) {
-    return new NotExecutedException(message, Kind.PERMANENT);
+    return new NotExecutedException(message, Kind.PERMANENT, null);
   }
 
   /**
@@ -61,7 +63,8 @@ public final class NotExecutedException extends RaftException {
   }
 
   /**
-   * Returns whether the same request will be refused again, for example because it is too large.
+   * Returns whether the same request will be refused again, for example because it is too large, or
+   * because the state machine has {@linkplain CommandRejectedException rejected} it.
    *
    * @return true if trying again is useless
    */

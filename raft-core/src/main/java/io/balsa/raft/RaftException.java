@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a request fails. The subclass determines how the caller should continue:
  *
  * <ul>
- *   <li>{@link NotExecutedException}: try again.
+ *   <li>{@link NotExecutedException}: try again, unless the refusal is permanent.
  *   <li>{@link OutcomeUnknownException}: find out first whether the command was executed.
  *   <li>{@link SessionLostException}: find out whether the command was executed, and open another
  *       session.

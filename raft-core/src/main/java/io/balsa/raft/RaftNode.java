@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.Call;
 import io.balsa.raft.internal.Decorators;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.NodeSettings;
@@ -48,10 +49,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /** The process may end after {@link #close}, so its log lines are written first. */
   private static final long FLUSH_MILLIS = 1_000;
-
-  static {
-    RequestCodec.failures = NodeRuntime::onCodecFailed;
-  }
 
   private final M stateMachine;
 
@@ -136,6 +133,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *     <ul>
    *       <li>{@link NotExecutedException}: the cluster is overloaded, or the node found no leader
    *           within the timeout. Trying again is safe.
+   *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
    *       <li>{@link OutcomeUnknownException}: the leader was lost, or no majority committed the
    *           command within the timeout. The command may have been executed, or may be executed
    *           later. Use a {@linkplain #openSession(Duration) session} to retry safely.
@@ -660,6 +658,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     private @Nullable Duration requestTimeout;
     private @Nullable Executor callbackExecutor;
     private int version = 1;
+    private String skipped = System.getProperty(Call.SKIP_PROPERTY, "");
     private final List<RaftListener> listeners = new ArrayList<>();
     private Environment environment = Environment.system();
     private @Nullable RaftHost host;
@@ -674,6 +673,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Sets the members that bootstrap the cluster. Use the same list on all members. A new cluster
      * starts as soon as all its members are running. After the bootstrap, the log contains the
      * members, and the node ignores this list.
+     *
+     * <p>These members must begin with equal states, and refuse each other if their {@link
+     * StateMachine#digest()} differs. To replicate existing data, start its node as the only
+     * member: each member that joins later gets the data as a snapshot.
      *
      * <p>If all members of the list have empty directories, they start a new cluster, although
      * nodes that were added later may run the old one. So if a single node gets further members,
@@ -732,6 +735,24 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      */
     public Builder<M> version(int version) {
       this.version = checkVersion(version);
+      return this;
+    }
+
+    /**
+     * Names commands that this node rejects without calling the state machine. The option brings a
+     * cluster back after a command has stopped all its nodes; the problem in their status has the
+     * value to use. Give all nodes the same value, until each of them has a later snapshot. A node
+     * that skips a command that the majority has executed is {@linkplain NodeStatus.State#DIVERGED
+     * diverged}.
+     *
+     * @param commands items {@code group:index}, separated by commas, for example {@code
+     *     default:17}. If timers share an index, {@code default:17.2} names the second call at that
+     *     index. The default is the system property {@code balsa.skip}. An invalid value fails
+     *     {@link #start}
+     * @return this
+     */
+    public Builder<M> skip(String commands) {
+      skipped = Objects.requireNonNull(commands, "commands");
       return this;
     }
 
@@ -898,7 +919,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @throws IllegalStateException if members, storage or transport are missing, or if this
      *     builder has already started a node
      * @throws IllegalArgumentException if the node is not one of the members, a {@linkplain
-     *     #decorate decorator} lacks a method, or a node already has one of the {@link LeaderTask}s
+     *     #decorate decorator} lacks a method, the value of {@link #skip} is invalid, or a node
+     *     already has one of the {@link LeaderTask}s
      * @throws CorruptDataException if the log on disk is corrupt
      * @throws StorageException if the storage belongs to another node or cluster, is in use, or
      *     cannot be used
@@ -930,6 +952,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
                     environment.instrument(modules.get(modules.size() - 1)),
                     version,
+                    Call.parse(skipped, group),
                     storage,
                     transport,
                     callbackExecutor,

@@ -1,8 +1,10 @@
 package io.balsa.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -25,25 +27,19 @@ import java.util.function.Function;
  * </ul>
  *
  * <p>The functions of the codec must be deterministic and thread-safe. If a function of the codec
- * throws an exception, the request fails, but no node stops. The result decoder and the request
- * encoder run in the caller, who gets their exceptions. For the other two functions, the node logs
- * an exception from time to time.
+ * throws an exception, the request fails with its message. A command that cannot be decoded is
+ * {@linkplain CommandRejectedException rejected}, so each release must still decode the commands of
+ * the previous one.
  *
  * @param <Q> the type of requests
  * @param <R> the type of results
  */
 public final class RequestCodec<Q, R> {
-  /**
-   * The first byte of each response. A response omits the reason of a failure, because the reason
-   * may differ between nodes.
-   */
+  /** The first byte of a response, in front of the result. */
   private static final byte RESULT = 0;
 
-  private static final byte INVALID_REQUEST = 1;
-  private static final byte INVALID_RESULT = 2;
-
-  /** Tells the node of the present thread the reason that a response omits. Set by RaftNode. */
-  static volatile BiConsumer<String, Exception> failures = (problem, cause) -> {};
+  /** The first byte of a response, in front of the failure of the encoder. */
+  private static final byte INVALID_RESULT = 1;
 
   /**
    * Converts an object to bytes.
@@ -129,9 +125,8 @@ public final class RequestCodec<Q, R> {
    * @param request the request
    * @param target sends the bytes, for example {@code node::propose}, or {@code bytes ->
    *     node.propose(bytes, timeout)}
-   * @return the result. The future fails like that of {@code target}, and with an {@link
-   *     IllegalArgumentException} if the state machine could not decode the request and did not
-   *     execute it.
+   * @return the result. The future fails like that of {@code target}, and with a {@link
+   *     CommandRejectedException} if the state machine could not decode the request.
    * @throws IllegalArgumentException if the request cannot be encoded, or is too large
    */
   public CompletableFuture<R> send(Q request, Function<byte[], CompletableFuture<byte[]>> target) {
@@ -143,22 +138,18 @@ public final class RequestCodec<Q, R> {
    *
    * @param response the bytes that the state machine has returned
    * @return the result
-   * @throws IllegalArgumentException if the state machine could not decode the request, and so did
-   *     not execute it
    * @throws ResponseLostException if the result cannot be encoded or decoded
    */
   public R decodeResult(byte[] response) {
     if (response.length == 0) {
       throw new ResponseLostException(
           "the state machine does not use a RequestCodec for this request");
-    } else if (response[0] == INVALID_REQUEST) {
-      throw new IllegalArgumentException(
-          "the request was not executed, because the state machine cannot decode it");
-    } else if (response[0] == INVALID_RESULT) {
-      throw new ResponseLostException("the state machine cannot encode the result");
     }
-    byte[] encoded = new byte[response.length - 1];
-    System.arraycopy(response, 1, encoded, 0, encoded.length);
+    byte[] encoded = Arrays.copyOfRange(response, 1, response.length);
+    if (response[0] == INVALID_RESULT) {
+      throw new ResponseLostException(
+          "the state machine cannot encode the result: " + new String(encoded, UTF_8));
+    }
     try {
       return resultDecoder.decode(encoded);
     } catch (IOException | RuntimeException e) {
@@ -171,30 +162,32 @@ public final class RequestCodec<Q, R> {
    *
    * @param request the bytes from {@link #send}
    * @param function executes the request
-   * @return the encoded result. If the request cannot be decoded, or the result cannot be encoded,
-   *     the returned bytes report this error to the caller of {@link #send}.
+   * @return the encoded result. If the result cannot be encoded, the returned bytes report this
+   *     error to the caller of {@link #send}.
+   * @throws CommandRejectedException if the request cannot be decoded
    * @throws UnknownCommandException if the decoder throws it
    */
   public byte[] execute(byte[] request, Function<? super Q, ? extends R> function) {
     Q decoded;
     try {
       decoded = requestDecoder.decode(request);
-    } catch (UnknownCommandException e) {
+    } catch (UnknownCommandException | CommandRejectedException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      failures.accept("the codec cannot decode a request", e);
-      return new byte[] {INVALID_REQUEST};
+      throw new CommandRejectedException("cannot decode the request: " + e, e);
     }
     R result = function.apply(decoded);
     try {
-      byte[] encoded = resultEncoder.encode(result);
-      byte[] response = new byte[1 + encoded.length];
-      response[0] = RESULT;
-      System.arraycopy(encoded, 0, response, 1, encoded.length);
-      return response;
+      return response(RESULT, resultEncoder.encode(result));
     } catch (IOException | RuntimeException e) {
-      failures.accept("the codec cannot encode a result", e);
-      return new byte[] {INVALID_RESULT};
+      return response(INVALID_RESULT, e.toString().getBytes(UTF_8));
     }
+  }
+
+  private static byte[] response(byte kind, byte[] content) {
+    byte[] response = new byte[1 + content.length];
+    response[0] = kind;
+    System.arraycopy(content, 0, response, 1, content.length);
+    return response;
   }
 }

@@ -2,8 +2,8 @@ package io.balsa.raft;
 
 /**
  * Thrown for a command that was executed exactly once, but whose response is not available. The
- * caller can read the state of the state machine to see the effect of the command. A response is
- * lost if
+ * caller can read the state of the state machine to see the effect of the command; the lost
+ * response may also be a {@linkplain CommandRejectedException rejection}. A response is lost if
  *
  * <ul>
  *   <li>the memory for the responses of sessions is full,

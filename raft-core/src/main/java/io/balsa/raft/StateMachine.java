@@ -28,12 +28,14 @@ public interface StateMachine {
    * @return the response for the caller of {@code propose}; null stands for an empty response. Do
    *     not change the array afterwards. If the response is larger than 4 MiB, or than 1/64 of the
    *     heap, callers that are not on the leader get a {@link ResponseLostException}.
+   * @throws CommandRejectedException to reject an invalid command, before it has changed anything.
+   *     The caller gets the reason, and the node continues.
    * @throws UnknownCommandException if the command is of a type that only a newer version of the
-   *     service knows. Never return an error response for such a command: nodes with the newer
-   *     version execute it, so the states would differ from then on.
-   * @throws RuntimeException stops this node, because its state is not known any more. Return an
-   *     error response for a command with invalid content. Before any node proposes a new type of
-   *     command, deploy a version that knows this type on all nodes.
+   *     service knows. Never reject such a command: nodes with the newer version execute it, so the
+   *     states would differ from then on.
+   * @throws RuntimeException stops this node, because its state is not known any more. All nodes
+   *     apply the command, so all of them stop. They continue with a corrected release, or if they
+   *     {@linkplain RaftNode.Builder#skip skip} the command.
    */
   byte @Nullable [] apply(CommandContext context, byte[] command);
 
@@ -54,7 +56,8 @@ public interface StateMachine {
    * these calls, because each node calls this method at different indexes. Queries and {@link
    * #digest} can run within a batch, and must see its commands.
    *
-   * @param lastIndex the index of the last call of {@link #apply} or {@link #sessionsEnded}
+   * @param lastIndex the index of the last call of {@link #apply} or {@link #sessionsEnded} that
+   *     has returned normally
    * @throws RuntimeException stops this node, as in {@link #apply}
    */
   default void batchApplied(long lastIndex) {}
@@ -94,14 +97,18 @@ public interface StateMachine {
   }
 
   /**
-   * Returns a hash of the state, so that the nodes can compare their states. Nodes always compare
-   * the results of commands. With the hash, they also detect different states that have not led to
-   * different results yet.
+   * Returns a hash of the state, so that the nodes can compare their states. A node whose digest
+   * differs from that of the majority is {@linkplain NodeStatus.State#DIVERGED diverged}, and stops
+   * applying commands. Without a digest, different results are only {@linkplain
+   * NodeStatus.Condition#RESULTS_DIFFER reported}, and a replica with a wrong state keeps serving.
    *
-   * <p>The node calls this method between two commands, about twice in an election timeout while
-   * the cluster executes commands. It repeats these calls without a pause when it applies its log
-   * after a restart. The method must return quickly. The hash must not depend on the iteration
-   * order of a {@code HashMap}.
+   * <p>The node calls this method before the bootstrap of a cluster, and between two commands,
+   * about twice in an election timeout while the cluster executes commands. It repeats these calls
+   * without a pause when it applies its log after a restart. The method must return quickly.
+   *
+   * <p>The hash must not depend on the iteration order of a {@code HashMap}, or on the {@code
+   * hashCode} of an enum. Each release must return the hashes of the previous one, until a command
+   * has a new {@linkplain CommandContext#version() version}.
    *
    * @return the same value on all replicas with the same state; 0 if states are not compared
    */

@@ -22,6 +22,7 @@ public interface TypedStateMachine<C, R> extends StateMachine {
    * @param context the index, the log time, the session and the active version
    * @param command the command
    * @return the result
+   * @throws CommandRejectedException to reject an invalid command, before it has changed anything
    * @throws UnknownCommandException if only a newer version of the service knows this type of
    *     command
    * @throws RuntimeException stops this node, because its state is not known any more
@@ -29,8 +30,8 @@ public interface TypedStateMachine<C, R> extends StateMachine {
   R execute(CommandContext context, C command);
 
   /**
-   * Decodes and executes a command. If the codec cannot decode the command, the state machine does
-   * not execute it, and the proposal fails.
+   * Decodes and executes a command. If the codec cannot decode the command, this method throws a
+   * {@link CommandRejectedException}.
    */
   @Override
   default byte[] apply(CommandContext context, byte[] command) {

@@ -8,7 +8,8 @@ package io.balsa.raft;
  * state cannot diverge from the other nodes. The node then has the health {@link
  * NodeStatus.State#OUTDATED}. An outdated node still replicates, votes and forwards commands, but
  * refuses reads and does not become the leader. After a restart with the newer version, the node
- * continues at the same command.
+ * continues at the same command. For a command that no release will know, throw a {@link
+ * CommandRejectedException}.
  */
 public final class UnknownCommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;

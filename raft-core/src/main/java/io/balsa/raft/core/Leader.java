@@ -247,7 +247,7 @@ final class Leader extends RoleState {
 
   /** A heartbeat may overtake entries in flight, so it refers to the last confirmed entry. */
   private void sendHeartbeat(NodeId id, Progress p) {
-    if (needsSnapshot(p)) {
+    if (needsSnapshot(p) && raft.snapshot() != null) {
       offerSnapshot(id);
       return;
     }
@@ -260,9 +260,13 @@ final class Leader extends RoleState {
     return p != null && needsSnapshot(p);
   }
 
-  /** Returns whether the log no longer has the entries that a follower needs. */
+  /**
+   * Returns whether the log no longer has the entries that a follower needs, or the follower may
+   * lack the initial state. Until the first change, only the founders are members.
+   */
   private boolean needsSnapshot(Progress p) {
-    return p.nextIndex() <= raft.log.start().index();
+    return p.nextIndex() <= raft.log.start().index()
+        || p.nextIndex() == 1 && raft.options.hasInitialState() && raft.configurationIndex() > 1;
   }
 
   private void offerSnapshot(NodeId id) {
@@ -300,8 +304,10 @@ final class Leader extends RoleState {
   private void replicate(NodeId id, Progress p) {
     while (p.hasRoom() && p.nextIndex() <= raft.log.lastIndex()) {
       if (needsSnapshot(p)) {
-        p.sentAndWaits(now);
-        offerSnapshot(id);
+        if (raft.snapshot() != null) {
+          p.sentAndWaits(now);
+          offerSnapshot(id);
+        }
         return;
       }
       long first = p.nextIndex();

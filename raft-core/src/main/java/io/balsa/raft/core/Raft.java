@@ -248,8 +248,8 @@ public final class Raft implements RaftView {
     if (term < m.term() || term == m.term() && log.lastIndex() < m.index()) {
       stop(
           ("the data directory is an old copy: the log ends at %s and the term is %d, but this node"
-                  + " has acknowledged index %d in term %d to %s. Start the node with an empty"
-                  + " directory: the cluster adds the node again")
+                  + " has acknowledged index %d in term %d to %s. If a healthy majority has the"
+                  + " data, start the node with an empty directory: the cluster adds it again")
               .formatted(last(), term, m.index(), m.term(), from));
     }
   }

@@ -14,6 +14,9 @@ package io.balsa.raft.core;
  * @param isInHost whether many clusters share the same processes. The leadership then returns to
  *     the voter that comes first in this cluster, so that the leaders spread, and a node needs less
  *     memory
+ * @param hasInitialState whether the first members may have a state from before the log. Later
+ *     members then begin with a snapshot, which the driver takes when a follower {@linkplain
+ *     FollowerProgress#needsSnapshot needs} one
  */
 public record RaftOptions(
     int electionTicks,
@@ -21,12 +24,19 @@ public record RaftOptions(
     long maxBatchBytes,
     int maxInFlightMessages,
     long maxInFlightBytes,
-    boolean isInHost) {
+    boolean isInHost,
+    boolean hasInitialState) {
 
   /** Returns these options for one of many clusters with the same hosts. */
   public RaftOptions inHost() {
     return new RaftOptions(
-        electionTicks, heartbeatTicks, maxBatchBytes, maxInFlightMessages, maxInFlightBytes, true);
+        electionTicks,
+        heartbeatTicks,
+        maxBatchBytes,
+        maxInFlightMessages,
+        maxInFlightBytes,
+        true,
+        hasInitialState);
   }
 
   /** Returns the number of entries whose sizes a node remembers, a power of two. */
@@ -40,6 +50,6 @@ public record RaftOptions(
    * @return the defaults
    */
   public static RaftOptions defaults() {
-    return new RaftOptions(50, 5, 1 << 20, 64, 8L << 20, false);
+    return new RaftOptions(50, 5, 1 << 20, 64, 8L << 20, false, false);
   }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
@@ -28,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *       not be opened, until a snapshot is restored.
  *   <li>A read runs when its index has been applied. If it waits for a change, it runs again after
  *       the entries that have changed its topic.
- *   <li>After an exception of the state machine, nothing is applied or read.
+ *   <li>After an exception of the state machine other than a rejection, nothing is applied or read.
  * </ul>
  */
 final class Applier {
@@ -45,6 +46,7 @@ final class Applier {
   private record Read(long index, List<? extends ReadRequest<?>> requests) {}
 
   final ReplicatedStateMachine state;
+  private final String group;
   private final long maxBytesAhead;
   private final Mailbox<Runnable> tasks;
   private final Mailbox<LoopEvent> loop;
@@ -97,8 +99,11 @@ final class Applier {
         new ReplicatedStateMachine(
             settings.stateMachine(),
             settings.version(),
+            settings.skipped(),
             maxBytesAhead,
-            topic -> readAgain(waitingQueries.take(topic)));
+            topic -> readAgain(waitingQueries.take(topic)),
+            measurements::failed);
+    group = settings.group();
     lastBatch = Math.max(0, state.keptIndex);
     userCode =
         new UserCodeMonitor(
@@ -131,6 +136,10 @@ final class Applier {
    */
   boolean isSuspended() {
     return suspension != null;
+  }
+
+  boolean isDiverged() {
+    return suspension == NodeStatus.State.DIVERGED;
   }
 
   /** Returns the size of the entries that wait for the state machine. */
@@ -223,8 +232,18 @@ final class Applier {
   }
 
   private void failWith(String problem, Throwable e) {
-    failure = new OutcomeUnknownException("the state machine " + problem + ": " + e);
+    failure =
+        new OutcomeUnknownException("the state machine " + problem + ": " + e + adviceToSkip());
     loop.put(new LoopEvent.Failed(failure.getMessage(), e));
+  }
+
+  private String adviceToSkip() {
+    Call call = state.failedCall();
+    return call == null
+        ? ""
+        : (". If this command stops all nodes and no release can execute it, start each node with"
+                + " %s (see \"A command stops all nodes\" in docs/operations.md)")
+            .formatted(call.skipOption(group));
   }
 
   /** Does nothing if a later snapshot has replaced this snapshot. */
@@ -250,7 +269,7 @@ final class Applier {
       replayNanos = 0;
       readAgain(waitingQueries.takeAll());
     } catch (SuspendedException e) {
-      suspendAndReport(e.health());
+      suspendAndReport(e);
     } catch (Throwable e) {
       failure = FAILED;
       failWith("could not restore " + snapshot, e);
@@ -293,46 +312,58 @@ final class Applier {
 
   private void apply(Entry entry, Proposal waiting) {
     boolean isNext = entry.index() == doneIndex + 1;
-    byte[] response = failure == null && isNext ? call(entry) : null;
-    if (response != null) {
+    if (failure == null && isNext) {
+      call(entry, waiting);
+    } else if (waiting != null) {
+      waiting.failed(failure == null ? SKIPPED : failure);
+    }
+  }
+
+  private void call(Entry entry, Proposal waiting) {
+    byte[] response = null;
+    RaftException why = null;
+    userCode.begin("apply", entry.index());
+    try {
+      response = state.apply(entry);
+    } catch (Throwable thrown) {
+      why = onThrown(entry, thrown);
+    } finally {
+      userCode.end();
+    }
+    if (failure == null) {
       doneIndex = entry.index();
       lastApplied = entry;
       if (entry.type() == EntryType.TIMER && state.hasOverdueTimers()) {
         loop.put(new LoopEvent.TimersLeft());
       }
     }
-    if (waiting != null && response != null) {
+    if (waiting != null && why == null) {
       boolean isOwn = waiting.future != null;
       measurements.executed(isOwn, waiting.startedAt, waiting.times, entry.index());
       waiting.executed(entry.index(), response);
     } else if (waiting != null) {
-      waiting.failed(failure == null ? SKIPPED : failure);
+      waiting.failed(why);
     }
   }
 
-  /** Returns the response, or null if the state machine has failed or stopped. */
-  private byte[] call(Entry entry) {
-    userCode.begin("apply", entry.index());
-    try {
-      return state.apply(entry);
-    } catch (UnknownCommandException e) {
-      failure = FAILED;
-      String problem =
-          ("the state machine does not know the command at index %d (%s): restart this node with a"
-                  + " newer version of the service")
-              .formatted(entry.index(), e.getMessage());
-      suspendAndReport(new NodeStatus.Health(NodeStatus.State.OUTDATED, problem));
-      return null;
-    } catch (SuspendedException e) {
-      suspendAndReport(e.health());
-      return null;
-    } catch (Throwable thrown) {
-      failure = FAILED;
-      failWith("threw an exception at index " + entry.index(), thrown);
-      return null;
-    } finally {
-      userCode.end();
+  /** Stops this replica unless a command was rejected. Returns the failure of the proposal. */
+  private RaftException onThrown(Entry entry, Throwable thrown) {
+    if (thrown instanceof CommandRejectedException rejection && entry.type() == EntryType.COMMAND) {
+      return rejection;
     }
+    failure = FAILED;
+    if (thrown instanceof SuspendedException e) {
+      suspendAndReport(e);
+    } else if (thrown instanceof UnknownCommandException) {
+      suspendAndReport(
+          SuspendedException.outdated(
+              ("the state machine does not know the command at index %d (%s): restart this node"
+                      + " with a newer version of the service%s")
+                  .formatted(entry.index(), thrown.getMessage(), adviceToSkip())));
+    } else {
+      failWith("threw an exception at index " + entry.index(), thrown);
+    }
+    return failure;
   }
 
   /** Applies no more commands. Called on the apply thread, or before it starts. */
@@ -342,9 +373,9 @@ final class Applier {
     failure = new OutcomeUnknownException("this node does not apply commands: " + health.problem());
   }
 
-  private void suspendAndReport(NodeStatus.Health health) {
-    suspend(health);
-    loop.put(new LoopEvent.Suspended(health));
+  private void suspendAndReport(SuspendedException why) {
+    suspend(why.health());
+    loop.put(new LoopEvent.Suspended(why.health(), why.needsMark));
   }
 
   /** Runs the queries whose index has been applied, and those whose topic has changed. */

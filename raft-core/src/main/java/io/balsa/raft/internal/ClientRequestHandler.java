@@ -115,7 +115,10 @@ final class ClientRequestHandler {
 
   /** A suspended leader executes nothing until another node replaces it. */
   private boolean reachesLeader() {
-    return view().leader() != null && status.get().health().state() != NodeStatus.State.OUTDATED;
+    NodeStatus.State state = status.get().health().state();
+    return view().leader() != null
+        && state != NodeStatus.State.OUTDATED
+        && state != NodeStatus.State.DIVERGED;
   }
 
   private CompletableFuture<ClientResponse> execute(String client, ClientRequest request) {
@@ -136,7 +139,7 @@ final class ClientRequestHandler {
   private static boolean isHealthy(NodeStatus now) {
     return switch (now.health().state()) {
       case OK -> now.role() == Role.LEADER || !lags(now);
-      case BLOCKED, OUTDATED -> now.role() == Role.LEADER;
+      case BLOCKED, OUTDATED, DIVERGED -> now.role() == Role.LEADER;
       default -> false;
     };
   }

@@ -4,14 +4,12 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.Packet;
 import java.util.List;
 
 /**
- * The log is closed, because the storage has failed, the state of this node has diverged, or the
- * node has ended. The node neither votes nor acknowledges entries, and refuses all requests.
+ * The log is closed, because the storage has failed or the node has ended. The node neither votes
+ * nor acknowledges entries, and refuses all requests.
  */
 final class ClosedLog extends LogState {
   private final NodeContext context;
@@ -45,17 +43,6 @@ final class ClosedLog extends LogState {
       request.future().completeExceptionally(refusal);
     }
     return null;
-  }
-
-  /** Tells a peer, probably the leader, if the state of this node has diverged. */
-  @Override
-  void receive(NodeId from, Packet packet, long now) {
-    if (packet instanceof Packet.Raft && health.state() == NodeStatus.State.DIVERGED) {
-      int version = context.settings().version();
-      context
-          .link()
-          .send(from, new Packet.ReplicaReport(version, 0, 0, true, List.of(), true, false, false));
-    }
   }
 
   @Override

@@ -24,7 +24,7 @@ import java.util.UUID;
  *       nothing. Therefore, at most one of two clusters with the same members ever has a leader,
  *       even if a node had old information.
  *   <li>All members compute the same configuration and the same cluster id, or they refuse each
- *       other.
+ *       other. The id also depends on the digest of the initial state.
  *   <li>A member with a log stops the bootstrap: the cluster exists, and adds this node again if it
  *       may. If the log of this member was deleted, the member presents itself again.
  * </ul>
@@ -32,21 +32,23 @@ import java.util.UUID;
 final class ClusterBootstrap {
   private final Identity self;
   private final Configuration members;
+  private final long digest;
   private final Map<NodeId, UUID> present = new TreeMap<>();
 
   /** The members with a log, in the order of their connections. */
   private final Set<NodeId> existing = new LinkedHashSet<>();
 
   /** Creates the bootstrap; the identity has the id of a cluster that does not exist yet. */
-  ClusterBootstrap(Identity self, Configuration members) {
+  ClusterBootstrap(Identity self, Configuration members, long digest) {
+    this.digest = digest;
     this.self = self;
     this.members = members;
     present.put(self.nodeId(), self.incarnation());
   }
 
-  /** Returns the id that all nodes with the same group and members compute. */
-  static UUID clusterId(String group, Configuration members) {
-    return named("balsa cluster\n" + group + "\n" + members);
+  /** Returns the id that all nodes with the same group, members and initial state compute. */
+  static UUID clusterId(String group, Configuration members, long digest) {
+    return named("balsa cluster\n" + group + "\n" + members + digest);
   }
 
   private static UUID named(String text) {
@@ -103,8 +105,7 @@ final class ClusterBootstrap {
     }
     return "cannot bootstrap the cluster yet, because these members are not connected: "
         + missing
-        + ". Start all members, each with the same members(...);"
-        + " this node has "
-        + members.members();
+        + ". Start all members, each with the same members(...) and the same initial state;"
+        + (" this node has " + members.members() + " and the digest() " + digest);
   }
 }

@@ -118,7 +118,7 @@ final class ForwardedRequests {
         retryable.add(proposal);
       } else {
         RaftException why = outcome.exception(of.leader);
-        if (of.request instanceof Proposal) {
+        if (of.request instanceof Proposal && outcome.failure() != Failure.REJECTED) {
           measurements.failed(why.getMessage());
         }
         of.request.failed(why);

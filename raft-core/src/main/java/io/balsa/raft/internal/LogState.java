@@ -59,7 +59,7 @@ abstract sealed class LogState permits OpenLog, ClosedLog {
   /** Handles a request or event that concerns the log. Returns a reported failure, or null. */
   abstract Throwable handle(LoopEvent event, long now);
 
-  abstract void receive(NodeId from, Packet packet, long now);
+  void receive(NodeId from, Packet packet, long now) {}
 
   void onDisconnected(NodeId peer, long now) {}
 

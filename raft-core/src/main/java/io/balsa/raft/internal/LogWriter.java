@@ -40,7 +40,7 @@ final class LogWriter {
     /** Removes entries that a snapshot covers. */
     record Discard(long index) implements Task {}
 
-    /** Records that the state of this node has diverged. */
+    /** Records that the state on disk is wrong. */
     record MarkDiverged(String problem) implements Task {}
 
     /** Asks the storage for its warning and the used space. */
@@ -174,9 +174,8 @@ final class LogWriter {
     } catch (Exception e) {
       events.error(
           Kind.STORAGE,
-          "could not record that the state of this node has diverged, so a restart does not keep it"
-              + " out of service. Empty its directory before you start it: "
-              + e,
+          "could not record that the state on disk is wrong, so a restart would serve it: "
+              + (e + ". " + ReplicatedStateMachine.REBUILD),
           e);
     }
   }

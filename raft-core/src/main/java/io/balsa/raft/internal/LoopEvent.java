@@ -106,8 +106,8 @@ sealed interface LoopEvent {
   /** The storage could not be opened again. */
   record ReopenFailed(Throwable cause) implements LoopEvent {}
 
-  /** This replica stopped applying entries until it is restarted. */
-  record Suspended(NodeStatus.Health health) implements LoopEvent {}
+  /** This replica stopped applying entries; see {@link SuspendedException}. */
+  record Suspended(NodeStatus.Health health, boolean needsMark) implements LoopEvent {}
 
   /**
    * The state machine or the transport has failed for good.

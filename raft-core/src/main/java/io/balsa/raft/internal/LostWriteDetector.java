@@ -74,8 +74,8 @@ final class LostWriteDetector {
           ("the storage has lost acknowledged writes: it now has " + found)
               + (" and a log up to " + log.last() + ", but before it had " + hardState)
               + (" and a log up to " + (kept == last.index() ? last : kept))
-              + ". Restore the original directory. If that directory is lost and the other nodes"
-              + " have a majority, start this node with an empty directory: the cluster adds the"
+              + ". Restore the original directory. If that directory is lost and a healthy"
+              + " majority has the data, start this node with an empty directory: the cluster adds the"
               + " node again");
     }
   }

@@ -96,7 +96,7 @@ final class Membership {
     retentionTicks = (long) FORMER_MEMBERS * settings.raftOptions().electionTicks();
     boolean joining = settings.joins();
     startsAlone = !joining && settings.members().members().size() == 1;
-    self = identity(store, joining, settings.clusterId());
+    self = identity(store, settings);
     hasClusterLog = hasClusterLog(store, joining);
     cluster = hasClusterLog ? self.clusterId() : null;
     invitation =
@@ -105,9 +105,10 @@ final class Membership {
                 ? ""
                 : "; this node has a part of the log of cluster "
                     + latestCluster(store)
-                    + ", so empty its directory before you add the node to another cluster");
+                    + ". If a healthy majority of that cluster has the data, you can empty the"
+                    + " directory, and add this node to another cluster");
     if (!hasClusterLog && !joining) {
-      bootstrap = new ClusterBootstrap(self, settings.members());
+      bootstrap = new ClusterBootstrap(self, settings.members(), settings.initialDigest());
       follow(settings.members(), 0);
     }
   }
@@ -134,14 +135,12 @@ final class Membership {
         && (member.incarnation() == null || member.incarnation().equals(node.incarnation()));
   }
 
-  /**
-   * Returns the identity with the cluster id from the log, or with the given cluster id if there is
-   * no log.
-   */
-  static Identity identity(LogStore store, boolean joining, UUID before) {
+  /** Returns the identity with the cluster id from the log, or else from the settings. */
+  static Identity identity(LogStore store, NodeSettings settings) {
     Identity owner = store.identity();
-    UUID cluster = hasClusterLog(store, joining) ? latestCluster(store) : null;
-    return new Identity(cluster == null ? before : cluster, owner.nodeId(), owner.incarnation());
+    UUID cluster = hasClusterLog(store, settings.joins()) ? latestCluster(store) : null;
+    return new Identity(
+        cluster == null ? settings.clusterId() : cluster, owner.nodeId(), owner.incarnation());
   }
 
   private static UUID latestCluster(LogStore store) {

@@ -5,7 +5,6 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
@@ -150,7 +149,7 @@ public final class NodeLoop {
     closing = new ClosingNotice(context);
     ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
-    String divergence = store.divergence(); // reads the disk, so before the log says "started"
+    String divergence = readDivergence(store); // reads the disk, so before the log says "started"
     open(store);
     if (!divergence.isEmpty()) {
       NodeStatus.Health diverged = new NodeStatus.Health(NodeStatus.State.DIVERGED, divergence);
@@ -158,6 +157,16 @@ public final class NodeLoop {
       health.onSuspended(diverged);
     }
     status.publish(log, currentHealth());
+  }
+
+  /** The mark belongs to a state on disk, and ends when the operator has deleted that state. */
+  private String readDivergence(LogStore store) throws IOException {
+    String problem = store.divergence();
+    if (problem.isEmpty() || context.applier().state.keptIndex > 0) {
+      return problem;
+    }
+    store.markDiverged("");
+    return "";
   }
 
   /** Runs one round. Events, requests and ticks step the algorithm, which collects its effects. */
@@ -185,9 +194,6 @@ public final class NodeLoop {
       isErrorHandled = true;
     }
     mailbox.drain(this::handle);
-    if (!isRoutine) {
-      leaveServiceIfDiverged();
-    }
   }
 
   private void handle(LoopEvent event) {
@@ -234,7 +240,7 @@ public final class NodeLoop {
     } else if (event instanceof LoopEvent.ReopenFailed m) {
       onReopenFailed(m.cause());
     } else if (event instanceof LoopEvent.Suspended m) {
-      health.onSuspended(m.health());
+      onSuspended(m);
     } else if (event instanceof LoopEvent.Drain m) {
       drain(m.drained());
     } else if (event instanceof LoopEvent.Close) {
@@ -244,6 +250,13 @@ public final class NodeLoop {
       if (failure != null) {
         onStorageFailed(failure);
       }
+    }
+  }
+
+  private void onSuspended(LoopEvent.Suspended event) {
+    health.onSuspended(event.health());
+    if (event.needsMark()) {
+      context.writer().put(new LogWriter.Task.MarkDiverged(event.health().problem()));
     }
   }
 
@@ -336,7 +349,7 @@ public final class NodeLoop {
     health.set(Condition.TASK_FAILED, listeners.tick(ticks, blockedTicks));
     health.set(Condition.SESSIONS_FULL, state.sessions().problem());
     health.set(Condition.SNAPSHOT_FAILED, log.snapshotProblem());
-    health.set(Condition.RESULTS_DIFFER, replicas.disagreement());
+    health.set(Condition.RESULTS_DIFFER, replicas.comparison.warning());
     if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
       context.disk().tick(ticks, openStore.hasFailed());
     }
@@ -352,7 +365,7 @@ public final class NodeLoop {
     jfr.tick(nanoTime, status.published());
     log.tick(now);
     leaveLeadershipIfStuck();
-    int expired = requests.expire(nanoTime, now, log, health.isDiverged());
+    int expired = requests.expire(nanoTime, now, log);
     measurements.timedOut(expired, status.published());
     context.sessions().tick(); // afterwards, because an expired request has the better reason
     if (now >= reopenAt) {
@@ -466,19 +479,6 @@ public final class NodeLoop {
 
   // ---- opening and closing the log
 
-  /**
-   * Stops the algorithm, because an entry that only this node and a lost leader have stored would
-   * need this node as the leader. The peers still reach the node, and learn why it is silent.
-   */
-  private void leaveServiceIfDiverged() {
-    if (health.isDiverged() && log instanceof OpenLog open) {
-      open.transferLeadership(now);
-      membership.update(open.raft, now);
-      status.ready.completeExceptionally(closeLog(health.current()));
-      context.writer().put(new LogWriter.Task.MarkDiverged(health.current().problem()));
-    }
-  }
-
   private void open(LogStore store) {
     openStore = store;
     RecoveredLog recovered = store.recovered();
@@ -532,16 +532,11 @@ public final class NodeLoop {
       return;
     }
     String problem = "the storage failed: " + Throwables.message(cause);
-    closeLog(new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
-    reopenAt = now + options.electionTicks();
-  }
-
-  /** Closes the log for now. Returns the failure of its requests. */
-  private RaftException closeLog(NodeStatus.Health why) {
-    ClosedLog closed = ClosedLog.forNow(context, why);
+    ClosedLog closed =
+        ClosedLog.forNow(context, new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
     log.end(closed.refusal);
     log = closed;
-    return closed.refusal;
+    reopenAt = now + options.electionTicks();
   }
 
   private void onStorageOpened(LoopEvent.StorageOpened m) {

@@ -204,7 +204,7 @@ public final class NodeRuntime {
   private LogStore openStorage() throws IOException {
     RandomGenerator random = settings.environment().random();
     UUID incarnation = new UUID(random.nextLong(), random.nextLong());
-    Identity fresh = new Identity(settings.clusterId(), settings.id(), incarnation);
+    Identity fresh = new Identity(NodeSettings.NO_CLUSTER, settings.id(), incarnation);
     events.logWithoutEvent(Level.INFO, "opening the storage; the start waits for the disk");
     return settings.storage().open(settings.group(), fresh, settings.environment());
   }
@@ -214,7 +214,7 @@ public final class NodeRuntime {
         .transport()
         .join(
             settings.group(),
-            Membership.identity(store, settings.joins(), settings.clusterId()),
+            Membership.identity(store, settings),
             settings.address(),
             Membership.hasClusterLog(store, settings.joins()),
             new TransportReceiver());
@@ -227,8 +227,8 @@ public final class NodeRuntime {
       throw new StorageException(
           ("the state machine of node " + settings.id() + " has applied index " + kept)
               + (", but the log ends at " + last + ": they do not belong together. Restore the")
-              + " directory of the log that belongs to this state, or start the node with an"
-              + " empty state and an empty log");
+              + " directory of the log that belongs to this state. "
+              + ReplicatedStateMachine.REBUILD);
     }
   }
 
@@ -283,14 +283,6 @@ public final class NodeRuntime {
       measurements.refused(refusal.getMessage());
     } else if (failure instanceof ResponseLostException) {
       measurements.failed(Throwables.message(failure));
-    }
-  }
-
-  /** Logs a failed request of the node for which this thread works, if there is one. */
-  public static void onCodecFailed(String problem, Exception cause) {
-    NodeRuntime node = SERVED.get();
-    if (node != null) {
-      node.measurements.failed(problem + ": " + Throwables.brief(cause));
     }
   }
 

@@ -9,6 +9,7 @@ import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -23,6 +24,7 @@ import java.util.concurrent.Executor;
  * @param requestTimeout the timeout of requests without an individual timeout
  * @param stateMachine the state machine of the service
  * @param version the version of the state machine
+ * @param skipped the calls of the state machine that count as rejected
  * @param storage the log and the snapshots
  * @param transport the connections to other nodes and to clients
  * @param callbackExecutor completes the futures of callers, or null for threads of the node
@@ -37,10 +39,13 @@ public record NodeSettings(
     Duration requestTimeout,
     StateMachine stateMachine,
     int version,
+    Set<Call> skipped,
     Storage storage,
     Transport transport,
     Executor callbackExecutor,
     Environment environment) {
+  static final UUID NO_CLUSTER = new UUID(0, 0);
+
   private static final RaftOptions DEFAULTS = RaftOptions.defaults();
 
   /** Returns the beginning of each log line: the name of the group and the id of the node. */
@@ -60,10 +65,15 @@ public record NodeSettings(
 
   /**
    * Returns the cluster id that a node without a log uses: the id of the cluster to bootstrap, or
-   * zero.
+   * zero. Calls the state machine, so only for the start of the node.
    */
   UUID clusterId() {
-    return joins() ? new UUID(0, 0) : ClusterBootstrap.clusterId(group, members);
+    return joins() ? NO_CLUSTER : ClusterBootstrap.clusterId(group, members, initialDigest());
+  }
+
+  /** Returns the digest of the state before the first command; only for the start of the node. */
+  long initialDigest() {
+    return stateMachine.appliedIndex() > 0 ? 0 : stateMachine.digest();
   }
 
   Limits limits() {
@@ -84,6 +94,7 @@ public record NodeSettings(
         limits.batchBytes(),
         limits.messagesInFlight(),
         8 * limits.batchBytes(),
-        false);
+        false,
+        true);
   }
 }

@@ -4,7 +4,6 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.internal.ResultHash.Checkpoint;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
@@ -13,25 +12,28 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.Packet.Checkpoint;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /**
- * Coordinates the replicas of the state machine. Each member reports its version and the hash of
- * its results to the leader.
+ * Coordinates the replicas of the state machine. Each member reports its version and its latest
+ * checkpoint to the leader.
  *
  * <ul>
  *   <li>A new leader begins when it has applied the entries of earlier leaders. Otherwise it would
  *       not know the active version, or that an operator has prevented the activation of later
  *       versions.
  *   <li>The leader activates a version by an entry once all members support it.
- *   <li>The leader appends a checkpoint while commands are executed. The next one contains the hash
- *       on which a majority of the voters agrees, so that every replica can compare its own.
+ *   <li>The leader appends a checkpoint while commands are executed. The next one contains the
+ *       digest and the rejections on which a majority of the voters agrees, so that every replica
+ *       can compare its own.
  *   <li>The reports tell the leader which voters could serve requests in its place.
  *   <li>Reports may be lost. They are repeated, and a new leader begins without any.
  * </ul>
@@ -55,6 +57,7 @@ final class ReplicaCoordinator {
   private final long period;
   private final Map<NodeId, Packet.ReplicaReport> reports = new TreeMap<>();
   final SnapshotSources snapshotSources = new SnapshotSources();
+  final ReplicaComparison comparison;
   private NodeId leader;
   private long term;
 
@@ -77,19 +80,17 @@ final class ReplicaCoordinator {
   private int loggedVersion = 1;
   private String loggedObstacle = "";
 
-  /** The first difference of results since a majority has last agreed, or an empty string. */
-  private String disagreement = "";
-
   ReplicaCoordinator(NodeContext context) {
     this.context = context;
     events = context.events();
     state = context.applier().state;
+    comparison = new ReplicaComparison(context.measurements());
     period = context.settings().raftOptions().electionTicks() / REPORTS;
   }
 
   void onReport(NodeId from, Packet.ReplicaReport report) {
     reports.put(from, report);
-    Checkpoint latest = state.results.latest();
+    Checkpoint latest = state.checkpoints.latest();
     snapshotSources.onReport(from, report, latest, coveredIndex(latest));
   }
 
@@ -99,12 +100,13 @@ final class ReplicaCoordinator {
    */
   private long coveredIndex(Checkpoint latest) {
     long applied = context.applier().appliedIndex();
-    boolean hasAll = state.lastExecuted() <= latest.index();
+    boolean hasAll = state.lastCall() <= latest.index();
     return hasAll ? Math.max(applied, latest.index()) : latest.index();
   }
 
   /** A node may return with another version. */
   void onDisconnected(NodeId peer) {
+    comparison.onDisconnected(peer);
     if (reports.remove(peer) != null) {
       completeAt = now + 2 * period;
     }
@@ -139,6 +141,7 @@ final class ReplicaCoordinator {
     Raft raft = log.raft;
     if (raft.leader() == null) {
       reports.clear();
+      comparison.clear();
       return;
     } else if (raft.leader().equals(leader) && now < nextAt) {
       return;
@@ -157,26 +160,24 @@ final class ReplicaCoordinator {
       reports.keySet().removeIf(id -> raft.configuration().member(id) == null);
       reports.put(context.settings().id(), report(log, List.of()));
       snapshotSources.update(raft);
+      comparison.compare(state.checkpoints.latest(), reports);
       if (hasApplied()) {
         activateVersion(log);
         appendCheckpoint(log);
       }
     } else {
       reports.clear();
-      disagreement = "";
+      comparison.clear();
       snapshotSources.clear();
       context.link().send(leader, report(log, log.servableSnapshots()));
     }
   }
 
   private Packet.ReplicaReport report(OpenLog log, List<SnapshotMetadata> snapshots) {
-    Checkpoint latest = state.results.latest();
-    long checkpoint = latest.isComplete() ? latest.index() : 0;
     return new Packet.ReplicaReport(
         context.settings().version(),
-        checkpoint,
-        latest.hash(),
-        false,
+        state.checkpoints.latest(),
+        context.applier().isDiverged(),
         snapshots,
         log.mayLag(),
         context.disk().hangs(),
@@ -307,57 +308,61 @@ final class ReplicaCoordinator {
 
   // ---- checkpoints
 
-  /** Returns that voters have different results and none has a majority, or an empty string. */
-  String disagreement() {
-    return disagreement;
-  }
-
-  /** Appends a checkpoint if there are new results, or a hash to publish. */
+  /** Appends a checkpoint if there are new commands, or values of the majority to publish. */
   private void appendCheckpoint(OpenLog log) {
     if (!hasApplied()) {
       return; // because this node has just appended a version
     }
-    Checkpoint latest = state.results.latest();
-    if (state.lastExecuted() <= latest.after()) {
-      return; // there were no results
+    Checkpoint latest = state.checkpoints.latest();
+    if (state.lastCall() <= latest.after()) {
+      return; // there were no commands
     }
-    boolean hasNew = state.lastExecuted() > latest.index();
-    Long agreed = latest.index() == 0 ? null : agreedHash(log.raft.configuration(), latest);
-    if (agreed == null && latest.index() > 0 && ++periodsWaited < MAX_PERIODS) {
-      return;
-    }
-    if (agreed == null && !hasNew) {
-      return;
+    Configuration voters = log.raft.configuration();
+    Map<NodeId, Long> rejections = votes(voters, latest, Checkpoint::rejections);
+    Long agreedRejections = majority(voters, rejections);
+    Long agreedDigest = majority(voters, votes(voters, latest, Checkpoint::digest));
+    long digest = Objects.requireNonNullElse(agreedDigest, Checkpoint.UNKNOWN);
+    if (latest.index() > 0 && (agreedRejections == null || agreedDigest == null)) {
+      // The next checkpoint compares the digests again, but not these rejections.
+      boolean needsMajority =
+          agreedRejections == null && digest == Checkpoint.UNKNOWN && isContested(rejections);
+      if (++periodsWaited < MAX_PERIODS || needsMajority || state.lastCall() <= latest.index()) {
+        return;
+      }
     }
     byte[] data =
-        agreed == null
-            ? ReplicatedStateMachine.checkpoint(0, 0)
-            : ReplicatedStateMachine.checkpoint(latest.index(), agreed);
+        ReplicatedStateMachine.checkpoint(
+            latest.index(),
+            digest,
+            Objects.requireNonNullElse(agreedRejections, Checkpoint.UNKNOWN));
     if (append(log, EntryType.CHECKPOINT, data, Completion.NONE)) {
       periodsWaited = 0;
     }
   }
 
-  /** Returns the hash that a majority of the voters has at a checkpoint, or null. */
-  private Long agreedHash(Configuration configuration, Checkpoint checkpoint) {
-    Map<Long, Integer> votes = new HashMap<>();
-    for (Member voter : configuration.voters()) {
-      Packet.ReplicaReport report = reports.get(voter.id());
-      if (report != null
-          && report.checkpoint() == checkpoint.index()
-          && votes.merge(report.hash(), 1, Integer::sum) > configuration.voters().size() / 2) {
-        disagreement = "";
-        return report.hash();
-      }
-    }
-    if (votes.size() > 1 && disagreement.isEmpty()) {
-      disagreement =
-          ("the replicas have different results for the commands with index %d to %d, and no"
-                  + " majority agrees so far. See \"Diverged replicas\" in docs/upgrading.md")
-              .formatted(checkpoint.after() + 1, checkpoint.index());
-      events.error(Kind.STATE_MACHINE, disagreement);
-    }
-    return null;
+  /** Returns one hash of each voter that has reported a checkpoint. */
+  private Map<NodeId, Long> votes(
+      Configuration voters, Checkpoint at, ToLongFunction<Checkpoint> hash) {
+    Map<NodeId, Long> votes = new TreeMap<>();
+    reports.forEach(
+        (id, report) -> {
+          if (voters.isVoter(id) && report.checkpoint().index() == at.index()) {
+            votes.put(id, hash.applyAsLong(report.checkpoint()));
+          }
+        });
+    return votes;
+  }
+
+  private static Long majority(Configuration voters, Map<NodeId, Long> votes) {
+    return votes.values().stream()
+        .filter(hash -> voters.hasQuorum(id -> hash.equals(votes.get(id))))
+        .findAny()
+        .orElse(null);
+  }
+
+  private static boolean isContested(Map<NodeId, Long> votes) {
+    return votes.values().stream().filter(hash -> hash != Checkpoint.UNKNOWN).distinct().count()
+        > 1;
   }
 
   /**

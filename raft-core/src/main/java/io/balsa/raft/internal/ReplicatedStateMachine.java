@@ -1,7 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.session.SessionEntry;
@@ -11,6 +11,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.spi.Packet.Checkpoint;
 import io.balsa.raft.spi.SnapshotContent;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -35,11 +37,16 @@ import java.util.function.Consumer;
 final class ReplicatedStateMachine {
   private static final byte[] NOTHING = {};
 
-  /** The index of the last executed command, whether the version is held, the hash of results. */
-  private static final int PROGRESS_BYTES = Long.BYTES + 1 + ResultHash.BYTES;
+  /** The precondition is part of each advice to delete data. */
+  static final String REBUILD =
+      "If a healthy majority has the data, start this node with an empty directory and an empty"
+          + " state";
+
+  /** The last executed command, the last call, whether the version is held, the checkpoints. */
+  private static final int PROGRESS_BYTES = 2 * Long.BYTES + 1 + Checkpoints.BYTES;
 
   private static final int VERSION_BYTES = Integer.BYTES + 1;
-  private static final int CHECKPOINT_BYTES = 2 * Long.BYTES;
+  private static final int CHECKPOINT_BYTES = 3 * Long.BYTES;
 
   /** A timer entry follows after this part of the time until the next timer, within the limits. */
   private static final int STEPS = 4;
@@ -57,18 +64,23 @@ final class ReplicatedStateMachine {
 
   private final int ownVersion;
 
-  /**
-   * The hash of the results of all commands. Other threads may only call {@link
-   * ResultHash#latest()}.
-   */
-  final ResultHash results = new ResultHash();
+  /** Other threads may only call {@link Checkpoints#latest()}. */
+  final Checkpoints checkpoints = new Checkpoints();
 
+  private final Set<Call> skipped;
+  private final Consumer<String> warnings;
   private final TimerQueue timers;
   private final Consumer<String> topics;
   private final AtomicReference<String> problem = new AtomicReference<>();
   private final Consumer<String> problems = problem::set;
   private volatile SessionTable sessions;
   private volatile long lastExecuted;
+  private volatile long lastCall;
+
+  /** The number of calls for the present entry. */
+  private int calls;
+
+  private boolean isInCall;
   private volatile int version = 1;
   private volatile boolean versionHeld;
   private volatile long logTime;
@@ -77,15 +89,25 @@ final class ReplicatedStateMachine {
   /**
    * Creates the target.
    *
+   * @param skipped the calls that count as rejected without a call of the state machine
    * @param topics gets each topic that the state machine reports as changed
+   * @param warnings gets the rejections that an operator should know of
    */
   ReplicatedStateMachine(
-      StateMachine machine, int ownVersion, long maxResultBytes, Consumer<String> topics) {
+      StateMachine machine,
+      int ownVersion,
+      Set<Call> skipped,
+      long maxResultBytes,
+      Consumer<String> topics,
+      Consumer<String> warnings) {
+    this.skipped = skipped;
+    this.warnings = warnings;
     this.topics = topics;
     this.machine = machine;
     this.ownVersion = ownVersion;
     this.maxResultBytes = maxResultBytes;
     keptIndex = machine.appliedIndex();
+    lastCall = Math.max(0, keptIndex);
     sessions = new SessionTable(maxResultBytes);
     timers = new TimerQueue(!isOnDisk(), () -> instant);
   }
@@ -98,6 +120,16 @@ final class ReplicatedStateMachine {
   /** Returns the index of the last executed command or reported end of a session; thread-safe. */
   long lastExecuted() {
     return lastExecuted;
+  }
+
+  /** Returns the index of the last call, which may have been rejected; thread-safe. */
+  long lastCall() {
+    return lastCall;
+  }
+
+  /** Returns the call that has thrown an exception, or null if the exception has another source. */
+  Call failedCall() {
+    return isInCall ? new Call(lastCall, calls) : null;
   }
 
   /** Returns the sessions. Other threads may call only the methods that permit it. */
@@ -120,16 +152,23 @@ final class ReplicatedStateMachine {
     return ByteBuffer.allocate(VERSION_BYTES).putInt(version).put((byte) (held ? 1 : 0)).array();
   }
 
-  /** Returns the data of an entry of type CHECKPOINT, with the hash of an earlier one or zeros. */
-  static byte[] checkpoint(long index, long hash) {
-    return ByteBuffer.allocate(CHECKPOINT_BYTES).putLong(index).putLong(hash).array();
+  /** Returns the data of an entry of type CHECKPOINT: the majority's values at the one before. */
+  static byte[] checkpoint(long index, long digest, long rejections) {
+    ByteBuffer data = ByteBuffer.allocate(CHECKPOINT_BYTES);
+    return data.putLong(index).putLong(digest).putLong(rejections).array();
   }
 
+  /**
+   * Applies an entry, and returns its response.
+   *
+   * @throws CommandRejectedException for a rejected entry of type COMMAND, which counts as applied
+   */
   byte[] apply(Entry entry) {
     boolean isKept = entry.index() <= keptIndex;
     if (isKept) {
-      results.skip();
+      checkpoints.missed();
     }
+    calls = 0;
     byte[] response = null;
     if (entry.time() > logTime) {
       sessions.advanceTo(entry.time());
@@ -151,8 +190,8 @@ final class ReplicatedStateMachine {
       setVersion(data.getInt(), data.get() != 0);
     } else if (entry.type() == EntryType.CHECKPOINT) {
       ByteBuffer data = ByteBuffer.wrap(entry.data());
-      compare(data.getLong(), data.getLong());
-      results.checkpoint(entry.index(), isKept ? 0 : machine.digest()); // kept: not compared
+      compare(data.getLong(), data.getLong(), data.getLong());
+      checkpoints.end(entry.index(), isKept ? Checkpoint.UNKNOWN : machine.digest());
     }
     reportEndedSessions(entry.index());
     return response == null ? NOTHING : response;
@@ -173,16 +212,20 @@ final class ReplicatedStateMachine {
   }
 
   private static SuspendedException ofLaterRelease(String what) {
-    return new SuspendedException(
-        NodeStatus.State.OUTDATED,
+    return SuspendedException.outdated(
         what + " belongs to a later release of the library: restart this node with that release");
   }
 
   private void reportEndedSessions(long index) {
     List<Long> ended = sessions.takeEnded();
     if (!ended.isEmpty() && index > keptIndex) {
-      machine.sessionsEnded(context(index, 0), ended);
-      lastExecuted = index;
+      try {
+        beginCall(index);
+        machine.sessionsEnded(context(index, 0), ended);
+        onExecuted(index, null);
+      } catch (CommandRejectedException e) {
+        onRejected(index, e);
+      }
     }
   }
 
@@ -207,7 +250,12 @@ final class ReplicatedStateMachine {
   private void fireTimers(long index) {
     for (TimerQueue.Timer timer : timers.due(logTime)) {
       if (timers.take(timer) && index > keptIndex) {
-        execute(index, 0, timer.command());
+        try {
+          beginCall(index);
+          onExecuted(index, machine.apply(context(index, 0), timer.command()));
+        } catch (CommandRejectedException e) {
+          onRejected(index, e);
+        }
       }
     }
   }
@@ -242,8 +290,7 @@ final class ReplicatedStateMachine {
 
   private void setVersion(int active, boolean held) {
     if (active > ownVersion) {
-      throw new SuspendedException(
-          NodeStatus.State.OUTDATED,
+      throw SuspendedException.outdated(
           ("the cluster uses version %d of the state machine, and this node has version %d: restart"
                   + " it with a newer version of the service")
               .formatted(active, ownVersion));
@@ -252,25 +299,75 @@ final class ReplicatedStateMachine {
     versionHeld = held;
   }
 
-  /** Compares the results of this replica with those of the majority. */
-  private void compare(long checkpoint, long agreed) {
-    ResultHash.Checkpoint own = results.latest();
-    if (own.isComplete() && own.index() == checkpoint && own.hash() != agreed) {
-      throw new SuspendedException(
-          NodeStatus.State.DIVERGED,
-          ("the results of the commands with index %d to %d, or the digest() after them, differ from"
-                  + " those of the majority, so this node is out of service. Find the cause (see"
-                  + " \"Diverged replicas\" in docs/upgrading.md), then start the node with an empty"
-                  + " directory")
-              .formatted(own.after() + 1, own.index()));
+  /** Compares the latest checkpoint of this replica with the values of the majority. */
+  private void compare(long index, long digest, long rejections) {
+    Checkpoint own = checkpoints.latest();
+    if (own.index() != index) {
+      return;
+    }
+    if (checkpoints.hasOtherRejections(rejections)) {
+      String first = checkpoints.coveredRejection();
+      throw diverged(
+          "this node and the majority have rejected different commands of index %d to %d%s"
+              .formatted(
+                  own.after() + 1, index, first == null ? "" : "; this node has rejected " + first),
+          isOnDisk()); // a restart would not apply these commands again
+    }
+    if (Checkpoint.differ(own.digest(), digest)) {
+      throw diverged(
+          "the digest() at index " + index + " differs from that of the majority", false);
     }
   }
 
+  private static SuspendedException diverged(String evidence, boolean isLasting) {
+    String remedy =
+        isLasting
+            ? ". Its state on disk is wrong now. "
+            : ". If a new release has caused this, go back to the previous release. Otherwise, the"
+                + " replica must be rebuilt. ";
+    return SuspendedException.diverged(
+        (evidence + remedy + REBUILD)
+            + ". A deliberate change of digest() or of the validation must wait for a new active"
+            + " version. See \"Diverged replicas\" in docs/upgrading.md",
+        isLasting);
+  }
+
   private byte[] execute(long index, long session, byte[] command) {
-    byte[] response = machine.apply(context(index, session), command);
-    results.add(index, response);
+    try {
+      beginCall(index);
+      byte[] response = machine.apply(context(index, session), command);
+      onExecuted(index, response);
+      return response;
+    } catch (CommandRejectedException e) {
+      onRejected(index, e);
+      throw e;
+    }
+  }
+
+  private void beginCall(long index) {
+    lastCall = index;
+    calls++;
+    isInCall = true;
+    if (!skipped.isEmpty() && skipped.contains(new Call(index, calls))) {
+      String reason = "the command at index " + index + " was skipped by an option of the start";
+      warnings.accept(reason);
+      throw new CommandRejectedException(reason);
+    }
+  }
+
+  private void onExecuted(long index, byte[] response) {
+    isInCall = false;
     lastExecuted = index;
-    return response;
+    checkpoints.executed(index, response);
+  }
+
+  private void onRejected(long index, CommandRejectedException rejection) {
+    isInCall = false;
+    String reason = Throwables.brief(rejection.getMessage());
+    checkpoints.rejected(new Call(index, calls), reason);
+    if (rejection.getCause() != null) {
+      warnings.accept("the state machine has rejected index " + index + ": " + reason);
+    }
   }
 
   /**
@@ -289,8 +386,8 @@ final class ReplicatedStateMachine {
     SnapshotContent content = new SnapshotContent(version, withImage);
     SnapshotWriter table = SessionTableCodec.capture(sessions);
     ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
-    progress.putLong(last).put((byte) (versionHeld ? 1 : 0));
-    results.write(progress);
+    progress.putLong(last).putLong(lastCall).put((byte) (versionHeld ? 1 : 0));
+    checkpoints.write(progress);
     SnapshotWriter scheduled = timers.capture();
     SnapshotWriter image =
         withImage ? Objects.requireNonNull(machine.snapshot(), "snapshot()") : out -> {};
@@ -334,27 +431,28 @@ final class ReplicatedStateMachine {
     new DataInputStream(snapshot).readFully(progress.array());
     long contained = Math.max(lastExecuted, keptIndex);
     lastExecuted = progress.getLong();
+    long called = progress.getLong();
+    lastCall = Math.max(called, keptIndex);
     setVersion(content.version(), progress.get() != 0);
-    results.read(progress);
+    checkpoints.read(progress);
     timers.read(snapshot);
-    if (keptIndex > lastExecuted && keptIndex <= metadata.index()) {
+    if (keptIndex > called && keptIndex <= metadata.index()) {
       throw new IOException(
           ("the state machine has applied index %d, but this log has no command with that index."
-                  + " If you have restored a backup, start the node with an empty state")
+                  + " If you have restored a backup, move the old state away, and start the node"
+                  + " with an empty state")
               .formatted(keptIndex));
     }
-    if (isOnDisk() && contained >= lastExecuted) {
+    boolean mayLackInitialState = contained == 0 && content.hasState();
+    if (isOnDisk() && contained >= lastExecuted && !mayLackInitialState) {
       return;
     }
     if (!content.hasState()) {
       throw new IOException(
-          ("the state machine contains the commands up to index "
-                  + keptIndex
-                  + ", but the log no longer contains the")
-              + (" next commands, up to index "
-                  + lastExecuted
-                  + ". Restore the state that belongs to this log,")
-              + " or start the node with an empty state and an empty log");
+          ("the state machine contains the commands up to index %d, but the log no longer contains"
+                  + " the next commands, up to index %d. Restore the state that belongs to this"
+                  + " log. %s")
+              .formatted(keptIndex, lastExecuted, REBUILD));
     }
     restoreMachine(new SnapshotInput(snapshot));
   }
@@ -366,11 +464,7 @@ final class ReplicatedStateMachine {
     }
     String problem = "restore(...) has ignored a failed read, so the state is incomplete: ";
     if (isOnDisk()) { // a restart would continue with this state
-      throw new SuspendedException(
-          NodeStatus.State.DIVERGED,
-          problem
-              + image.failure()
-              + ". Start the node with an empty state and an empty directory");
+      throw SuspendedException.diverged(problem + image.failure() + ". " + REBUILD, true);
     }
     throw new IOException(problem + image.failure(), image.failure());
   }

@@ -199,9 +199,9 @@ final class RequestRouter {
    * dropped first, because they are surely not executed. They end at once if this node will find no
    * leader.
    */
-  int expire(long nanoTime, long now, LogState log, boolean isDiverged) {
+  int expire(long nanoTime, long now, LogState log) {
     String cutOffReason = cutOffReason(log, now);
-    boolean isInVain = !cutOffReason.isEmpty() || isDiverged || membership.isRemoved();
+    boolean isInVain = !cutOffReason.isEmpty() || membership.isRemoved();
     if (!proposals.isEmpty() || !reads.isEmpty()) {
       long time = isInVain ? nanoTime + RequestClock.LONGEST.toNanos() : nanoTime;
       String reason = cutOffReason.isEmpty() ? reasonToWait(log) : cutOffReason;

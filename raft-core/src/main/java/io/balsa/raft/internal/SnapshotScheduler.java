@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.NodeId;
@@ -35,6 +36,8 @@ import java.util.random.RandomGenerator;
  *       (section 5.1.3), and a follower can load an image before the log is compacted again.
  *   <li>For a state in memory, a snapshot is also due when a restart would need long to apply the
  *       log again.
+ *   <li>A leader without a snapshot takes one for a new member, which needs the initial state.
+ *   <li>A diverged node provides no snapshot, because its state may have been wrong for long.
  *   <li>On a small disk, a snapshot is due earlier, so that the log does not fill the disk.
  *   <li>If the storage needs a snapshot to save memory, only the size of the image counts.
  * </ul>
@@ -193,6 +196,13 @@ final class SnapshotScheduler {
   void tick() {
     backups.tick(nanoTime());
     context.snapshotRate().tick();
+    if (raft.snapshot() == null
+        && !capturing
+        && applier.appliedIndex() > 0
+        && raft.followers().stream().anyMatch(FollowerProgress::needsSnapshot)) {
+      imageWanted = true;
+      followerWaits = true;
+    }
   }
 
   /** A snapshot with an image is on this node's disk, because it was taken or received. */
@@ -203,6 +213,9 @@ final class SnapshotScheduler {
 
   /** Returns whether a follower can load a snapshot. A missing image is taken soon. */
   private boolean canServe(UUID id) {
+    if (applier.isDiverged()) {
+      return false;
+    }
     if (!state.isOnDisk() || id.equals(withImage)) {
       imageBytes = Math.max(imageBytes, bytesOf(raft.snapshot()));
       return true;
@@ -218,7 +231,7 @@ final class SnapshotScheduler {
   List<SnapshotMetadata> servable() {
     SnapshotMetadata latest = raft.snapshot();
     boolean isServable = latest != null && (!state.isOnDisk() || latest.id().equals(withImage));
-    return isServable ? List.of(latest) : List.of();
+    return isServable && !applier.isDiverged() ? List.of(latest) : List.of();
   }
 
   void takeSnapshot(LoopEvent.TakeSnapshot request) {
@@ -235,6 +248,12 @@ final class SnapshotScheduler {
     }
     if (capturing) {
       reportStall(now);
+      return;
+    }
+    if (applier.isDiverged()) {
+      if (!requests.isEmpty()) {
+        fail(requests, new NotExecutedException("a diverged node provides no snapshot"));
+      }
       return;
     }
     boolean isSuspended = applier.isSuspended(); // then, the applied index is final

@@ -2,10 +2,10 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.internal.ResultHash.Checkpoint;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.Packet.Checkpoint;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -42,8 +42,7 @@ final class SnapshotSources {
    * results of all commands up to {@code covered}.
    */
   void onReport(NodeId from, Packet.ReplicaReport report, Checkpoint own, long covered) {
-    boolean isEqual =
-        own.isComplete() && report.checkpoint() == own.index() && report.hash() == own.hash();
+    boolean isEqual = own.index() > 0 && own.agreesWith(report.checkpoint());
     SnapshotMetadata before = snapshots.get(from);
     if (before != null && !report.snapshots().contains(before)) {
       snapshots.remove(from);

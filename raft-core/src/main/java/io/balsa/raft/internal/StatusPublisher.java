@@ -80,7 +80,8 @@ public final class StatusPublisher {
     if (published.ready().ok() && (isActive || isLeaderOld)) {
       context.measurements().onReady();
       ready.complete(null);
-    } else if (published.health().state() == State.OUTDATED) {
+    } else if (published.health().state() == State.OUTDATED
+        || published.health().state() == State.DIVERGED) {
       ready.completeExceptionally(new NotExecutedException(published.health().problem()));
     }
   }

@@ -11,9 +11,21 @@ final class SuspendedException extends RuntimeException {
 
   private final NodeStatus.State state;
 
-  SuspendedException(NodeStatus.State state, String problem) {
+  /** Whether the state on disk is wrong in a way that a restarted node could not detect. */
+  final boolean needsMark;
+
+  private SuspendedException(NodeStatus.State state, String problem, boolean needsMark) {
     super(problem);
     this.state = state;
+    this.needsMark = needsMark;
+  }
+
+  static SuspendedException outdated(String problem) {
+    return new SuspendedException(NodeStatus.State.OUTDATED, problem, false);
+  }
+
+  static SuspendedException diverged(String problem, boolean needsMark) {
+    return new SuspendedException(NodeStatus.State.DIVERGED, problem, needsMark);
   }
 
   NodeStatus.Health health() {

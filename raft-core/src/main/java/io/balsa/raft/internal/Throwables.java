@@ -8,7 +8,10 @@ final class Throwables {
 
   /** Describes an exception of the service in a short line. It may quote the bytes of a client. */
   static String brief(Throwable thrown) {
-    String text = thrown.toString();
+    return brief(thrown.toString());
+  }
+
+  static String brief(String text) {
     String cut = text.length() > MAX_BRIEF ? text.substring(0, MAX_BRIEF) + "..." : text;
     return cut.replaceAll("\\p{Cc}", " ");
   }

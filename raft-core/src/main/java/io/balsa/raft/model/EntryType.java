@@ -23,7 +23,7 @@ public enum EntryType {
   SESSION,
   /** The active version of the state machine from this index on. */
   VERSION,
-  /** The end of a range of commands whose results the replicas compare. */
+  /** A position at which the replicas compare their states and results. */
   CHECKPOINT,
   /**
    * Stores the log time, ends expired sessions, and fires the timers of the state machine that are

@@ -1,6 +1,7 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
@@ -28,7 +29,9 @@ public enum Failure {
   /** The command was executed, but its result is not available. */
   RESPONSE_LOST,
   /** The request was not executed for another reason, for example without a leader. Retry later. */
-  NOT_EXECUTED;
+  NOT_EXECUTED,
+  /** The state machine has rejected the command. No earlier attempt has executed it. */
+  REJECTED;
 
   /**
    * Returns the kind of failure of an exception.
@@ -37,7 +40,9 @@ public enum Failure {
    * @return the failure, from which {@link #exception} creates the same type of exception
    */
   public static Failure of(RaftException why) {
-    if (why instanceof NotExecutedException refusal) {
+    if (why instanceof CommandRejectedException) {
+      return REJECTED;
+    } else if (why instanceof NotExecutedException refusal) {
       return refusal.isPermanent() ? REFUSED : refusal.isOverload() ? BUSY : NOT_EXECUTED;
     } else if (why instanceof ClosedException) {
       return UNAVAILABLE;
@@ -64,6 +69,7 @@ public enum Failure {
       case SESSION_LOST -> new SessionLostException(reason);
       case RESPONSE_LOST -> new ResponseLostException(reason);
       case NOT_EXECUTED -> new NotExecutedException(reason);
+      case REJECTED -> new CommandRejectedException(reason);
     };
   }
 }

@@ -94,16 +94,16 @@ public interface LogStore extends AutoCloseable {
   void restartAfter(LogPosition position) throws IOException;
 
   /**
-   * Records durably that the state of the node differs from that of the majority.
+   * Records durably that the state that the state machine keeps on disk is wrong.
    *
-   * @param problem the problem and the next step, for {@link #divergence}
+   * @param problem the problem and the next step, for {@link #divergence}; empty to remove the mark
    * @throws IOException if the file system fails; the store remains usable
    */
   void markDiverged(String problem) throws IOException;
 
   /**
-   * Returns the problem that {@link #markDiverged} has recorded since the storage was empty. The
-   * node then stays out of service.
+   * Returns the problem that {@link #markDiverged} has recorded last. The node then applies no
+   * commands.
    *
    * @return the problem, or an empty text
    * @throws IOException if the file system fails

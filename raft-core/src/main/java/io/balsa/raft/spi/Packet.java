@@ -73,10 +73,8 @@ public sealed interface Packet
    * A regular report of a member to the leader about its state machine.
    *
    * @param version the version of the member's state machine
-   * @param checkpoint the index of the member's latest checkpoint, at which the nodes compare their
-   *     results; 0 if no checkpoint is complete
-   * @param hash the hash of the results before the checkpoint
-   * @param diverged whether the member's state has diverged, so that the member is out of service
+   * @param checkpoint the latest checkpoint of the member
+   * @param diverged whether the member has stopped applying commands, because its state differs
    * @param snapshots the snapshots that the member can send to other members, at most one
    * @param lags whether the member's state is so far behind that the member should not lead
    * @param diskHangs whether a write of the member's log has taken an election timeout
@@ -84,14 +82,55 @@ public sealed interface Packet
    */
   record ReplicaReport(
       int version,
-      long checkpoint,
-      long hash,
+      Checkpoint checkpoint,
       boolean diverged,
       List<SnapshotMetadata> snapshots,
       boolean lags,
       boolean diskHangs,
       boolean downloadFails)
       implements Packet {}
+
+  /**
+   * The values that the replicas compare at an entry of the type {@code CHECKPOINT}. Each of the
+   * three hashes can be {@link #UNKNOWN}.
+   *
+   * @param after the index of the checkpoint before, or 0
+   * @param index the index of this checkpoint, or 0 for none
+   * @param digest the digest of the state at this index
+   * @param rejections the hash of the positions of the rejected commands between the checkpoints
+   * @param results the hash of the results between the checkpoints
+   */
+  record Checkpoint(long after, long index, long digest, long rejections, long results) {
+    /** A hash that is not compared. */
+    public static final long UNKNOWN = 0;
+
+    /** The values of a replica before its first checkpoint. */
+    public static final Checkpoint NONE = new Checkpoint(0, 0, UNKNOWN, UNKNOWN, UNKNOWN);
+
+    /**
+     * Compares two hashes.
+     *
+     * @param one a hash
+     * @param other the hash of another replica
+     * @return true if both are known, and are not equal
+     */
+    public static boolean differ(long one, long other) {
+      return one != other && one != UNKNOWN && other != UNKNOWN;
+    }
+
+    /**
+     * Compares this checkpoint with that of another replica.
+     *
+     * @param other the other checkpoint
+     * @return true if both have the same index, and no hashes {@linkplain #differ differ}
+     */
+    public boolean agreesWith(Checkpoint other) {
+      return index == other.index
+          && !differ(digest, other.digest)
+          && !differ(rejections, other.rejections)
+          && !differ(results, other.results);
+    }
+  }
 
   /**
    * Tells a member whether the cluster stays available if that member is stopped. The leader
@@ -262,6 +301,7 @@ public sealed interface Packet
       return switch (failure) {
         case BUSY -> "leader " + leader + " is overloaded";
         case NOT_EXECUTED -> "node " + leader + " is no longer the leader";
+        case REJECTED -> "";
         default -> "leader " + leader + " lost its leadership before the request was complete";
       };
     }

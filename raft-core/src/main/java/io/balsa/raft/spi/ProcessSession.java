@@ -1,6 +1,7 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
@@ -452,7 +453,7 @@ final class ProcessSession implements Session {
   private static Throwable explain(Command command, Throwable failure) {
     boolean contradicts =
         failure instanceof NotExecutedException || failure instanceof ClosedException;
-    return command.mayBeExecuted && contradicts
+    return command.mayBeExecuted && contradicts && !(failure instanceof CommandRejectedException)
         ? new OutcomeUnknownException(
             "an earlier attempt may have executed the command, and the last attempt failed: "
                 + failure.getMessage())

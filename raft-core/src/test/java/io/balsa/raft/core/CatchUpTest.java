@@ -141,7 +141,7 @@ class CatchUpTest {
    */
   @Test
   void cm11_newVoterNeedsAnotherRoundAfterLongOne() {
-    RaftOptions oneByOne = new RaftOptions(ET, HB, 1, 1, 1, false);
+    RaftOptions oneByOne = new RaftOptions(ET, HB, 1, 1, 1, false, false);
     Cluster cluster = new Cluster(oneByOne, Cluster::fixedRandom, null);
     cluster.form(THREE, "n1", "n2", "n3", "n4").elect("n1").rounds(HB);
     cluster.partition("n4");
@@ -164,7 +164,7 @@ class CatchUpTest {
   @Test
   void cm11_changeFailsWhenNewVoterNeverCatchesUp() {
     Cluster cluster =
-        new Cluster(new RaftOptions(ET, HB, 1, 1, 1, false), Cluster::fixedRandom, null);
+        new Cluster(new RaftOptions(ET, HB, 1, 1, 1, false, false), Cluster::fixedRandom, null);
     cluster.form(configuration("n1"), "n1", "n2").elect("n1").rounds(HB);
     cluster.propose("n1", "a", "b", "c", "d", "e", "f", "g", "h");
     long id = cluster.change("n1", configuration("n1", "n2"));

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -115,7 +116,8 @@ class ApplierTest {
 
     private long image(long index) throws IOException {
       ReplicatedStateMachine state =
-          new ReplicatedStateMachine(new Numbers(), 1, 1 << 20, topic -> {});
+          new ReplicatedStateMachine(
+              new Numbers(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
       for (long i = 1; i <= index; i++) {
         state.apply(entry(i));
       }
@@ -225,8 +227,8 @@ class ApplierTest {
 
   @Test
   void snapshotDoesNotReplaceDivergedState() throws IOException {
-    byte[] none = ReplicatedStateMachine.checkpoint(0, 0);
-    byte[] other = ReplicatedStateMachine.checkpoint(2, 666);
+    byte[] none = ReplicatedStateMachine.checkpoint(0, 0, 0);
+    byte[] other = ReplicatedStateMachine.checkpoint(2, 0, 666);
     applier.apply(
         List.of(
             entry(1),

@@ -16,7 +16,8 @@ class ClusterBootstrapTest {
           List.of(Member.parse("n1=host:1"), Member.parse("n2=host:2"), Member.parse("n3=host:3")));
 
   private final ClusterBootstrap bootstrap =
-      new ClusterBootstrap(new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(1, 2)), MEMBERS);
+      new ClusterBootstrap(
+          new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(1, 2)), MEMBERS, 0);
 
   /** Members that refuse this node identify themselves several times per second. */
   @Test

@@ -77,7 +77,6 @@ class HealthMonitorTest {
     monitor.onSuspended(outdated);
     assertThat(healthAfter(1)).isEqualTo(outdated);
     assertThat(monitor.canApply()).isFalse();
-    assertThat(monitor.isDiverged()).isFalse();
     waits = true; // new commands, which this node skips
     healthAfter(2 * BLOCKED);
     assertThat(events.latest()).as("only the first problem").hasSize(1);

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ class ReplicatedStateMachineTest {
           @Override
           public void restore(InputStream image) {}
         };
-    return new ReplicatedStateMachine(machine, 1, 1 << 20, topic -> {});
+    return new ReplicatedStateMachine(machine, 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
   }
 
   /** Otherwise, all nodes would be blocked together, and all sessions would end. */
@@ -75,7 +76,7 @@ class ReplicatedStateMachineTest {
     ReplicatedStateMachine onDisk = start(2);
     for (int index = 1; index <= 3; index++) {
       onDisk.apply(
-          new Entry(1, index, EntryType.CHECKPOINT, ReplicatedStateMachine.checkpoint(0, 0)));
+          new Entry(1, index, EntryType.CHECKPOINT, ReplicatedStateMachine.checkpoint(0, 0, 0)));
     }
     assertThat(digests).isOne();
   }

@@ -6,7 +6,6 @@ import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
-import io.balsa.raft.internal.ResultHash.Checkpoint;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
@@ -17,6 +16,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.Packet.Checkpoint;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ class SnapshotSourcesTest {
   private static final SnapshotMetadata OWN = snapshot(1, 1, 20);
 
   private static final SnapshotMetadata OTHER = snapshot(2, 1, 15);
-  private static final Checkpoint LATEST = new Checkpoint(0, 28, 7, true);
+  private static final Checkpoint LATEST = new Checkpoint(0, 28, 5, 6, 7);
   private static final int PATIENCE = 10 * RaftOptions.defaults().electionTicks();
 
   private final Raft raft = leader();
@@ -82,7 +82,7 @@ class SnapshotSourcesTest {
   private void report(long hash, SnapshotMetadata... snapshots) {
     Packet.ReplicaReport report =
         new Packet.ReplicaReport(
-            1, LATEST.index(), hash, false, List.of(snapshots), false, false, false);
+            1, new Checkpoint(0, 28, 5, 6, hash), false, List.of(snapshots), false, false, false);
     sources.onReport(N2, report, LATEST, LATEST.index());
   }
 
@@ -102,7 +102,7 @@ class SnapshotSourcesTest {
   @Test
   void offersSnapshotOfFollower() {
     assertThat(offer(0)).isEqualTo(OWN);
-    report(LATEST.hash(), OTHER);
+    report(LATEST.results(), OTHER);
     assertThat(offer(0)).isEqualTo(OTHER);
     assertThat(request(OTHER, 0)).isEqualTo(N2);
     assertThat(request(OWN, 0)).isNull();
@@ -111,35 +111,36 @@ class SnapshotSourcesTest {
 
   @Test
   void offersNoSnapshotOfDivergedOrOutdatedFollower() {
-    report(LATEST.hash() + 1, OTHER);
+    report(LATEST.results() + 1, OTHER);
     assertThat(offer(0)).as("other results").isEqualTo(OWN);
-    report(LATEST.hash(), snapshot(3, 1, 29));
+    report(LATEST.results(), snapshot(3, 1, 29));
     assertThat(offer(0)).as("results after the checkpoint are unknown").isEqualTo(OWN);
-    report(LATEST.hash(), snapshot(4, 2, 25));
+    report(LATEST.results(), snapshot(4, 2, 25));
     assertThat(offer(0)).as("another log").isEqualTo(OWN);
-    report(LATEST.hash(), snapshot(5, 1, 9));
+    report(LATEST.results(), snapshot(5, 1, 9));
     assertThat(offer(0)).as("the next entries are removed").isEqualTo(OWN);
+    Checkpoint later = new Checkpoint(28, 34, 5, 6, 7);
     sources.onReport(
         N2,
-        new Packet.ReplicaReport(1, 34, 7, false, List.of(snapshot(6, 1, 33)), false, false, false),
-        new Checkpoint(0, 34, 7, true),
+        new Packet.ReplicaReport(1, later, false, List.of(snapshot(6, 1, 33)), false, false, false),
+        later,
         34);
     assertThat(offer(0)).as("not committed").isEqualTo(OWN);
   }
 
   @Test
   void withdrawsSnapshotOfFollowerThatDiverges() {
-    report(LATEST.hash(), OTHER);
+    report(LATEST.results(), OTHER);
     request(OTHER, 0);
     sources.onReport(
-        N2, new Packet.ReplicaReport(1, 0, 0, true, List.of(), true, false, false), LATEST, 28);
+        N2, new Packet.ReplicaReport(1, LATEST, true, List.of(), true, false, false), LATEST, 28);
     assertThat(offer(0)).isEqualTo(OWN);
     assertThat(request(OTHER, 0)).isNull();
   }
 
   @Test
   void sn08_offersOwnSnapshotAfterDownloadWithoutProgress() {
-    report(LATEST.hash(), OTHER);
+    report(LATEST.results(), OTHER);
     request(OTHER, 0);
     request(OTHER, PATIENCE - 1);
     assertThat(offer(PATIENCE)).as("progresses").isEqualTo(OTHER);
@@ -152,7 +153,7 @@ class SnapshotSourcesTest {
   /** A follower that has installed a snapshot of the leader has the same one. */
   @Test
   void sn08_leaderSendsSnapshotThatTheFollowerHasInVain() {
-    report(LATEST.hash(), OWN);
+    report(LATEST.results(), OWN);
     assertThat(request(OWN, 0)).isEqualTo(N2);
     assertThat(offer(PATIENCE)).isEqualTo(OWN);
     assertThat(request(OWN, PATIENCE)).isNull();
@@ -163,14 +164,14 @@ class SnapshotSourcesTest {
   @Test
   void sn08_keepsOfferDuringDownload() {
     request(OWN, 0);
-    report(LATEST.hash(), OTHER);
+    report(LATEST.results(), OTHER);
     assertThat(offer(0)).isEqualTo(OWN);
   }
 
   /** The cluster may need n3 for a majority. */
   @Test
   void sn08_offersOwnSnapshotWhenTheSenderIsSilent() {
-    report(LATEST.hash(), OTHER);
+    report(LATEST.results(), OTHER);
     request(OTHER, 0);
     for (int tick = 0; tick < RaftOptions.defaults().electionTicks(); tick++) {
       raft.step(new Event.Tick());

@@ -1,5 +1,7 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -11,8 +13,10 @@ import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,7 +47,7 @@ final class TestSettings {
   }
 
   static NodeSettings of(Configuration members) {
-    return of(members, null, null, Limits.forHeap(1 << 30));
+    return of(members, new NoState(), null, Limits.forHeap(1 << 30));
   }
 
   static NodeSettings of(StateMachine stateMachine, Limits limits) {
@@ -69,6 +73,7 @@ final class TestSettings {
         other.requestTimeout(),
         other.stateMachine(),
         other.version(),
+        other.skipped(),
         other.storage(),
         other.transport(),
         executor,
@@ -100,10 +105,26 @@ final class TestSettings {
         REQUEST_TIMEOUT,
         stateMachine,
         1,
+        Set.of(),
         storage,
         null,
         null,
         environment);
+  }
+
+  private static final class NoState implements StateMachine {
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      return null;
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      return out -> {};
+    }
+
+    @Override
+    public void restore(InputStream image) {}
   }
 
   private record TestEnvironment(Limits limits, Supplier<Runner> runners, LongSupplier clock)

@@ -78,7 +78,7 @@ final class AdminDemonstration {
         () -> cluster.isVoterAgain(node, leader.configurationIndex()));
     NodeReport report = cluster.awaitCaughtUp(node);
     progress.step(
-        "%s received the log again, up to index %,d, and is a voter again after %,d ms",
+        "%s received the data again, up to index %,d, and is a voter again after %,d ms",
         node.id(), report.appliedIndex(), (System.nanoTime() - start) / 1_000_000);
   }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.examples;
 
 // README begins
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -18,8 +19,16 @@ class Counter implements StateMachine {
 
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
+    if (command.length == 0) {
+      throw new CommandRejectedException("the command is empty"); // the caller gets this reason
+    }
     value = value.add(new BigInteger(command));
     return value.toByteArray();
+  }
+
+  @Override
+  public long digest() {
+    return value.hashCode(); // optional: a replica with another state stops
   }
 
   @Override

@@ -52,6 +52,9 @@ class KeyValueStore implements StateMachine {
 
   private volatile ImmutableTree<String, Versioned> tree = ImmutableTree.empty();
 
+  /** The sum of the hashes of all keys. Each change updates it, because the store can be large. */
+  private long digest;
+
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
     return apply(context.index(), KeyValueCommand.decode(command)).encode();
@@ -67,22 +70,35 @@ class KeyValueStore implements StateMachine {
       return new KeyValueResult(KeyValueResult.Result.CONFLICT, version);
     }
     if (change instanceof KeyValueCommand.Put put) {
-      return write(put.key(), put.value(), index);
+      return write(put.key(), found, put.value(), index);
     } else if (change instanceof KeyValueCommand.Append append) {
       byte[] value = found == null ? append.value() : joined(found.value, append.value());
       return value.length > KeyValueCommand.MAX_VALUE
           ? new KeyValueResult(KeyValueResult.Result.TOO_LARGE, version)
-          : write(append.key(), value, index);
+          : write(append.key(), found, value, index);
     }
     if (found != null) {
+      digest -= hash(change.key(), found);
       tree = tree.without(change.key());
     }
     return new KeyValueResult(KeyValueResult.Result.DONE, version);
   }
 
-  private KeyValueResult write(String key, byte[] value, long index) {
-    tree = tree.with(key, new Versioned(value, index));
+  private KeyValueResult write(String key, Versioned before, byte[] value, long index) {
+    Versioned after = new Versioned(value, index);
+    digest += hash(key, after) - (before == null ? 0 : hash(key, before));
+    tree = tree.with(key, after);
     return new KeyValueResult(KeyValueResult.Result.DONE, index);
+  }
+
+  /** The version identifies the command that has written the value. */
+  private static long hash(String key, Versioned found) {
+    return (2L * key.hashCode() + 1) * (31 * found.version + found.value.length);
+  }
+
+  @Override
+  public long digest() {
+    return digest;
   }
 
   private static byte[] joined(byte[] first, byte[] second) {
@@ -155,6 +171,8 @@ class KeyValueStore implements StateMachine {
     ImmutableTree<String, Versioned> restored = ImmutableTree.of(count, new KeyReader(data)::next);
     check(data.read() < 0, "unexpected data after the last key");
     tree = restored;
+    digest = 0;
+    restored.forEach(entry -> digest += hash(entry.getKey(), entry.getValue()));
   }
 
   private static void check(boolean holds, String problem) throws IOException {

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -106,6 +107,17 @@ final class Locks implements TypedStateMachine<LockCommand, Long> {
   /** Returns the locks that are held, by name. */
   Map<String, Lock> locks() {
     return new TreeMap<>(locks);
+  }
+
+  /** Visits all locks, which is quick enough for some ten thousand. */
+  @Override
+  public long digest() {
+    long sum = 0;
+    for (Map.Entry<String, Lock> entry : locks.entrySet()) {
+      Lock lock = entry.getValue();
+      sum += Objects.hash(entry.getKey(), lock.owner.name, lock.token, lock.expiry.toEpochMilli());
+    }
+    return sum;
   }
 
   @Override

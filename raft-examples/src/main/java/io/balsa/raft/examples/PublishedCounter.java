@@ -38,6 +38,11 @@ final class PublishedCounter implements StateMachine {
   }
 
   @Override
+  public long digest() {
+    return counter.digest();
+  }
+
+  @Override
   public SnapshotWriter snapshot() {
     return counter.snapshot();
   }

@@ -55,6 +55,11 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
   }
 
   @Override
+  public long digest() {
+    return users.hashCode(); // the nodes compare it
+  }
+
+  @Override
   public SnapshotWriter snapshot() {
     byte[] image = String.join("\n", users).getBytes(UTF_8); // a copy: later commands go on
     return out -> out.write(image);

@@ -60,6 +60,8 @@ class ReadmeTest {
     assertContains("state-machines.md", tests + "Presence.java");
     assertContains("state-machines.md", tests + "PresenceTest.java");
     assertContains("state-machines.md", "../raft-testkit/" + tests + "PresenceRulesTest.java");
+    assertContains(
+        "upgrading.md", "../raft-testkit/src/test/java/io/balsa/raft/testkit/JsonUpgradeTest.java");
     assertContains("client.md", "src/main/java/io/balsa/raft/examples/Locks.java");
     assertContains("client.md", tests + "LocksFromOutsideTest.java");
     assertContains("coordination.md", tests + "ScheduledJobTest.java");

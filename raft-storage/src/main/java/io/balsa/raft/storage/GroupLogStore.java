@@ -121,6 +121,11 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void markDiverged(String problem) throws IOException {
+    if (problem.isEmpty()) {
+      Files.deleteIfExists(diverged);
+      FileIo.syncDirectory(diverged.getParent());
+      return;
+    }
     FileIo.createDurably(diverged.getParent());
     Path temporary = diverged.resolveSibling(DIVERGED + FileIo.TEMPORARY);
     try (FileChannel channel = FileIo.create(temporary)) {

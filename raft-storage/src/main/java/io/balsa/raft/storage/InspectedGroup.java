@@ -110,7 +110,7 @@ public final class InspectedGroup {
   }
 
   /**
-   * Returns the file that keeps a diverged node out of service, and contains the reason.
+   * Returns the file that marks the state of a state machine on disk as wrong, with the reason.
    *
    * @return the file, null if the state has not diverged
    */

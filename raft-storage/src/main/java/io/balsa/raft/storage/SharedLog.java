@@ -441,7 +441,8 @@ final class SharedLog implements Closeable {
     for (long number = first; number < present; number++) {
       if (Files.notExists(appender.file(number))) {
         return (appender.file(number) + " is missing, so this node could not start again.")
-            + " Take a backup now. Then restart the node with an empty directory";
+            + " Take a backup now. If a healthy majority has the data, restart the node with an"
+            + " empty directory";
       }
     }
     return "";

@@ -58,7 +58,7 @@ class CounterClusterIT {
         .containsPattern("acknowledged [0-9,]+ ms after the kill")
         .containsPattern("acknowledged increments +[1-9][0-9,]*\n")
         .containsPattern("n4 became a voter after [0-9,]+ ms")
-        .containsPattern("n[123] received the log again")
+        .containsPattern("n[123] received the data again")
         .containsPattern("n[123] installed a snapshot up to index [1-9]")
         .containsSubsequence(
             "killing the leader",

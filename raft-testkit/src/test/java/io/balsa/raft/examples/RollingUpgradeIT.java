@@ -169,9 +169,8 @@ class RollingUpgradeIT {
         () -> cluster.report(wrong).health().startsWith("DIVERGED: "));
     Await.until(
         "its log reports the commands",
-        () -> Files.readString(wrong.config().logFile()).contains("results of the commands with"));
+        () -> Files.readString(wrong.config().logFile()).contains("digest()"));
     assertThat(store(cluster, wrong).get("a")).isInstanceOf(Outcome.NotExecuted.class);
-    assertThat(append(cluster, wrong)).isInstanceOf(Outcome.NotExecuted.class);
     for (NodeProcess node : cluster.nodes()) {
       if (node != wrong) {
         Await.until(

@@ -17,8 +17,6 @@ import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -121,19 +119,6 @@ class RaftMetricsTest {
     assertThat(health("condition", "KEYS")).isZero();
     released.complete(null);
     await(() -> health("condition", "APPLY_BLOCKED") == 0);
-  }
-
-  @Test
-  void namesADivergedReplica() throws Exception {
-    assertThat(health("state", "DIVERGED")).isZero();
-    Path directory = new SimulatedDisk(new SplittableRandom(2)).root().resolve("data");
-    startAlone(FileStorage.open(directory)).close();
-    Path group = Files.createDirectories(directory.resolve("groups").resolve("1"));
-    Files.writeString(group.resolve("diverged"), "test");
-    try (RaftNode<Echo> diverged = startAlone(FileStorage.open(directory))) {
-      new RaftMetrics(diverged, Tags.of("group", "orders")).bindTo(registry);
-      await(() -> health("state", "DIVERGED") == 1);
-    }
   }
 
   @Test

@@ -74,7 +74,7 @@ class DividedResultsTest {
         () ->
             nodes.stream()
                 .flatMap(node -> node.events().stream())
-                .anyMatch(event -> event.text().contains("different results")));
+                .anyMatch(event -> event.text().contains("RESULTS_DIFFER")));
     CompletableFuture<byte[]> next = nodes.get(0).propose(TestCluster.bytes(1));
     environment.runUntil(next::isDone);
     assertThat(nodes)

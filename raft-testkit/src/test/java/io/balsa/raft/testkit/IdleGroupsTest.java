@@ -242,7 +242,12 @@ class IdleGroupsTest {
             public byte[] apply(CommandContext context, byte[] command) {
               context.timers().schedule("again", context.time().plusMillis(1), new byte[0]);
               boolean isWrong = id.equals("h3") && command.length == 2;
-              return TestCluster.bytes(isWrong ? 1 : 0);
+              return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
+            }
+
+            @Override
+            public long digest() {
+              return value();
             }
           };
       hosts.get(id).group("timers", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
@@ -255,9 +260,9 @@ class IdleGroupsTest {
   }
 
   @Test
-  void leaderNamesDifferentResultsUntilTheMissingVoterDecides() throws IOException {
+  void leaderNamesDifferentDigestsUntilTheMissingVoterDecides() throws IOException {
     for (String id : IDS) {
-      startWithWrongResultsOnH2(id);
+      startWithWrongStateOnH2(id);
     }
     runFor(3);
     hosts.remove("h3").close();
@@ -265,22 +270,27 @@ class IdleGroupsTest {
     node("h1", "wrong").propose(new byte[1]);
     runFor(20);
     RaftNode<?> leader = node(leader("wrong"), "wrong");
-    assertThat(leader.status().health().problem()).contains("different results");
-    assertThat(leader.events()).filteredOn(e -> e.text().contains("different results")).hasSize(1);
+    assertThat(leader.status().health().has(NodeStatus.Condition.RESULTS_DIFFER)).isTrue();
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("RESULTS_DIFFER")).hasSize(1);
 
     start("h3");
-    startWithWrongResultsOnH2("h3");
+    startWithWrongStateOnH2("h3");
     runFor(10);
     assertThat(node("h2", "wrong").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
-    assertThat(node("h1", "wrong").status().health().problem()).isEmpty();
+    assertThat(node("h1", "wrong").status().health().conditions()).isEmpty();
   }
 
-  private void startWithWrongResultsOnH2(String id) throws IOException {
+  private void startWithWrongStateOnH2(String id) throws IOException {
     Counter counter =
         new Counter() {
           @Override
           public byte[] apply(CommandContext context, byte[] command) {
-            return TestCluster.bytes(id.equals("h2") ? 1 : 0);
+            return super.apply(context, TestCluster.bytes(id.equals("h2") ? 2 : 1));
+          }
+
+          @Override
+          public long digest() {
+            return value();
           }
         };
     hosts.get(id).group("wrong", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();

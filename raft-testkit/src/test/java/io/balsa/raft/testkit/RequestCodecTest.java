@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.StringValue;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.UnknownCommandException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -77,10 +79,9 @@ class RequestCodecTest {
     assertThatThrownBy(() -> CODEC.send(null, machine::propose))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("cannot encode the request: ");
-    assertThatThrownBy(
-            () -> CODEC.send(StringValue.of("a"), bytes -> machine.propose(new byte[] {-1})).join())
-        .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("not executed");
+    assertThatThrownBy(() -> machine.propose(new byte[] {-1}))
+        .isInstanceOf(CommandRejectedException.class)
+        .hasCauseInstanceOf(IOException.class);
     assertThat(machine.length).isZero();
   }
 

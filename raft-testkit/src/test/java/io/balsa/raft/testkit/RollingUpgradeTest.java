@@ -8,18 +8,14 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.Staleness;
 import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.storage.TestStorage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A new command that is proposed too early stops old replicas, and never makes states differ. */
@@ -235,120 +231,6 @@ class RollingUpgradeTest {
       assertThat(cluster.node("n1").version()).isEqualTo(1);
     } finally {
       begin.countDown();
-    }
-  }
-
-  /** A service whose old version returns an error response for commands that it does not know. */
-  private static final class TolerantCounter extends TestCluster.Counter {
-    private final boolean isNew;
-
-    TolerantCounter(boolean isNew) {
-      this.isNew = isNew;
-    }
-
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      boolean isKnown = command.length == Long.BYTES;
-      return isKnown
-          ? super.apply(context, command)
-          : isNew ? super.apply(context, TestCluster.bytes(100)) : TestCluster.bytes(-1);
-    }
-  }
-
-  /** The leader accepts no entries for an election timeout, and then goes on in the same term. */
-  private static void transferToStoppedNode(TestCluster cluster) throws Exception {
-    String leader = cluster.leader();
-    String stopped = leader.equals("n3") ? "n2" : "n3";
-    cluster.stop(stopped);
-    propose(cluster.node(leader), TestCluster.bytes(0));
-    assertThat(failureOf(cluster.node(leader).transferLeadership(stopped)))
-        .contains("did not take over");
-    cluster.start(stopped, new TolerantCounter(false));
-  }
-
-  @Test
-  void findsReplicaWhoseResultsDiffer() throws Exception {
-    try (TestCluster cluster = new TestCluster(dir, 3)) {
-      cluster.start("n1", new TolerantCounter(true));
-      cluster.start("n2", new TolerantCounter(false));
-      cluster.start("n3", new TolerantCounter(false));
-      cluster.leader();
-      propose(cluster.node("n1"), TestCluster.bytes(1));
-      transferToStoppedNode(cluster);
-      propose(cluster.node("n1"), DOUBLE);
-      RaftNode<?> diverged = cluster.node("n1");
-      Await.until(
-          "n1 differs from the majority",
-          () -> diverged.status().health().state() == NodeStatus.State.DIVERGED);
-      assertThat(diverged.status().health().problem()).contains("commands with index ");
-      assertThatThrownBy(() -> diverged.read(machine -> 1).get(2, TimeUnit.MINUTES))
-          .hasCauseInstanceOf(NotExecutedException.class);
-      String leader = cluster.leaderAmong("n2", "n3");
-      assertThat(propose(cluster.node(leader), TestCluster.bytes(1))).isEqualTo(2);
-    }
-  }
-
-  /** A fault of the memory, for example: one result of one replica is wrong. */
-  private static final class FaultyCounter extends TestCluster.Counter {
-    private final AtomicBoolean isFaulty;
-
-    FaultyCounter(AtomicBoolean isFaulty) {
-      this.isFaulty = isFaulty;
-    }
-
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      return isFaulty.getAndSet(false)
-          ? super.apply(context, TestCluster.bytes(666))
-          : super.apply(context, command);
-    }
-  }
-
-  private static NodeStatus.State health(RaftNode<?> node) {
-    return node.status().health().state();
-  }
-
-  /** Without a mark on disk, a restart would hide a fault that had a lasting effect only once. */
-  @Test
-  void divergedReplicaStaysOutOfServiceUntilItsDirectoryIsEmpty() throws Exception {
-    AtomicBoolean isFaulty = new AtomicBoolean();
-    try (TestCluster cluster = new TestCluster(dir, 5)) {
-      for (String id : List.of("n1", "n2", "n3", "n4", "n5")) {
-        cluster.start(
-            id, id.equals("n1") ? new FaultyCounter(isFaulty) : new TestCluster.Counter());
-      }
-      cluster.leader();
-      propose(cluster.node("n1"), TestCluster.bytes(1));
-      isFaulty.set(true);
-      propose(cluster.node("n2"), TestCluster.bytes(1));
-      assertIsOutOfService(cluster);
-      cluster.stop("n1");
-      assertThat(health(cluster.start("n1"))).isEqualTo(NodeStatus.State.DIVERGED);
-      assertIsOutOfService(cluster);
-      cluster.stop("n1");
-      cluster.start("n1", new TestCluster.Counter(), TestStorage.inMemory());
-      Await.until("n1 is ready", () -> cluster.node("n1").status().ready().ok());
-      assertThat(cluster.read("n1")).isEqualTo(2);
-      Await.until("n2 can be stopped", () -> cluster.node("n2").status().safeToStop().ok());
-    }
-  }
-
-  private static void assertIsOutOfService(TestCluster cluster) {
-    RaftNode<?> diverged = cluster.node("n1");
-    Await.until("n1 differs", () -> health(diverged) == NodeStatus.State.DIVERGED);
-    assertThat(diverged.status().ready().reason())
-        .contains("start the node with an empty directory");
-    for (CompletableFuture<?> refused :
-        List.of(
-            diverged.propose(TestCluster.bytes(1)),
-            diverged.read(machine -> 1),
-            diverged.staleRead(Staleness.ofAge(Duration.ofHours(1)), machine -> 1))) {
-      assertThat(failureOf(refused)).contains("empty directory");
-    }
-    for (String id : List.of("n2", "n3", "n4", "n5")) {
-      Await.until(
-          id + " must not be upgraded, although the others have a majority",
-          () -> cluster.node(id).status().safeToStop().reason().contains("n1"));
     }
   }
 }

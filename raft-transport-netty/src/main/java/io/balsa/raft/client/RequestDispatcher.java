@@ -275,7 +275,7 @@ final class RequestDispatcher implements ResponseReceiver {
                 ? new OutcomeUnknownException(reason + failed.reason())
                 : failed.exception());
       }
-      case RESPONSE_LOST, SESSION_LOST -> fail(request, failed.exception());
+      case RESPONSE_LOST, SESSION_LOST, REJECTED -> fail(request, failed.exception());
       case UNKNOWN, BUSY, UNAVAILABLE, NOT_EXECUTED -> {
         if (failed.failure() == Failure.UNKNOWN) {
           request.setMaybeExecuted();

@@ -334,7 +334,7 @@ final class SharedLink implements Transport.Link {
                   + other.clusterId()
                   + ", not "
                   + self.identity().clusterId()
-              : "it was started with another list of members";
+              : "it was started with another list of members, or another digest() of its state";
       case OTHER_INCARNATION ->
           "it has lost its data, or uses another directory. Wait: the leader will add it again";
       default -> "it is not among the members that this node knows";

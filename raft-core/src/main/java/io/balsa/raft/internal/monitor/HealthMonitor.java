@@ -148,11 +148,6 @@ public final class HealthMonitor {
     return suspension == null && !problems.containsKey(Condition.APPLY_BLOCKED);
   }
 
-  /** Returns whether the state of this node is wrong, so that the node is out of service. */
-  public boolean isDiverged() {
-    return suspension != null && suspension.state() == NodeStatus.State.DIVERGED;
-  }
-
   /** Returns the worst state. A slow disk, for example, is a problem of a node that is OK. */
   public NodeStatus.Health current() {
     if (suspension != null) {

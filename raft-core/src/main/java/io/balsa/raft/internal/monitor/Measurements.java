@@ -35,6 +35,7 @@ public final class Measurements {
   private final AtomicLong requestsWithoutLeader = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong slowRequests = new AtomicLong();
+  private final AtomicLong differentResults = new AtomicLong();
   private final LatencyRecorder queue = new LatencyRecorder();
   private final LatencyRecorder leaderDisk = new LatencyRecorder();
   private final LatencyRecorder diskSync = new LatencyRecorder();
@@ -141,6 +142,12 @@ public final class Measurements {
                   + " load of the machine")
               .formatted(millis(nanos)));
     }
+  }
+
+  /** This leader has found a checkpoint at which the replicas differ. */
+  public void resultsDiffered(String difference) {
+    differentResults.getAndIncrement();
+    report(Kind.STATE_MACHINE, 0, () -> NodeStatus.Condition.RESULTS_DIFFER + ": " + difference);
   }
 
   public void storageFailed() {
@@ -272,6 +279,7 @@ public final class Measurements {
         histogram(leaseRead),
         histogram(staleRead),
         histogram(readAfter),
-        histogram(snapshot));
+        histogram(snapshot),
+        differentResults.get());
   }
 }

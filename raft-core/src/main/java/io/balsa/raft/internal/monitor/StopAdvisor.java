@@ -83,7 +83,7 @@ public final class StopAdvisor {
   private void advise(Raft raft, Set<NodeId> diverged, Map<NodeId, String> unavailable, long now) {
     for (Member member : raft.configuration().members()) {
       Packet.StopAdvice next =
-          diverged.isEmpty()
+          diverged.isEmpty() || diverged.contains(member.id())
               ? adviceFor(member.id(), raft.configuration(), unavailable)
               : new Packet.StopAdvice(false, explain(diverged));
       if (member.id().equals(raft.self())) {
@@ -97,8 +97,7 @@ public final class StopAdvisor {
   /** The next node of a rolling upgrade would diverge, too. */
   private static String explain(Set<NodeId> diverged) {
     return diverged.iterator().next()
-        + " has diverged from the majority: find the cause, then start that node with an empty"
-        + " directory";
+        + " has diverged from the majority: repair that node first, as its status says";
   }
 
   /** Returns the members that are no replacement for another one, with the reason. */

@@ -53,7 +53,7 @@ public final class SessionResponse {
   public static byte[] notKept() {
     return failed(
         Failure.RESPONSE_LOST,
-        "the command was executed exactly once, but its result is no longer stored");
+        "the state machine got the command exactly once, but its result is no longer stored");
   }
 
   static byte[] failed(Failure failure, String reason) {

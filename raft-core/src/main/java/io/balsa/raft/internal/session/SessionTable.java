@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.session;
 
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.Failure;
@@ -54,7 +55,7 @@ public final class SessionTable {
     }
   }
 
-  /** Executes a command of a session at an index of the log. */
+  /** Executes or rejects a command of a session at an index of the log. */
   public interface Commands {
     byte[] apply(long index, long session, byte[] command);
   }
@@ -181,7 +182,7 @@ public final class SessionTable {
     }
     if (session.executed.contains(c.sequence())) {
       byte[] before = results.get(new Executed(c.session().id(), c.sequence()));
-      return before == null ? SessionResponse.notKept() : SessionResponse.executed(before);
+      return before == null ? SessionResponse.notKept() : before;
     }
     if (c.sequence() >= session.completedBelow + ClientRequest.Propose.MAX_PENDING) {
       return refusal(
@@ -198,14 +199,19 @@ public final class SessionTable {
       }
       command = largeCommands.take(id);
     }
-    byte[] response = machine == null ? null : machine.apply(index, id.session(), command);
     session.executed.add(c.sequence());
     if (machine == null) {
       return SessionResponse.notKept();
     }
-    byte[] result = response == null ? new byte[0] : response;
-    keep(id, result);
-    return SessionResponse.executed(result);
+    byte[] response;
+    try {
+      byte[] result = machine.apply(index, id.session(), command);
+      response = SessionResponse.executed(result == null ? new byte[0] : result);
+    } catch (CommandRejectedException e) { // kept too: a repetition could meet another state
+      response = SessionResponse.failed(Failure.REJECTED, e.getMessage());
+    }
+    keep(id, response);
+    return response;
   }
 
   /** Prolongs a session and returns it, or null if it has ended. */
@@ -263,7 +269,7 @@ public final class SessionTable {
 
   // ---- results
 
-  /** Stores a result, and removes the oldest results above the limit. */
+  /** Stores a {@link SessionResponse}, and removes the oldest ones above the limit. */
   void keep(Executed of, byte[] result) {
     results.put(of, result);
     resultBytes += OVERHEAD + result.length;

@@ -159,6 +159,14 @@ public sealed interface Observation {
   record Applied(NodeId node, long index, byte[] command, long stateHash) implements Observation {}
 
   /**
+   * The state machine has rejected a command, so no state contains it.
+   *
+   * @param node the node
+   * @param index the index of the command
+   */
+  record Rejected(NodeId node, long index) implements Observation {}
+
+  /**
    * A node has received a request of a client.
    *
    * @param node the node

@@ -4,7 +4,9 @@ import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.RaftView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * "If a server has applied a log entry at a given index to its state machine, no other server will
@@ -12,7 +14,7 @@ import java.util.Map;
  *
  * <ul>
  *   <li>The committed entries are the same on all nodes.
- *   <li>The state machine applies each committed command once, in order, without a gap.
+ *   <li>The state machine applies or rejects each committed command once, in order, without a gap.
  *   <li>A restarted process has a new state machine. Reopening only the storage keeps the state
  *       machine.
  * </ul>
@@ -28,6 +30,7 @@ final class StateMachineSafety implements Invariant {
 
   private final Evidence evidence;
   private final Map<NodeId, Progress> progress = new HashMap<>();
+  private final Set<Long> rejected = new HashSet<>();
 
   StateMachineSafety(Evidence evidence) {
     this.evidence = evidence;
@@ -45,6 +48,8 @@ final class StateMachineSafety implements Invariant {
       }
     } else if (observation instanceof Observation.Applied o) {
       onApplied(evidence.node(o.node()), o);
+    } else if (observation instanceof Observation.Rejected o) {
+      rejected.add(o.index());
     } else if (observation instanceof Observation.Restored o) {
       onRestored(o);
     } else if (observation instanceof Observation.Wiped o) {
@@ -100,7 +105,7 @@ final class StateMachineSafety implements Invariant {
       throw wrong(o, "after it had applied " + p.applied);
     }
     for (long i = p.applied + 1; i < index; i++) {
-      if (committed.isCommand(i)) {
+      if (committed.isCommand(i) && !rejected.contains(i)) {
         throw wrong(o, "but did not apply the command at " + i + " before");
       }
     }

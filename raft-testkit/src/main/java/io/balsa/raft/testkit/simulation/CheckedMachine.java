@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import java.io.FilterInputStream;
@@ -45,8 +46,10 @@ final class CheckedMachine implements StateMachine {
       check(command, copy, context.index());
       remember(context.index(), response);
       return response;
+    } catch (CommandRejectedException e) {
+      throw e;
     } catch (Throwable e) {
-      String advice = "; return an error result for an invalid command";
+      String advice = "; throw a CommandRejectedException for an invalid command";
       report(
           "throws an exception at index "
               + context.index()

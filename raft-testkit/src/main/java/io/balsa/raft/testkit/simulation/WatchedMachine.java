@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.invariant.Observation;
@@ -130,7 +131,13 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
       return null;
     }
     process.throwIfDue(CallbackPoint.APPLYING);
-    byte[] response = checked.apply(context, command);
+    byte[] response;
+    try {
+      response = checked.apply(context, command);
+    } catch (CommandRejectedException e) {
+      cluster.observe(new Observation.Rejected(process.host().id(), context.index()));
+      throw e;
+    }
     context.changed(StaleReaders.TOPIC);
     index = context.index();
     isInBatch = true;
@@ -171,6 +178,11 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     }
     isInBatch = false;
     checked.batchApplied(lastIndex);
+  }
+
+  @Override
+  public long digest() {
+    return process.hasEnded() ? 0 : machine.digest();
   }
 
   /** A state machine on disk may hold an open transaction until the end of a batch. */

@@ -322,7 +322,7 @@ class BadStateMachinesTest {
         Throwing::new,
         "the state machine of n\\d throws an exception at index \\d+, which stops the node:"
             + " java.lang.IllegalArgumentException: not for me;"
-            + " return an error result for an invalid command");
+            + " throw a CommandRejectedException for an invalid command");
   }
 
   private static final class Unreadable extends SimpleCounter.Machine {

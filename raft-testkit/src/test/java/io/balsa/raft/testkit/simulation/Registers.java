@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
@@ -83,9 +84,17 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
         }
       }
       long before = value(key);
+      if (kind == Kind.SWAP_IF_EVEN && before % 4 == 1) {
+        throw new CommandRejectedException("the value is odd"); // other odd values are returned
+      }
       registers.put(key, after(kind, before, number));
       int size = command.length < HUGE ? Long.BYTES : 1 << 12; // more than can be passed on
       return ByteBuffer.allocate(size).putLong(before).array();
+    }
+
+    @Override
+    public long digest() {
+      return registers.hashCode();
     }
 
     /** Returns the value of a register to remote clients. */

@@ -145,12 +145,13 @@ class BalsaTest {
           new LocalCluster.Register() {
             @Override
             public long digest() {
-              return 1;
+              return super.digest() + 1;
             }
           });
       second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).proposeOnce(new byte[1]).join();
       String nodes = second.address("n1");
-      Result status = await(result -> result.out.contains("digest()"), "status", "--nodes", nodes);
+      Result status =
+          await(result -> result.out.contains("empty directory"), "status", "--nodes", nodes);
       assertThat(status.exitCode).isEqualTo(ExitCode.NO);
       assertThat(status.out).containsPattern("n3.*empty directory");
       Result stop =

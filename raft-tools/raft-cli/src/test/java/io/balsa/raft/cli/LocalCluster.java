@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,6 +32,11 @@ final class LocalCluster implements AutoCloseable {
     public byte[] apply(CommandContext context, byte[] command) {
       value = command;
       return command;
+    }
+
+    @Override
+    public long digest() {
+      return Arrays.hashCode(value);
     }
 
     @Override

@@ -84,6 +84,11 @@ public final class HostMetrics implements MeterBinder {
         "requests.slow",
         "Requests that took longer than half an election timeout",
         NodeMetrics::slowRequests);
+    counter(
+        registry,
+        "results.different",
+        "Checkpoints at which a leader of this host found other results on another node",
+        NodeMetrics::differentResults);
     GroupTotal commands = new GroupTotal(host, metrics -> metrics.commit().count());
     GroupTotal nanos = new GroupTotal(host, metrics -> metrics.commit().total().toNanos());
     FunctionTimer.builder(

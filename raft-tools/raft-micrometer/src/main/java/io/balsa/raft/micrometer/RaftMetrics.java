@@ -239,6 +239,11 @@ public final class RaftMetrics implements MeterBinder {
         "requests.slow",
         "Requests that took longer than half an election timeout",
         NodeMetrics::slowRequests);
+    counter(
+        registry,
+        "results.different",
+        "Checkpoints at which this leader found other results on another node",
+        NodeMetrics::differentResults);
   }
 
   private void leaderChanges(

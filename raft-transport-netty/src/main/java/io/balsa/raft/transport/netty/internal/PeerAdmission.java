@@ -56,7 +56,8 @@ final class PeerAdmission {
                   + own.identity().clusterId()
                   + ", not "
                   + claimed.identity().clusterId()
-              : "the nodes of a new cluster must all be started with the same list of members: "
+              : "the nodes of a new cluster must all have the same digest() of their initial state,"
+                  + " and the same list of members: "
                   + link.membersForLog());
     }
     String duplicate = result == HandshakeResult.GRANTED ? duplicateReason(hello, remote) : null;

@@ -1,0 +1,101 @@
+package io.balsa.raft.testkit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A state machine in which each command adds a row. Its fields make up a release of a service. */
+class Rows implements StateMachine {
+  /** The state, which survives a restart if the next state machine gets it. */
+  static final class Table {
+    long rows;
+    long index;
+  }
+
+  final Table table;
+  private final boolean isOnDisk;
+  private String result = "ok";
+  private long digestFactor;
+  private String rejected;
+
+  private Rows(Table table, boolean isOnDisk) {
+    this.table = table;
+    this.isOnDisk = isOnDisk;
+  }
+
+  Rows() {
+    this(new Table(), false);
+  }
+
+  static Rows on(Table disk) {
+    return new Rows(disk, true);
+  }
+
+  Rows withResult(String text) {
+    result = text;
+    return this;
+  }
+
+  Rows withDigest(long factor) {
+    digestFactor = factor;
+    return this;
+  }
+
+  Rows rejecting(String command) {
+    rejected = command;
+    return this;
+  }
+
+  static byte[] command(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, byte[] command) {
+    if (new String(command, UTF_8).equals(rejected)) {
+      throw new CommandRejectedException("cannot add " + rejected);
+    }
+    table.rows++;
+    table.index = context.index();
+    return command(result);
+  }
+
+  long count() {
+    return table.rows;
+  }
+
+  @Override
+  public long appliedIndex() {
+    return isOnDisk ? table.index : IN_MEMORY;
+  }
+
+  @Override
+  public long digest() {
+    return digestFactor * table.rows;
+  }
+
+  @Override
+  public SnapshotWriter snapshot() {
+    long rows = table.rows;
+    long index = table.index;
+    return image -> {
+      DataOutputStream out = new DataOutputStream(image);
+      out.writeLong(rows);
+      out.writeLong(index);
+    };
+  }
+
+  @Override
+  public void restore(InputStream image) throws IOException {
+    DataInputStream in = new DataInputStream(image);
+    table.rows = in.readLong();
+    table.index = in.readLong();
+  }
+}
