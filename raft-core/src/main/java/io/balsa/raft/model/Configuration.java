@@ -37,10 +37,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>A later release may introduce roles. Its new roles are kept in the configuration, and their
  *       members count as learners here. But a node does not lead without {@linkplain #isKnown()
  *       knowing} all roles.
+ *   <li>A simple configuration has at most 256 members. A method that would exceed this limit
+ *       throws an {@link IllegalArgumentException}.
  *   <li>The lists are sorted by node id, so the order of iteration is deterministic.
  * </ul>
  */
 public final class Configuration {
+  /** Limits the work for a configuration from the network, which is quadratic in its size. */
+  static final int MAX_MEMBERS = 256;
+
   /**
    * The configuration of a node that belongs to no cluster yet, without members and without a
    * quorum.
@@ -108,8 +113,8 @@ public final class Configuration {
    * Returns this configuration if it is valid. The two halves of a joint configuration may share an
    * address, because a new node may replace an outgoing one.
    *
-   * @throws IllegalArgumentException if the configuration has no voter, duplicate ids or addresses
-   *     within one half, or is both prepared and joint
+   * @throws IllegalArgumentException if the configuration has no voter, too many members, duplicate
+   *     ids or addresses within one half, or is both prepared and joint
    */
   Configuration checked() {
     if (next != null && (isJoint() || !next.isSimple())) {
@@ -117,6 +122,11 @@ public final class Configuration {
     }
     if (voters.isEmpty()) {
       throw new IllegalArgumentException("a configuration needs at least one voter");
+    }
+    if (voters.size() + learners.size() > MAX_MEMBERS) {
+      throw new IllegalArgumentException(
+          "a configuration must have at most %d members, not %d: use clients in place of learners"
+              .formatted(MAX_MEMBERS, voters.size() + learners.size()));
     }
     checkDistinct(voters, learners);
     checkDistinct(outgoing, List.of());

@@ -32,6 +32,9 @@ final class ConfigurationCodec {
   static final String REJOINING = "rejoining";
   private static final String NEXT = "next-";
 
+  /** The cluster id, and the members before and after a change. */
+  private static final int MAX_LINES = 1 + 2 * Configuration.MAX_MEMBERS;
+
   private ConfigurationCodec() {}
 
   static String write(Configuration c) {
@@ -64,6 +67,11 @@ final class ConfigurationCodec {
   }
 
   static Configuration read(String text) {
+    long lines = text.chars().filter(c -> c == '\n').count();
+    if (lines > MAX_LINES) {
+      throw new IllegalArgumentException(
+          "a configuration must have at most %d lines: %d".formatted(MAX_LINES, lines));
+    }
     @Nullable UUID clusterId = null;
     List<String> now = new ArrayList<>();
     List<String> next = new ArrayList<>();
@@ -103,7 +111,7 @@ final class ConfigurationCodec {
   }
 
   private static Member member(String text) {
-    String[] words = text.split(" ", -1); // the limit -1 guarantees a first word
+    String[] words = text.split(" ", 3); // the member, its incarnation and its priority
     Member member = Member.parse(words[0]);
     for (int i = 1; i < words.length; i++) {
       boolean isPriority = words[i].indexOf('-') < 0;

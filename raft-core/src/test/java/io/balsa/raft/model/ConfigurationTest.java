@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,37 @@ class ConfigurationTest {
                 "learner n3=h3:1"));
     Member other = Member.parse("n1=h1:1").withIncarnation(incarnation("n1", 2));
     assertThat(known.withVoter(other).member(other.id())).isEqualTo(other);
+  }
+
+  private static Configuration largest(String prefix) {
+    return Configuration.of(
+            IntStream.rangeClosed(1, 256)
+                .mapToObj(i -> Member.parse(prefix + i + "=" + prefix + ":" + i))
+                .toList())
+        .withClusterId(CLUSTER);
+  }
+
+  /** Otherwise, a leader could append a configuration that no node can read. */
+  @Test
+  void readsEachStepOfTheLargestChange() {
+    Configuration old = largest("a");
+    for (Configuration step : List.of(old.preparing(largest("b")), old.jointWith(largest("b")))) {
+      assertThat(Configuration.fromBytes(step.toBytes())).isEqualTo(step);
+    }
+  }
+
+  @Test
+  void refusesTooManyMembers() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> largest("a").withLearner("b=b:1"))
+        .withMessageContaining("257");
+  }
+
+  /** Each word of a line would create a member. */
+  @Test
+  void refusesFurtherWordsInALine() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> read("voter n1=h1:1" + id("n1", 1) + " 5 5"));
   }
 
   @Test

@@ -18,20 +18,10 @@ import java.util.UUID;
  */
 record SnapshotHeader(String group, Instant time, SnapshotMetadata snapshot) {
 
-  /**
-   * Returns the encoded header. The last four bytes are its checksum.
-   *
-   * @throws IllegalArgumentException if a reader would refuse the configuration as too large
-   */
+  /** Returns the encoded header. The last four bytes are its checksum. */
   ByteBuffer encode() {
     byte[] name = group.getBytes(StandardCharsets.UTF_8);
     byte[] members = snapshot.configuration().toBytes();
-    if (members.length > SnapshotFormat.MAX_CONFIGURATION) {
-      throw new IllegalArgumentException(
-          ("the configuration has " + members.length + " bytes")
-              + (", more than the limit of " + SnapshotFormat.MAX_CONFIGURATION + " bytes")
-              + ". Remove members, or use shorter addresses");
-    }
     int size = SnapshotFormat.FIXED + name.length + members.length;
     ByteBuffer bytes = ByteBuffer.allocate(size + SnapshotFormat.CRC);
     bytes.putLong(SnapshotFormat.MAGIC).putShort((short) SnapshotFormat.VERSION);

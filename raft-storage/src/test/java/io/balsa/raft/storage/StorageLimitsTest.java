@@ -45,16 +45,12 @@ class StorageLimitsTest {
     fixture.close();
   }
 
-  /** Returns a configuration whose encoded form has so many bytes. */
-  private static Configuration configuration(int bytes) {
+  /** Returns as many members as possible, with the longest ids and addresses. */
+  private static Configuration largestConfiguration() {
     List<Member> members = new ArrayList<>();
-    int line = "voter n1000=h1000:1\n".length();
-    int longest = 200;
-    for (int left = bytes, id = 1000; left > 0; id++) {
-      int length = left < 2 * longest ? left : longest;
-      int host = length < longest + line ? length : length / 2;
-      members.add(Member.parse("n" + id + "=h" + id + "h".repeat(host - line) + ":1"));
-      left -= host;
+    for (int i = 0; i < 256; i++) {
+      Member member = Member.parse("%064d=%0253d:1".formatted(i, i));
+      members.add(member.withIncarnation(new UUID(1, i)).withPriority(100));
     }
     return Configuration.of(members);
   }
@@ -113,19 +109,13 @@ class StorageLimitsTest {
 
   /** A snapshot that no reader accepts must not replace a part of the log. */
   @Test
-  void limitsTheConfigurationOfASnapshot() throws IOException {
+  void snapshotHasRoomForTheLargestConfiguration() throws IOException {
     LogStore log = fixture.openInTerm100();
     log.append(List.of(entry(1, 1, 1)), 0);
     log.sync();
-    int largest = SnapshotFormat.MAX_CONFIGURATION;
-    assertThat(configuration(largest).toBytes()).hasSize(largest);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> publish(log, configuration(largest + 1)))
-        .withMessageContaining(Integer.toString(SnapshotFormat.MAX_CONFIGURATION + 1));
-    assertThat(log.snapshots().latest()).isNull();
-    publish(log, configuration(largest));
-    assertThat(fixture.open().snapshots().latest().configuration())
-        .isEqualTo(configuration(largest));
+    Configuration largest = largestConfiguration().preparing(largestConfiguration());
+    publish(log, largest);
+    assertThat(fixture.open().snapshots().latest().configuration()).isEqualTo(largest);
   }
 
   private static void publish(LogStore log, Configuration configuration) throws IOException {
@@ -154,7 +144,7 @@ class StorageLimitsTest {
       appender.endSync();
       appender.markIfIdle();
     }
-    int seed = WalFormat.seed(StorageFixture.IDENTITY.incarnation(), 1);
+    int seed = StorageFixture.OWNER.seed(1);
     try (SegmentReader reader =
         new SegmentReader(directory.resolve(WalFormat.fileName(1)), 1, seed)) {
       int lastRecord = WalFormat.SEGMENT_HEADER + 40;

@@ -33,12 +33,15 @@ import java.util.stream.Stream;
  *       since 1970.
  *   <li>Numbers that are 0, empty values and null are not written. A missing {@link NodeId} or
  *       {@link UUID} is read as null, and a missing record as one whose components are all missing.
+ *   <li>Lists, texts and configurations have limits, so that no frame keeps a thread busy for long.
  *   <li>The constructor of a record rejects invalid values with an exception.
  * </ul>
  */
 public final class RecordCodec {
   private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
   private static final int MAX_TEXT_LENGTH = 4096;
+  private static final int MAX_TEXT_BYTES = 3 * MAX_TEXT_LENGTH; // in UTF-8
+  private static final int MAX_LIST_ITEMS = 1 << 16;
   private static final int MAX_COPY = 128 << 10;
 
   /** Protobuf 4 would copy each frame into a new array. Decoded values do not refer to this one. */
@@ -284,8 +287,10 @@ public final class RecordCodec {
   }
 
   @SuppressWarnings("unchecked")
-  private static Object add(Object items, Object item) {
+  private static Object add(Object items, Object item) throws MalformedFrameException {
     List<Object> all = items == null ? new ArrayList<>() : (List<Object>) items;
+    MalformedFrameException.require(
+        all.size() < MAX_LIST_ITEMS, "a list exceeds " + MAX_LIST_ITEMS + " items");
     all.add(item);
     return all;
   }
@@ -310,6 +315,8 @@ public final class RecordCodec {
     if (type == byte[].class) {
       return rest(in);
     } else if (type == String.class) {
+      MalformedFrameException.require(
+          in.getBytesUntilLimit() <= MAX_TEXT_BYTES, "a text exceeds " + MAX_TEXT_BYTES + " bytes");
       return CONTROL.matcher(new String(rest(in), StandardCharsets.UTF_8)).replaceAll(" ");
     } else if (type == NodeId.class) {
       return in.getBytesUntilLimit() == 0

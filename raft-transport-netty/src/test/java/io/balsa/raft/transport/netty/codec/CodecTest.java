@@ -27,6 +27,7 @@ import io.netty.channel.ChannelException;
 import java.io.IOException;
 import java.net.SocketException;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -216,6 +217,55 @@ class CodecTest {
                                 Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
                     .isInstanceOf(MalformedFrameException.class)
                     .hasMessageContaining(reason));
+  }
+
+  /** Returns nested fields with the given numbers, the outermost first. */
+  private static byte[] nested(ByteString content, int... numbers) {
+    for (int i = numbers.length - 1; i >= 0; i--) {
+      UnknownFieldSet.Field field =
+          UnknownFieldSet.Field.newBuilder().addLengthDelimited(content).build();
+      content = UnknownFieldSet.newBuilder().addField(numbers[i], field).build().toByteString();
+    }
+    return content.toByteArray();
+  }
+
+  private static ClientRequest request(byte[] frame) throws MalformedFrameException {
+    return RecordCodec.read(ClientFrame.Request.class, Unpooled.wrappedBuffer(frame)).request();
+  }
+
+  /** The thread of all groups decodes a request before the Authorizer can refuse it. */
+  @Test
+  void rejectsChangeToVeryManyMembers() {
+    StringBuilder members = new StringBuilder();
+    for (int i = 0; i < 2000; i++) {
+      members.append("voter a%d=a:%d\noutgoing b%d=b:%d\n".formatted(i, i + 1, i, i + 1));
+    }
+    ByteString target = ByteString.copyFromUtf8(members.toString());
+    assertThatThrownBy(() -> request(nested(target, 2, 9, 1, 1, 2)))
+        .isInstanceOf(MalformedFrameException.class)
+        .hasMessageContaining("4000");
+    assertThatThrownBy(() -> PacketBytes.decode(nested(target, 3, 4, 2, 1, 2)))
+        .isInstanceOf(MalformedFrameException.class)
+        .hasMessageContaining("4000");
+  }
+
+  @Test
+  void acceptsOnlyTextsThatASenderCanWrite() throws IOException {
+    String longest = "\u20ac".repeat(4096);
+    assertThat(request(nested(ByteString.copyFromUtf8(longest), 2, 13, 1)))
+        .isEqualTo(new ClientRequest.EndSessions(longest));
+    assertThatThrownBy(() -> request(nested(ByteString.copyFromUtf8(longest + "a"), 2, 13, 1)))
+        .isInstanceOf(MalformedFrameException.class);
+  }
+
+  @Test
+  void limitsTheItemsOfAList() throws IOException {
+    Packet.HostedGroup item = new Packet.HostedGroup("", null, null, false, null);
+    Packet longest = new Packet.HostedGroups(Collections.nCopies(1 << 16, item));
+    assertThat(PacketBytes.decode(PacketBytes.of(0, longest)).packet()).isEqualTo(longest);
+    Packet tooLong = new Packet.HostedGroups(Collections.nCopies((1 << 16) + 1, item));
+    assertThatThrownBy(() -> PacketBytes.decode(PacketBytes.of(0, tooLong)))
+        .isInstanceOf(MalformedFrameException.class);
   }
 
   @Test
