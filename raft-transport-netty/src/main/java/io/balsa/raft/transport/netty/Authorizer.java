@@ -15,7 +15,8 @@ import java.util.Set;
 @FunctionalInterface
 public interface Authorizer {
   /**
-   * A kind of access. To connect, each client needs {@link #CLIENT_READ} or {@link #CLIENT_WRITE}.
+   * A kind of access. To connect, and to learn the leader and the members, each client needs {@link
+   * #CLIENT_READ} or {@link #CLIENT_WRITE}.
    */
   enum Action {
     /**
@@ -75,7 +76,7 @@ public interface Authorizer {
    *
    * @param principal the authenticated node or client
    * @param action the kind of access
-   * @param group the name of the group
+   * @param group the name that the principal has asked for. The group need not exist
    * @return true to allow the action
    */
   boolean permits(Principal principal, Action action, String group);

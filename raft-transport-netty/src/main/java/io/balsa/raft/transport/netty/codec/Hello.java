@@ -45,9 +45,10 @@ public record Hello(
     sender = complete(sender);
     boolean isComplete =
         role == CLIENT || role == ADMIN || sender != null && target != null && process > 0;
-    if (!isComplete || minVersion < 1 || maxVersion < minVersion || group.isEmpty()) {
+    if (!isComplete || minVersion < 1 || maxVersion < minVersion) {
       throw new IllegalArgumentException("incomplete Hello message");
     }
+    checkGroup(group);
   }
 
   /** Returns an identity, or null if one of its ids is missing. */

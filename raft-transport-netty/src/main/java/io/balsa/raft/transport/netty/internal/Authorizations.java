@@ -91,6 +91,21 @@ final class Authorizations {
         (question, known) -> known == null || known.isObsolete() ? ask(question) : known);
   }
 
+  /** Returns whether a client may read or write. Otherwise, it learns nothing about the group. */
+  CompletableFuture<Boolean> permitsClient(Principal principal, String group) {
+    return permits(principal, Action.CLIENT_READ, group)
+        .thenCompose(
+            mayRead ->
+                mayRead
+                    ? CompletableFuture.completedFuture(true)
+                    : permits(principal, Action.CLIENT_WRITE, group));
+  }
+
+  /** Returns the reason for a client that {@link #permitsClient} refuses. */
+  static String clientRefusal(Principal principal, String group) {
+    return "%s may neither read nor write in group %s: %s".formatted(principal, group, REFUSAL);
+  }
+
   private Permission ask(Question q) {
     Permission decision = new Permission();
     FutureTask<Void> call =

@@ -2,7 +2,6 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.spi.Shares;
-import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Refusal;
@@ -10,17 +9,14 @@ import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
-import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides which clients may connect to the groups of a transport.
+ * Admits authorized clients to the groups of a transport.
  *
  * <ul>
  *   <li>The number of clients is limited, so that nodes always find a free connection. Clients for
  *       administration have places of their own.
  *   <li>All clients share one {@link ClientMemoryBudget}, so that nodes always find free memory.
- *   <li>A client needs permission to read or to write. The {@code Authorizer} also permits or
- *       refuses each request of a client.
  * </ul>
  */
 final class ClientAdmission {
@@ -33,7 +29,6 @@ final class ClientAdmission {
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
 
   ClientAdmission(Reactor reactor) {
-
     this.reactor = reactor;
     this.memory =
         new ClientMemoryBudget(
@@ -44,33 +39,7 @@ final class ClientAdmission {
                     "this node disconnects clients that use too much memory; the log names them"));
   }
 
-  CompletableFuture<Decision> decide(
-      Hello hello, Principal principal, Channel channel, GroupLink link) {
-    return mayReadOrWrite(principal, link.group())
-        .thenApply(
-            permitted ->
-                permitted ? admit(hello, principal, channel, link) : deny(principal, link.group()));
-  }
-
-  private Decision deny(Principal principal, String group) {
-    return Decision.refuse(
-        Refusal.NOT_PERMITTED,
-        "%s may neither read nor write in group %s: %s"
-            .formatted(principal, group, Authorizations.REFUSAL));
-  }
-
-  private CompletableFuture<Boolean> mayReadOrWrite(Principal principal, String group) {
-    Authorizations authorizations = reactor.authorizations();
-    return authorizations
-        .permits(principal, Authorizer.Action.CLIENT_READ, group)
-        .thenCompose(
-            mayRead ->
-                mayRead
-                    ? CompletableFuture.completedFuture(true)
-                    : authorizations.permits(principal, Authorizer.Action.CLIENT_WRITE, group));
-  }
-
-  private Decision admit(Hello hello, Principal principal, Channel channel, GroupLink link) {
+  Decision admit(Hello hello, Principal principal, Channel channel, GroupLink link) {
     String client = name(principal, channel);
     Shares places = hello.role() == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);

@@ -119,7 +119,12 @@ final class ClientConnection extends AcceptedConnection {
   /** Returns why a request is denied, or null. The future completes on the loop's thread. */
   private CompletableFuture<String> refusalReason(ClientRequest request) {
     if (request instanceof ClientRequest.Status) {
-      return CompletableFuture.completedFuture(null);
+      return reactor
+          .authorizations()
+          .permitsClient(principal, link.group())
+          .thenApply(
+              permitted ->
+                  permitted ? null : Authorizations.clientRefusal(principal, link.group()));
     } else if (request == null
         || request instanceof ClientRequest.Execute e && e.operation() == null
         || request instanceof ClientRequest.Read read && read.consistency() == null) {

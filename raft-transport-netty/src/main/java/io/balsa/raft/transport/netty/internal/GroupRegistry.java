@@ -78,28 +78,20 @@ public final class GroupRegistry {
 
   /**
    * Decides on an inbound connection. Called on the loop's thread, where the future also completes.
+   * Only a permitted principal learns whether the group exists.
    */
   CompletableFuture<Decision> decide(Hello hello, Principal principal, Channel channel) {
-    String group = hello.group();
-    GroupLink link = links.get(group);
     Decision refusal = refusal(hello, principal);
-    if (refusal == null && link == null) {
-      refusal = absent(group);
-    }
     if (refusal != null) {
       return CompletableFuture.completedFuture(refusal);
-    } else if (hello.isOfClient()) {
-      return clients.decide(hello, principal, channel, link);
     }
-    return reactor
-        .authorizations()
-        .permits(principal, Authorizer.Action.PEER, group)
-        .thenApply(
-            permitted ->
-                permitted
-                    ? admit(hello, channel)
-                    : Decision.refuse(
-                        Refusal.NOT_PERMITTED, principal + " may not be a peer in group " + group));
+    Authorizations authorizations = reactor.authorizations();
+    CompletableFuture<Boolean> permission =
+        hello.isOfClient()
+            ? authorizations.permitsClient(principal, hello.group())
+            : authorizations.permits(principal, Authorizer.Action.PEER, hello.group());
+    return permission.thenApply(
+        permitted -> permitted ? admit(hello, principal, channel) : deny(hello, principal));
   }
 
   private Decision refusal(Hello hello, Principal principal) {
@@ -117,6 +109,14 @@ public final class GroupRegistry {
     return mismatch == null ? null : Decision.refuse(Refusal.CERTIFICATE, mismatch);
   }
 
+  private static Decision deny(Hello hello, Principal principal) {
+    return Decision.refuse(
+        Refusal.NOT_PERMITTED,
+        hello.isOfClient()
+            ? Authorizations.clientRefusal(principal, hello.group())
+            : principal + " may not be a peer in group " + hello.group());
+  }
+
   private Decision absent(String group) {
     return Decision.refuse(
         Refusal.UNKNOWN_GROUP,
@@ -125,10 +125,12 @@ public final class GroupRegistry {
             "this node is not in group " + Wire.printable(group) + ", or still opens its storage"));
   }
 
-  private Decision admit(Hello hello, Channel channel) {
+  private Decision admit(Hello hello, Principal principal, Channel channel) {
     GroupLink link = links.get(hello.group());
     if (link == null) {
       return absent(hello.group());
+    } else if (hello.isOfClient()) {
+      return clients.admit(hello, principal, channel, link);
     }
     Welcome refused = link.admission().check(hello, channel.remoteAddress());
     if (refused != null) {
