@@ -65,10 +65,15 @@ record ClusterMembers(List<Member> nodes, NodeId id) {
   /** Returns the id that the host name contains, for example orders-0 for orders-0.orders:7001. */
   private static String firstLabel(String hostPort) {
     String host = hostPort.replaceFirst(":\\d*$", "");
-    if (host.equals("localhost") || host.matches("[0-9.]+|\\[.*")) {
+    if (isLiteral(host)) {
       throw new IllegalArgumentException("the host " + host + " does not contain the id of a node");
     }
     return host.replaceFirst("\\..*", "");
+  }
+
+  /** Returns whether a host is an IP address or localhost, and not the name of a machine. */
+  static boolean isLiteral(String host) {
+    return host.matches("localhost|[0-9.]+|\\[.*");
   }
 
   private static NodeId id(

@@ -8,6 +8,8 @@ import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,11 +131,20 @@ final class NodeProcess implements DisposableBean {
     return new NodeProcess(node, null, new ClusterJoiner(node, self, cluster.nodes(), tls));
   }
 
-  /** On Kubernetes, the name of a pod may be unknown until the pod has started. */
-  private static String listenAddress(Member self) {
-    return self.address().matches("(localhost|127\\..*|\\[::1]):\\d+")
+  /**
+   * Returns the address of the member if it is a local IP address, otherwise all interfaces. A name
+   * is not resolved: that of a pod may be unknown or outdated until the pod has started.
+   */
+  static String listenAddress(Member self) throws IOException {
+    int colon = self.address().lastIndexOf(':');
+    String host = self.address().substring(0, colon);
+    return ClusterMembers.isLiteral(host) && isLocal(InetAddress.getByName(host))
         ? self.address()
-        : "0.0.0.0" + self.address().substring(self.address().lastIndexOf(':'));
+        : "0.0.0.0" + self.address().substring(colon);
+  }
+
+  private static boolean isLocal(InetAddress address) throws IOException {
+    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
   }
 
   RaftNode<StateMachine> node() {
