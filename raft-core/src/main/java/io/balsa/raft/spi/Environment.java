@@ -106,8 +106,8 @@ public interface Environment {
   }
 
   /**
-   * Returns the random number generator for incarnations and election timeouts. Two nodes must not
-   * get the same numbers.
+   * Returns the random number generator for incarnations, secrets and election timeouts. Two nodes
+   * must not get the same numbers. In production, the numbers must be unpredictable.
    *
    * @return a generator; one thread at a time uses it
    */

@@ -81,7 +81,8 @@ public final class FileHostStorage implements HostStorage {
    * Does the same as {@link #open(Path)} for a simulator, which replaces the environment.
    *
    * @param directory the data directory of the host; it need not exist
-   * @param environment the source of the background thread and of the size of a log file
+   * @param environment the source of the background thread, of random numbers and of the size of a
+   *     log file
    * @return the storage, to be passed to the builder of a host
    * @throws StorageException if the path is a file
    * @throws IOException if the file system fails
@@ -254,7 +255,7 @@ public final class FileHostStorage implements HostStorage {
         directory
             .checkFileSystem(); // not before, because it hangs while the disk of the owner does
         Owner found = directory.owner();
-        owner = found == null ? new Owner(node.nodeId(), node.incarnation()) : found;
+        owner = found == null ? Owner.create(node.nodeId(), environment.random()) : found;
       }
       if (node != null) {
         owner.check(directory.path(), node.nodeId());

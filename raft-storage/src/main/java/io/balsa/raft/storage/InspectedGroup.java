@@ -157,7 +157,7 @@ public final class InspectedGroup {
   public void visit(long from, long to, EntryVisitor visitor) throws IOException {
     long next = Math.max(from, recovered.start().index() + 1);
     long last = Math.min(to, recovered.lastIndex());
-    try (LogReader reader = new LogReader(directory.wal(), owner.incarnation())) {
+    try (LogReader reader = new LogReader(directory.wal(), owner)) {
       while (next <= last && log.index().find(next) != null) {
         GroupIndex.Run run = log.index().find(next);
         for (Entry entry : reader.read(log.number(), run, next)) {

@@ -93,7 +93,7 @@ final class LogAppender implements Closeable {
     synced = end;
     needed = end;
     lastRecord = found.lastRecord();
-    records.begin(WalFormat.seed(owner.incarnation(), segment), found.checksum());
+    records.begin(owner.seed(segment), found.checksum());
     records.confirm(found.highestGroup());
     openFile();
   }
@@ -248,7 +248,7 @@ final class LogAppender implements Closeable {
     syncEnd = 0;
     syncs = 0;
     needed = end;
-    records.begin(WalFormat.seed(owner.incarnation(), segment), 0);
+    records.begin(owner.seed(segment), 0);
   }
 
   /**

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * Reads entries while another thread writes. Not thread-safe. Each checksum is verified again,
@@ -16,14 +15,14 @@ import java.util.UUID;
  */
 final class LogReader implements Closeable {
   private final Path directory;
-  private final UUID incarnation;
+  private final Owner owner;
 
   /** The segment of the latest run; null before the first one. */
   private SegmentReader segment;
 
-  LogReader(Path directory, UUID incarnation) {
+  LogReader(Path directory, Owner owner) {
     this.directory = directory;
-    this.incarnation = incarnation;
+    this.owner = owner;
   }
 
   /**
@@ -84,7 +83,7 @@ final class LogReader implements Closeable {
     if (segment == null || segment.number() != number) {
       close();
       Path file = directory.resolve(WalFormat.fileName(number));
-      segment = new SegmentReader(file, number, WalFormat.seed(incarnation, number));
+      segment = new SegmentReader(file, number, owner.seed(number));
     }
     return segment;
   }

@@ -141,7 +141,7 @@ final class LogRecovery {
 
   private ByteBuffer mark(int type, long number, long synced) {
     RecordBuffer records = new RecordBuffer();
-    records.begin(seed(number), chain);
+    records.begin(owner.seed(number), chain);
     records.confirm(groups.highest());
     records.mark(type, lastRecord, synced);
     return records.take();
@@ -158,7 +158,7 @@ final class LogRecovery {
   }
 
   private void read(long number, boolean last) throws IOException {
-    try (SegmentReader reader = new SegmentReader(file(number), number, seed(number))) {
+    try (SegmentReader reader = new SegmentReader(file(number), number, owner.seed(number))) {
       SegmentTail tail = new SegmentTail(reader, lastRecord);
       readRecords(reader, WalFormat.SEGMENT_HEADER);
       // Without a later record, only the seal is missing, or the next segment shows what else.
@@ -257,7 +257,7 @@ final class LogRecovery {
   /** Unsynced records can disappear from the memory of the operating system at any time. */
   private void verify(Path copy, RecoveredEnd recovered) throws IOException {
     long number = recovered.segment();
-    try (SegmentReader reader = new SegmentReader(copy, number, seed(number))) {
+    try (SegmentReader reader = new SegmentReader(copy, number, owner.seed(number))) {
       reader.goTo(validFrom, recovered.offset());
       boolean valid = true;
       while (valid && reader.next()) {
@@ -267,10 +267,6 @@ final class LogRecovery {
         throw new IOException(file(number) + " changed while it was copied");
       }
     }
-  }
-
-  private int seed(long number) {
-    return WalFormat.seed(owner.incarnation(), number);
   }
 
   private Path file(long number) {

@@ -32,8 +32,8 @@ record SegmentHeader(Owner owner, long number, long size, int previous, long las
     ByteBuffer bytes = ByteBuffer.allocate(WalFormat.SEGMENT_HEADER);
     bytes.putLong(WalFormat.MAGIC).putInt(WalFormat.VERSION << 16).putInt(previous);
     bytes.putLong(number).putLong(size).putLong(lastRecord);
-    bytes.putLong(owner.incarnation().getMostSignificantBits());
-    bytes.putLong(owner.incarnation().getLeastSignificantBits());
+    bytes.putLong(owner.secret().getMostSignificantBits());
+    bytes.putLong(owner.secret().getLeastSignificantBits());
     bytes.put(owner.node().value().getBytes(StandardCharsets.US_ASCII));
     return bytes.putInt(CHECKSUM, checksum(bytes)).clear();
   }
@@ -77,10 +77,10 @@ record SegmentHeader(Owner owner, long number, long size, int previous, long las
   }
 
   private static SegmentHeader decode(ByteBuffer bytes) {
-    UUID incarnation = new UUID(bytes.getLong(40), bytes.getLong(48));
+    UUID secret = new UUID(bytes.getLong(40), bytes.getLong(48));
     String node = new String(bytes.array(), NODE, WalFormat.MAX_NODE_ID, StandardCharsets.US_ASCII);
     return new SegmentHeader(
-        new Owner(new NodeId(node.trim()), incarnation),
+        new Owner(new NodeId(node.trim()), secret),
         bytes.getLong(16),
         bytes.getLong(24),
         bytes.getInt(12),

@@ -470,7 +470,7 @@ final class SharedLog implements Closeable {
     List<GroupIndex.Run> runs = find(group, first, last);
     List<Entry> entries = new ArrayList<>();
     long left = maxBytes;
-    try (LogReader reader = new LogReader(directory.wal(), owner.incarnation())) {
+    try (LogReader reader = new LogReader(directory.wal(), owner)) {
       for (GroupIndex.Run run : runs) {
         for (Entry entry : reader.read(group.number(), run, first)) {
           left -= entry.size();

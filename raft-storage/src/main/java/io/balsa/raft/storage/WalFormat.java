@@ -1,9 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.model.NodeId;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -82,17 +80,6 @@ final class WalFormat {
   /** Returns the size of a record in the file, with padding. */
   static int recordSize(int length) {
     return RECORD_HEADER + length + 7 & ~7;
-  }
-
-  /**
-   * Returns the value with which the checksums of a segment begin. A record of another segment or
-   * another directory never has a valid checksum therefore.
-   */
-  static int seed(UUID incarnation, long segment) {
-    ByteBuffer bytes = ByteBuffer.allocate(24);
-    bytes.putLong(incarnation.getMostSignificantBits());
-    bytes.putLong(incarnation.getLeastSignificantBits());
-    return FileIo.checksum(0, bytes.putLong(segment).flip());
   }
 
   static String fileName(long segment) {

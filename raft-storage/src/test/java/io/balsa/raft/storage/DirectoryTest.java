@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LogStore;
 import java.io.File;
@@ -99,7 +100,7 @@ class DirectoryTest {
       }
       Identity another = new Identity(owner.clusterId(), owner.nodeId(), UUID.randomUUID());
       try (FileStorage other = storage(parent.resolve("other"))) {
-        other.open(StorageFixture.GROUP, another, QUIET);
+        other.open(StorageFixture.GROUP, another, Environment.system());
       }
       Files.delete(directory);
       Files.move(parent.resolve("other"), directory);

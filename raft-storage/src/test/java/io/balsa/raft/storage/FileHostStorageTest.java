@@ -478,7 +478,7 @@ class FileHostStorageTest {
     int end = image.endOfContent(segment) - WalFormat.MARK_RECORD;
     RecordBuffer records = new RecordBuffer();
     int previous = ByteBuffer.wrap(content).getInt(end + WalFormat.PREVIOUS);
-    records.begin(WalFormat.seed(StorageFixture.IDENTITY.incarnation(), 1), previous);
+    records.begin(StorageFixture.OWNER.seed(1), previous);
     records.confirm(2);
     long lastRecord = ByteBuffer.wrap(content).getLong(end + WalFormat.NUMBER);
     records.mark(WalFormat.MARK, lastRecord, end);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ForgedLogTest {
   private static final String SEGMENT_1 = "wal/" + WalFormat.fileName(1);
   private static final String SEGMENT_2 = "wal/" + WalFormat.fileName(2);
-  private static final int SEED = WalFormat.seed(StorageFixture.IDENTITY.incarnation(), 1);
+  private static final int SEED = StorageFixture.OWNER.seed(1);
 
   @TempDir(factory = FastTempDir.class)
   Path directory;

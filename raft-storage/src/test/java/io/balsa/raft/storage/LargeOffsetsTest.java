@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +18,6 @@ class LargeOffsetsTest {
   @ParameterizedTest
   @ValueSource(longs = {1L << 31, 1L << 32})
   void st13_supportsOffsetsBeyond32Bits(long border) throws IOException {
-    UUID incarnation = StorageFixture.IDENTITY.incarnation();
     Path file = directory.resolve(WalFormat.fileName(1));
     long size = border + (1 << 20);
     try (FileChannel sparse = FileIo.create(file)) {
@@ -27,7 +25,7 @@ class LargeOffsetsTest {
     }
     SegmentPreallocator spare = new SegmentPreallocator(new DiskSpace(directory, 1000));
     try (LogAppender appender = new LogAppender(directory, StorageFixture.OWNER, spare);
-        LogReader reader = new LogReader(directory, incarnation)) {
+        LogReader reader = new LogReader(directory, StorageFixture.OWNER)) {
       appender.resume(new RecoveredEnd(1, 1, size, border - 400, 0, 0, 1));
       GroupIndex index = new GroupIndex();
       for (int i = 1; i <= 100; i++) {
@@ -40,7 +38,7 @@ class LargeOffsetsTest {
       for (long i = 1; i <= 100; i++) {
         assertThat(reader.read(1, index.find(i), i)).startsWith(entry(i, 1, 20));
       }
-      try (SegmentReader segment = new SegmentReader(file, 1, WalFormat.seed(incarnation, 1))) {
+      try (SegmentReader segment = new SegmentReader(file, 1, StorageFixture.OWNER.seed(1))) {
         assertThat(new SegmentTail(segment, 0).isSyncedBeyond(border)).isTrue();
         assertThat(segment.offset()).isBetween(border, border + 12_000);
       }

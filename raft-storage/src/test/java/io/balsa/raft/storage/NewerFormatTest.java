@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A downgrade of the library: each kind of file names its newer format, and nothing is changed. */
 class NewerFormatTest {
   private static final String SEGMENT = "wal/" + WalFormat.fileName(2);
-  private static final int SEED = WalFormat.seed(StorageFixture.IDENTITY.incarnation(), 2);
+  private static final int SEED = StorageFixture.OWNER.seed(2);
 
   @TempDir(factory = FastTempDir.class)
   Path directory;

@@ -8,8 +8,12 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** An environment with small segments and without background threads. */
-record QuietEnvironment(long segmentBytes) implements Environment {
+record QuietEnvironment(long segmentBytes, long seed) implements Environment {
   static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
+
+  QuietEnvironment(long segmentBytes) {
+    this(segmentBytes, 1);
+  }
 
   @Override
   public Runner runner(String name, long periodNanos) {
@@ -45,7 +49,7 @@ record QuietEnvironment(long segmentBytes) implements Environment {
 
   @Override
   public RandomGenerator random() {
-    return new SplittableRandom(1);
+    return new SplittableRandom(seed);
   }
 
   @Override

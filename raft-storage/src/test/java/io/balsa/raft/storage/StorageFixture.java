@@ -23,7 +23,7 @@ final class StorageFixture implements AutoCloseable {
   static final Identity IDENTITY =
       new Identity(new UUID(1, 2), new NodeId("n1"), new UUID(0x1111, 0x2222));
 
-  static final Owner OWNER = new Owner(IDENTITY.nodeId(), IDENTITY.incarnation());
+  static final Owner OWNER = Owner.create(IDENTITY.nodeId(), new QuietEnvironment(0).random());
 
   /** The offset of the first entry after {@link #openInTerm100}. */
   static final int FIRST_ENTRY =

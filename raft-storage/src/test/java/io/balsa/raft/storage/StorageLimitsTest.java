@@ -156,7 +156,7 @@ class StorageLimitsTest {
   @Test
   void findsAMarkAtEachPlaceOfAChunk() throws IOException {
     int chunk = 64 << 10;
-    int seed = WalFormat.seed(StorageFixture.IDENTITY.incarnation(), 1);
+    int seed = StorageFixture.OWNER.seed(1);
     Path file = directory.resolve("segment");
     for (int offset = chunk - 2 * WalFormat.MARK_RECORD; offset <= 2 * chunk; offset += 8) {
       int at = offset;

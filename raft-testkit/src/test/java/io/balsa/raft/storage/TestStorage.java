@@ -13,6 +13,7 @@ import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /** Opens file storages with small segments and without background threads. */
 public final class TestStorage {
@@ -99,6 +100,12 @@ public final class TestStorage {
       @Override
       public Runner runner(String name, long periodNanos) {
         return background;
+      }
+
+      /** The seed of a crash test then repeats each byte of the log. */
+      @Override
+      public RandomGenerator random() {
+        return new SplittableRandom(1);
       }
 
       @Override
