@@ -26,7 +26,9 @@ import java.time.Instant;
 public interface Timers {
 
   /**
-   * Schedules a command. The new timer replaces an existing timer with the same name.
+   * Schedules a command. The new timer replaces an existing timer with the same name. The call has
+   * no effect if that timer has the same command and the same time, or the same command and both
+   * times have come. So a restored state machine may schedule its pending timers again.
    *
    * @param name the name, unique among the timers of the state machine; at most 1,000 characters
    * @param time the log time; a time in the past counts as the present log time, and {@link

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +63,21 @@ final class TimerQueue implements Timers {
     }
     // Timers that repeat with a past time would otherwise stay in front of all others.
     Instant due = time.isBefore(logTime.get()) ? logTime.get() : time;
-    add(new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command));
+    Timer timer = new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command);
+    if (!exists(timer)) {
+      add(timer);
+    }
+  }
+
+  /**
+   * Returns whether an equal timer is scheduled, where all past times count as the present. That
+   * timer keeps its place, because a restored state machine may repeat a call on one replica only.
+   */
+  private boolean exists(Timer timer) {
+    Timer before = byName.get(timer.name);
+    return before != null
+        && Math.max(before.time, logTime.get().toEpochMilli()) == timer.time
+        && Arrays.equals(before.command, timer.command);
   }
 
   private static long roundedUp(Instant time) {
