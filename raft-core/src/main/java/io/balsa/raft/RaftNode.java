@@ -929,6 +929,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
                     environment.instrument(modules.get(modules.size() - 1)),
+                    Decorators.withState(modules),
                     version,
                     storage,
                     transport,

@@ -6,6 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import java.io.InputStream;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -67,7 +68,8 @@ public class ApplyBenchmark {
   @Setup
   public void setUp() {
     machine = new Constant(resultBytes);
-    replicated = new ReplicatedStateMachine(new Constant(resultBytes), 1, 1 << 20, topic -> {});
+    replicated =
+        new ReplicatedStateMachine(new Constant(resultBytes), List.of(), 1, 1 << 20, topic -> {});
   }
 
   @Benchmark

@@ -96,6 +96,7 @@ final class Applier {
     state =
         new ReplicatedStateMachine(
             settings.stateMachine(),
+            settings.modules(),
             settings.version(),
             maxBytesAhead,
             topic -> readAgain(waitingQueries.take(topic)));

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.spi.StateModule;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +28,14 @@ public final class Decorators {
       modules.add(outer);
     }
     return modules;
+  }
+
+  /** Returns those results of {@link #apply} that add a state of their own to snapshots. */
+  public static List<StateModule> withState(List<StateMachine> modules) {
+    return modules.stream()
+        .filter(StateModule.class::isInstance)
+        .map(StateModule.class::cast)
+        .toList();
   }
 
   private static void checkHidesNothing(StateMachine outer, StateMachine inner) {

@@ -6,9 +6,11 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.StateModule;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -22,6 +24,7 @@ import java.util.concurrent.Executor;
  * @param electionTimeout the shortest election timeout
  * @param requestTimeout the timeout of requests without an individual timeout
  * @param stateMachine the state machine of the service
+ * @param modules the parts of the state machine that a snapshot can need
  * @param version the version of the state machine
  * @param storage the log and the snapshots
  * @param transport the connections to other nodes and to clients
@@ -36,6 +39,7 @@ public record NodeSettings(
     Duration electionTimeout,
     Duration requestTimeout,
     StateMachine stateMachine,
+    List<StateModule> modules,
     int version,
     Storage storage,
     Transport transport,

@@ -12,6 +12,7 @@ import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.SnapshotContent;
+import io.balsa.raft.spi.StateModule;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,6 +50,7 @@ final class ReplicatedStateMachine {
   private static final long MAX_STEP_MILLIS = 600_000;
 
   private final StateMachine machine;
+  private final List<StateModule> modules;
   private final SessionTable.Commands commands = this::execute;
   private final long maxResultBytes;
 
@@ -80,9 +82,14 @@ final class ReplicatedStateMachine {
    * @param topics gets each topic that the state machine reports as changed
    */
   ReplicatedStateMachine(
-      StateMachine machine, int ownVersion, long maxResultBytes, Consumer<String> topics) {
+      StateMachine machine,
+      List<StateModule> modules,
+      int ownVersion,
+      long maxResultBytes,
+      Consumer<String> topics) {
     this.topics = topics;
     this.machine = machine;
+    this.modules = modules;
     this.ownVersion = ownVersion;
     this.maxResultBytes = maxResultBytes;
     keptIndex = machine.appliedIndex();
@@ -292,6 +299,7 @@ final class ReplicatedStateMachine {
     progress.putLong(last).put((byte) (versionHeld ? 1 : 0));
     results.write(progress);
     SnapshotWriter scheduled = timers.capture();
+    SnapshotWriter needed = SnapshotModules.capture(modules);
     SnapshotWriter image =
         withImage ? Objects.requireNonNull(machine.snapshot(), "snapshot()") : out -> {};
     return out -> {
@@ -299,6 +307,7 @@ final class ReplicatedStateMachine {
       table.writeTo(out);
       out.write(progress.array());
       scheduled.writeTo(out);
+      needed.writeTo(out);
       image.writeTo(out);
     };
   }
@@ -337,6 +346,7 @@ final class ReplicatedStateMachine {
     setVersion(content.version(), progress.get() != 0);
     results.read(progress);
     timers.read(snapshot);
+    SnapshotModules.check(snapshot, modules);
     if (keptIndex > lastExecuted && keptIndex <= metadata.index()) {
       throw new IOException(
           ("the state machine has applied index %d, but this log has no command with that index."

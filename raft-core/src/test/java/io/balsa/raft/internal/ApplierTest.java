@@ -115,7 +115,7 @@ class ApplierTest {
 
     private long image(long index) throws IOException {
       ReplicatedStateMachine state =
-          new ReplicatedStateMachine(new Numbers(), 1, 1 << 20, topic -> {});
+          new ReplicatedStateMachine(new Numbers(), List.of(), 1, 1 << 20, topic -> {});
       for (long i = 1; i <= index; i++) {
         state.apply(entry(i));
       }

@@ -54,7 +54,7 @@ class ReplicatedStateMachineTest {
           @Override
           public void restore(InputStream image) {}
         };
-    return new ReplicatedStateMachine(machine, 1, 1 << 20, topic -> {});
+    return new ReplicatedStateMachine(machine, List.of(), 1, 1 << 20, topic -> {});
   }
 
   /** Otherwise, all nodes would be blocked together, and all sessions would end. */
@@ -67,6 +67,15 @@ class ReplicatedStateMachineTest {
     assertThat(state.nextTimer(0)).isEqualTo(state.logTime());
     state.apply(new Entry(1, 3, EntryType.TIMER, new byte[0]));
     assertThat(applied).hasSize(502).endsWith(3L);
+  }
+
+  /** A restored state machine may not know which of its timers exist. */
+  @Test
+  void overdueTimerKeepsItsPlaceIfItIsScheduledAgain() {
+    ReplicatedStateMachine state = start(StateMachine.IN_MEMORY);
+    state.apply(new Entry(1, 1, EntryType.COMMAND, 10, new byte[1]));
+    state.apply(new Entry(1, 2, EntryType.COMMAND, 15, new byte[1]));
+    assertThat(state.timerDelay()).hasMillis(5);
   }
 
   /** The log of some days can have a million checkpoints. */

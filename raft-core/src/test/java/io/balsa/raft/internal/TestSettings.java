@@ -13,6 +13,7 @@ import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ final class TestSettings {
         other.electionTimeout(),
         other.requestTimeout(),
         other.stateMachine(),
+        other.modules(),
         other.version(),
         other.storage(),
         other.transport(),
@@ -99,6 +101,7 @@ final class TestSettings {
         Duration.ofSeconds(1),
         REQUEST_TIMEOUT,
         stateMachine,
+        List.of(),
         1,
         storage,
         null,

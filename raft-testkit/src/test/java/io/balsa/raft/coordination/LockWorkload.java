@@ -201,7 +201,7 @@ public final class LockWorkload
   }
 
   private static List<Long> tokens(CoordinationState state, int lock) {
-    if (!state.invariantsHold()) {
+    if (!state.locks().invariantsHold()) {
       throw new AssertionError(
           "the state is inconsistent: " + CoordinationStateTest.content(state));
     }

@@ -3,11 +3,11 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.coordination.CoordinationState.ServicePart;
+import io.balsa.raft.spi.StateModule;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  * When a session ends, the coordination learns of it first, so that the service sees the new
  * holders of the locks.
  *
- * <p>While nothing uses the coordination, snapshots and digests are those of the service alone. So
- * a cluster can add the coordination in a rolling upgrade.
+ * <p>A cluster can add either part in a rolling upgrade. While a part is unused, nodes without it
+ * can restore the snapshots of this state machine.
  */
-final class CombinedStateMachine implements StateMachine {
-  /** Begins each snapshot, so that snapshots of the service alone remain readable. */
-  private static final byte[] MARK =
-      ByteBuffer.allocate(Long.BYTES).putLong(CoordinationCommand.MARK).array();
-
-  private static final long FACTOR = 31;
-
+final class CombinedStateMachine implements StateMachine, StateModule {
   private final CoordinationState coordination;
   private final StateMachine service;
+
+  /**
+   * Whether the service may have executed a command. Until then, it keeps its initial state, which
+   * is therefore the right one for a snapshot of the coordination alone.
+   */
+  private boolean isServiceUsed;
 
   CombinedStateMachine(CoordinationState coordination, StateMachine service) {
     if (service.appliedIndex() != IN_MEMORY) {
@@ -47,15 +47,19 @@ final class CombinedStateMachine implements StateMachine {
 
   @Override
   public byte @Nullable [] apply(CommandContext context, byte[] command) {
-    return CoordinationCommand.isMarked(command)
-        ? coordination.apply(context, command)
-        : service.apply(context, command);
+    if (CoordinationCommand.isMarked(command)) {
+      return coordination.apply(context, command);
+    }
+    isServiceUsed = true;
+    return service.apply(context, command);
   }
 
   @Override
   public void sessionsEnded(CommandContext context, List<Long> sessions) {
     coordination.sessionsEnded(context, sessions);
-    service.sessionsEnded(context, sessions);
+    if (isServiceUsed) {
+      service.sessionsEnded(context, sessions);
+    }
   }
 
   @Override
@@ -70,20 +74,28 @@ final class CombinedStateMachine implements StateMachine {
 
   @Override
   public long digest() {
-    return coordination.isUnused()
-        ? service.digest()
-        : coordination.digest() + FACTOR * service.digest();
+    return coordination.digest() + service.digest();
+  }
+
+  @Override
+  public String moduleName() {
+    return coordination.moduleName();
+  }
+
+  @Override
+  public boolean isInSnapshot() {
+    return !coordination.isUnused() || !isServiceUsed;
   }
 
   @Override
   public SnapshotWriter snapshot() {
-    if (coordination.isUnused()) {
+    if (!isInSnapshot()) {
       return service.snapshot();
     }
-    SnapshotWriter first = coordination.snapshot();
+    SnapshotWriter first =
+        coordination.snapshot(isServiceUsed ? ServicePart.USED : ServicePart.INITIAL);
     SnapshotWriter second = service.snapshot();
     return out -> {
-      out.write(MARK);
       first.writeTo(out);
       second.writeTo(out);
     };
@@ -91,14 +103,14 @@ final class CombinedStateMachine implements StateMachine {
 
   @Override
   public void restore(InputStream image) throws IOException {
-    InputStream buffered = new BufferedInputStream(image);
-    buffered.mark(MARK.length);
-    if (Arrays.equals(buffered.readNBytes(MARK.length), MARK)) {
-      coordination.read(buffered);
-    } else { // of the service alone
-      coordination.clear();
-      buffered.reset();
+    BufferedInputStream buffered = new BufferedInputStream(image);
+    ServicePart part = coordination.read(buffered);
+    if (part != ServicePart.NONE) {
+      service.restore(buffered);
+    } else if (isServiceUsed) {
+      throw new IOException(
+          "the snapshot has no state of the service, but this node has executed commands of the service. Run the state machine of the service on all nodes");
     }
-    service.restore(buffered);
+    isServiceUsed = part == ServicePart.USED;
   }
 }

@@ -3,12 +3,14 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Add;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
 import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
+import io.balsa.raft.spi.StateModule;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,8 +18,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To capture a snapshot, the state machine only keeps references to immutable trees.
  */
-public final class CoordinationState implements StateMachine {
+public final class CoordinationState implements StateMachine, StateModule {
+  /** The part of a snapshot that follows the coordination. The ordinals are stored. */
+  enum ServicePart {
+    /** The node has no state machine of a service. */
+    NONE,
+    /** The state of a service that has executed no command, so that dropping it loses no data. */
+    INITIAL,
+    USED
+  }
+
+  /** Distinguishes a snapshot with this state from one of a service alone. */
+  private static final byte[] MARK =
+      ByteBuffer.allocate(Long.BYTES).putLong(CoordinationCommand.MARK).array();
+
   private static final int FORMAT = 1;
   private static final String TIMER = "balsa-coordination";
   private static final byte[] EXPIRE =
@@ -38,9 +54,6 @@ public final class CoordinationState implements StateMachine {
   private final MapTable maps = new MapTable();
   private ImmutableTree<String, Long> counters = ImmutableTree.empty();
   private long digestOfCounters;
-
-  /** The log time in milliseconds of the latest timer that this object has scheduled. */
-  private long timer;
 
   /** The state machine that a node gets: this one, or the result of {@link #beside}. */
   private volatile StateMachine module = this;
@@ -65,6 +78,11 @@ public final class CoordinationState implements StateMachine {
    * CoordinationState locks = new CoordinationState();
    * RaftNode.builder("n1", new Orders(locks)).decorate(locks::beside)
    * }</pre>
+   *
+   * <p>A cluster that had only this state, or only that of the service, keeps its data. The service
+   * learns of ended sessions from its first command on. The digest of both is the sum of their
+   * digests. So a service that joins an existing coordination must have the digest 0 until its
+   * first command.
    *
    * @param service the state machine of the service, which must not keep its state on disk
    * @return the state machine for {@code RaftNode.Builder.decorate}
@@ -123,49 +141,42 @@ public final class CoordinationState implements StateMachine {
         && counters.size() == 0;
   }
 
-  void clear() throws IOException {
-    ByteArrayOutputStream image = new ByteArrayOutputStream();
-    new CoordinationState().snapshot().writeTo(image);
-    read(new ByteArrayInputStream(image.toByteArray()));
-  }
-
-  /** Returns whether the indexes belong to the locks and entries. For tests. */
-  boolean invariantsHold() {
-    ByteArrayOutputStream image = new ByteArrayOutputStream();
-    CoordinationState copy = new CoordinationState();
-    try {
-      snapshot().writeTo(image);
-      copy.restore(new ByteArrayInputStream(image.toByteArray()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return digest() == copy.digest()
-        && locks.indexes().equals(copy.locks.indexes())
-        && maps.indexes().equals(copy.maps.indexes())
-        && locks.invariantsHold();
-  }
-
+  /**
+   * Applies a command of a {@link Coordination}.
+   *
+   * @throws UnknownCommandException if the command belongs to a service. A later release with a
+   *     state machine {@linkplain #beside beside} this one executes the command, so no node may
+   *     skip it.
+   */
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
+    if (!CoordinationCommand.isMarked(command)) {
+      throw new UnknownCommandException(
+          "it belongs to the state machine of a service, but this node has only a CoordinationState");
+    }
     return CoordinationCommand.CODEC.execute(
         command,
         decoded -> {
+          long expiry = nextExpiry();
           CoordinationResult result = execute(context, decoded);
           if (result.status() == CoordinationResult.Status.FULL) {
             context.reportProblem(result.describeLimit());
           }
-          schedule(context);
+          moveTimer(context, expiry);
           return result;
         });
   }
 
+  private long nextExpiry() {
+    return Math.min(locks.nextExpiry(), maps.nextExpiry());
+  }
+
   /** Uses one timer for all claims and entries, because each snapshot contains all timers. */
-  private void schedule(CommandContext context) {
-    long next = Math.min(locks.nextExpiry(), maps.nextExpiry());
-    if (next != timer && next != Long.MAX_VALUE) {
+  private void moveTimer(CommandContext context, long expiryBefore) {
+    long next = nextExpiry();
+    if (next != expiryBefore && next != Long.MAX_VALUE) {
       context.timers().schedule(TIMER, Instant.ofEpochMilli(next), EXPIRE);
     }
-    timer = next;
   }
 
   private CoordinationResult execute(CommandContext context, CoordinationCommand command) {
@@ -180,7 +191,6 @@ public final class CoordinationState implements StateMachine {
     } else if (command instanceof Add add) {
       return add(add.counter(), add.delta());
     } else {
-      timer = 0;
       locks.expire(context);
       maps.expire(context);
     }
@@ -202,10 +212,10 @@ public final class CoordinationState implements StateMachine {
     return StateHash.of(counter.hashCode(), value);
   }
 
-  /** Returns the sum of the hashes of all locks, map entries and counters. */
+  /** Returns the sum of the hashes of all locks, map entries and counters; 0 without any. */
   @Override
   public long digest() {
-    return 1 + locks.digest() + maps.digest() + digestOfCounters;
+    return locks.digest() + maps.digest() + digestOfCounters;
   }
 
   @Override
@@ -215,20 +225,38 @@ public final class CoordinationState implements StateMachine {
 
   @Override
   public void sessionsEnded(CommandContext context, List<Long> sessions) {
+    long expiry = nextExpiry();
     locks.sessionsEnded(context, sessions);
     maps.sessionsEnded(context, sessions);
-    schedule(context);
+    moveTimer(context, expiry);
+  }
+
+  @Override
+  public String moduleName() {
+    return "CoordinationState";
+  }
+
+  @Override
+  public boolean isInSnapshot() {
+    return true;
   }
 
   @Override
   public SnapshotWriter snapshot() {
+    return snapshot(ServicePart.NONE);
+  }
+
+  /** Captures this state, which the given part follows; docs/formats.md has the format. */
+  SnapshotWriter snapshot(ServicePart service) {
     var capturedLocks = locks.locks();
     var capturedMaps = maps.maps();
     long lastChange = maps.lastChange();
     var capturedCounters = counters;
     return image -> {
       DataOutputStream out = new DataOutputStream(image);
+      out.write(MARK);
       out.writeInt(FORMAT);
+      out.writeByte(service.ordinal());
       LockTable.write(capturedLocks, out);
       MapTable.write(lastChange, capturedMaps, out);
       out.writeInt(capturedCounters.size());
@@ -242,11 +270,20 @@ public final class CoordinationState implements StateMachine {
 
   @Override
   public void restore(InputStream image) throws IOException {
-    read(new BufferedInputStream(image));
+    if (read(new BufferedInputStream(image)) == ServicePart.USED) {
+      throw new IOException(
+          "the snapshot contains the state of a service, which this node lacks and would lose, because it has only a CoordinationState. Build the node with the state machine of the service and decorate(state::beside)");
+    }
   }
 
-  /** Reads the state, and no byte behind it. */
-  void read(InputStream image) throws IOException {
+  /** Replaces this state, and leaves the stream at the part of the service. */
+  ServicePart read(BufferedInputStream image) throws IOException {
+    image.mark(MARK.length);
+    if (!Arrays.equals(image.readNBytes(MARK.length), MARK)) { // of a service alone
+      image.reset();
+      clear();
+      return ServicePart.USED;
+    }
     DataInputStream in = new DataInputStream(image);
     int format = in.readInt();
     if (format != FORMAT) {
@@ -254,10 +291,10 @@ public final class CoordinationState implements StateMachine {
           "the snapshot has format %d, but this version reads only format %d"
               .formatted(format, FORMAT));
     }
+    ServicePart service = ServicePart.values()[in.readByte()];
     locks.read(in);
     maps.read(in);
     digestOfCounters = 0;
-    timer = 0;
     counters =
         ImmutableTree.of(
             in.readInt(),
@@ -267,5 +304,12 @@ public final class CoordinationState implements StateMachine {
               digestOfCounters += hash(counter, value);
               return Map.entry(counter, value);
             });
+    return service;
+  }
+
+  private void clear() throws IOException {
+    ByteArrayOutputStream image = new ByteArrayOutputStream();
+    new CoordinationState().snapshot().writeTo(image);
+    restore(new ByteArrayInputStream(image.toByteArray()));
   }
 }

@@ -152,6 +152,31 @@ class ReplicasTest {
   }
 
   @Configuration(proxyBeanMethods = false)
+  static class ServiceWithStateMachine extends Service {
+    @Bean
+    StarterTest.Counter counter() {
+      return new StarterTest.Counter();
+    }
+  }
+
+  @Test
+  void firstStateMachineKeepsTheCounters() throws Exception {
+    String[] properties = {
+      "balsa.members=" + freeAddresses("n7"),
+      "balsa.insecure=true",
+      "balsa.data=" + directory.resolve("n7")
+    };
+    long invoices = 0;
+    for (Class<?> release : List.of(Service.class, ServiceWithStateMachine.class)) {
+      try (ConfigurableApplicationContext n7 = start(release, "n7", properties)) {
+        assertThat(n7.getBean(Coordination.class).counter("invoice").add(1).join())
+            .isEqualTo(++invoices);
+        node(n7).snapshot().join();
+      }
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
   static class NodeUser extends Service {
     @Bean
     String id(RaftNode<?> node) {
