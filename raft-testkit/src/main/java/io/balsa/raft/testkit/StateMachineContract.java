@@ -3,12 +3,13 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
 import io.balsa.raft.UnknownCommandException;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
+import io.balsa.raft.testkit.ContractReplica.Command;
+import io.balsa.raft.testkit.ContractReplica.DueTimers;
+import io.balsa.raft.testkit.ContractReplica.EndOfSession;
+import io.balsa.raft.testkit.ContractReplica.Entry;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,24 +52,28 @@ import org.junit.jupiter.api.parallel.Resources;
  * <p>The tests check these rules:
  *
  * <ul>
- *   <li>Equal commands lead to equal responses, timers and states. Clocks, random numbers, locales,
- *       time zones, identity hash codes and static fields have no influence on the responses and
- *       states.
+ *   <li>Equal commands lead to equal responses, timers, digests and states. Clocks, random numbers,
+ *       locales, time zones, identity hash codes and static fields have no influence on the
+ *       responses and states.
  *   <li>A snapshot contains the whole state at the time of {@link StateMachine#snapshot()}, and
- *       {@link StateMachine#restore} replaces the whole state.
+ *       {@link StateMachine#restore} replaces the whole state. So a restored state machine has the
+ *       same responses, timers, digests and states as one that has never stopped.
  *   <li>The state machine does not modify the arrays of commands and responses.
  *   <li>An invalid command has the same effect on every node.
  * </ul>
  *
  * <p>The tests cannot find differences between processes, such as two versions of a library,
  * because all tests run in one process. They also miss clocks that are coarser than a second, and
- * mistakes in {@link StateMachine#sessionsEnded} or in versions after 1.
+ * mistakes in versions after 1.
  *
  * @param <M> the type of the state machine under test
  */
 public abstract class StateMachineContract<M extends StateMachine> {
   private static final int SEEDS = 5;
   private static final int COMMANDS = 200;
+  private static final int RESTORE_SEEDS = 20;
+  private static final int ENTRIES_PER_RESTART = 20;
+  private static final List<String> TWINS = List.of("new", "used");
   private static final Timers NO_TIMERS = CommandContext.of(1).timers();
 
   /** Creates the contract; called by subclasses. */
@@ -91,7 +96,8 @@ public abstract class StateMachineContract<M extends StateMachine> {
 
   /**
    * Returns the state of a state machine, for comparison with {@code equals}. If you do not
-   * override this method, the tests compare only responses, and find fewer mistakes.
+   * override this method, the tests compare only responses, timers and digests, and find fewer
+   * mistakes.
    *
    * @param machine the state machine
    * @return an object that is equal for equal states; by default null
@@ -137,13 +143,13 @@ public abstract class StateMachineContract<M extends StateMachine> {
     for (int i = 0; i < COMMANDS; i++) {
       index += random.nextInt(8) == 0 ? random.nextInt(1, 100) : 1;
       time = time.plusMillis(random.nextInt(4) == 0 ? random.nextInt(10_000) : 0);
-      steps.add(
-          new Step(
-              new CommandContext(
-                  index, time, random.nextInt(3), 1, NO_TIMERS, topic -> {}, problem -> {}),
-              command(random)));
+      steps.add(new Step(context(index, time, random.nextInt(3)), command(random)));
     }
     return steps;
+  }
+
+  private static CommandContext context(long index, Instant time, long session) {
+    return new CommandContext(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
   }
 
   private static Outcome outcome(StateMachine machine, Step step) {
@@ -191,15 +197,9 @@ public abstract class StateMachineContract<M extends StateMachine> {
     return steps.stream().map(step -> response(machine, step)).toList();
   }
 
-  /** After a restore, a state machine may schedule a timer again that exists already. */
-  private static List<String> responsesWithoutTimers(StateMachine machine, List<Step> steps) {
-    return steps.stream()
-        .map(step -> text(machine.apply(step.context, step.command.clone())))
-        .toList();
-  }
-
   private void assertSameState(String situation, M expected, M actual) {
     assertThat(state(actual)).as("state %s", situation).isEqualTo(state(expected));
+    assertThat(actual.digest()).as("digest() %s", situation).isEqualTo(expected.digest());
   }
 
   @Test
@@ -308,31 +308,73 @@ public abstract class StateMachineContract<M extends StateMachine> {
   }
 
   /**
-   * The snapshot is written after further commands, and restored by a new and by a used machine.
+   * Two twins restore a snapshot from a random point of the log: a new one, as after a restart, and
+   * one that lags behind. The first twin later restarts from its own snapshots.
    */
   @Test
-  void snapshotHasTheStateAtItsCreation() throws IOException {
-    for (int seed = 0; seed < SEEDS; seed++) {
-      List<Step> steps = steps(seed);
-      List<Step> rest = steps.subList(COMMANDS / 2, COMMANDS);
-      M captured = stateMachine();
-      M expected = stateMachine();
-      responses(captured, steps.subList(0, COMMANDS / 2));
-      responses(expected, steps.subList(0, COMMANDS / 2));
-      SnapshotWriter snapshot = captured.snapshot();
-      List<String> responses = responsesWithoutTimers(captured, rest);
-      ByteArrayOutputStream image = new ByteArrayOutputStream();
-      snapshot.writeTo(image);
-      for (M restored : List.of(stateMachine(), captured)) {
-        restored.restore(new ByteArrayInputStream(image.toByteArray()));
-        String situation =
-            "after restore() by a %s state machine, seed %d"
-                .formatted(restored == captured ? "used" : "new", seed);
-        assertSameState(situation, expected, restored);
-        assertThat(responsesWithoutTimers(restored, rest))
-            .as("responses %s", situation)
-            .isEqualTo(responses);
+  void restoredReplicaBehavesLikeOneThatNeverStopped() throws IOException {
+    for (int seed = 0; seed < RESTORE_SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      List<Entry> log = log(random);
+      int cut = random.nextInt(log.size());
+      List<Entry> rest = log.subList(cut, log.size());
+      ContractReplica<M> source = replica(log.subList(0, cut));
+      ContractReplica.Snapshot snapshot = source.snapshot();
+      rest.forEach(source::apply); // a node writes a snapshot while it applies further commands
+      ContractReplica<M> original = replica(log.subList(0, cut));
+      List<ContractReplica<M>> twins =
+          Arrays.asList(
+              replica(List.of()).restore(snapshot),
+              replica(log.subList(0, random.nextInt(cut + 1))).restore(snapshot));
+      String when = "after restore(), seed " + seed;
+      assertSameAsOriginal(when, original, twins);
+      for (Entry entry : rest) {
+        List<String> responses = original.apply(entry);
+        for (int twin = 0; twin < twins.size(); twin++) {
+          assertThat(twins.get(twin).apply(entry))
+              .as("responses of a %s state machine %s, to %s", TWINS.get(twin), when, entry)
+              .isEqualTo(responses);
+        }
+        if (random.nextInt(ENTRIES_PER_RESTART) == 0) {
+          twins.set(0, replica(List.of()).restore(twins.get(0).snapshot()));
+        }
+        assertSameAsOriginal(when + ", and " + entry, original, twins);
       }
+    }
+  }
+
+  /** Creates commands in two sessions at a time or in none, ends of sessions, and timer entries. */
+  private List<Entry> log(RandomGenerator random) {
+    List<Entry> log = new ArrayList<>();
+    long ended = 0;
+    for (Step step : steps(random.nextLong())) {
+      long index = step.context.index();
+      Instant time = step.context.time();
+      long session = step.context.session() == 0 ? 0 : ended + step.context.session();
+      int kind = random.nextInt(20);
+      if (kind == 0) {
+        log.add(new EndOfSession(context(index, time, 0), ++ended));
+      } else if (kind < 4) {
+        log.add(new DueTimers(context(index, time, 0)));
+      } else {
+        log.add(new Command(context(index, time, session), step.command));
+      }
+    }
+    return log;
+  }
+
+  private ContractReplica<M> replica(List<Entry> log) {
+    ContractReplica<M> replica = new ContractReplica<>(stateMachine());
+    log.forEach(replica::apply);
+    return replica;
+  }
+
+  private void assertSameAsOriginal(
+      String when, ContractReplica<M> original, List<ContractReplica<M>> twins) {
+    for (int twin = 0; twin < twins.size(); twin++) {
+      String situation = "of a " + TWINS.get(twin) + " state machine " + when;
+      assertSameState(situation, original.machine, twins.get(twin).machine);
+      assertThat(twins.get(twin).timers()).as("timers %s", situation).isEqualTo(original.timers());
     }
   }
 

@@ -47,7 +47,7 @@ class CoordinationStateContractTest extends StateMachineContract<CoordinationSta
     return switch (random.nextInt(3)) {
       case 0 -> Lifetime.UNLIMITED;
       case 1 -> Lifetime.ofProcess();
-      default -> Lifetime.of(Duration.ofMillis(random.nextInt(1, 100_000)));
+      default -> Lifetime.of(Duration.ofMillis(random.nextInt(1, 20_000)));
     };
   }
 

@@ -17,9 +17,6 @@ import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import io.balsa.raft.testkit.StateMachineDriver;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -223,28 +220,6 @@ class CoordinationStateTest {
   void countsBeyondOneCommand() {
     execute(ann, new Add("c", 1_000));
     assertThat(execute(bob, new Add("c", -1)).value()).isEqualTo(999);
-  }
-
-  /** The indexes are not part of the snapshot. */
-  @Test
-  void restoredStateEndsClaimsAndEntriesAsBefore() throws IOException {
-    acquire(ann, "a", 1);
-    long next = acquire(bob, "a", 1);
-    execute(ann, write("ann", "here", ANY, Lifetime.ofProcess()));
-    execute(bob, write("b", "1", ANY, Lifetime.of(MINUTE)));
-    ByteArrayOutputStream image = new ByteArrayOutputStream();
-    state.snapshot().writeTo(image);
-    List<Object> before = content(state);
-    acquire(eve, "other", 1);
-    state.restore(new ByteArrayInputStream(image.toByteArray()));
-    assertThat(content(state)).isEqualTo(before);
-    ann.close();
-    assertThat(state.locks().awaitToken("a", next)).isPositive();
-    driver.advance(MINUTE);
-    assertThat(entries()).isEmpty();
-    bob.close();
-    eve.close();
-    assertThat(content(state)).isEmpty();
   }
 
   @Test

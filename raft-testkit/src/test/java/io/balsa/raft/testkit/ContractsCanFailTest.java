@@ -81,7 +81,7 @@ class ContractsCanFailTest {
       tests.put("environment", this::clockLocaleTimeZoneAndMemoryHaveNoInfluence);
       tests.put("command", this::commandsAreNotModified);
       tests.put("response", this::responsesAreNotModifiedLater);
-      tests.put("snapshot", this::snapshotHasTheStateAtItsCreation);
+      tests.put("snapshot", this::restoredReplicaBehavesLikeOneThatNeverStopped);
       tests.put("invalid", this::invalidCommandsHaveTheSameEffectEverywhere);
       return tests;
     }
@@ -265,6 +265,50 @@ class ContractsCanFailTest {
               }
             };
     assertThat(redOf(addingToOldState)).containsExactly("snapshot");
+  }
+
+  @Test
+  void detectsEndsOfSessionsThatTheSnapshotLacks() {
+    Supplier<Counting> fresh =
+        () ->
+            new Counting() {
+              private int ended;
+
+              @Override
+              public void sessionsEnded(CommandContext context, List<Long> sessions) {
+                ended += sessions.size();
+              }
+
+              @Override
+              public long digest() {
+                return ended;
+              }
+            };
+    assertThat(redOf(fresh)).containsExactly("snapshot");
+  }
+
+  /** Schedules a timer with the first command of each process. */
+  private static Supplier<Stateless> schedulingOnce(UnaryOperator<Instant> time) {
+    return () -> {
+      AtomicInteger commands = new AtomicInteger();
+      return (context, command) -> {
+        if (commands.getAndIncrement() == 0 || command.length == 0) {
+          context.timers().schedule("tick", time.apply(context.time()), new byte[0]);
+        }
+        return null;
+      };
+    };
+  }
+
+  @Test
+  void detectsATimerThatARestoreMoves() {
+    assertThat(red(schedulingOnce(now -> now.plusSeconds(60)))).containsExactly("snapshot");
+  }
+
+  @Test
+  void acceptsATimerThatIsScheduledAgainUnchanged() {
+    assertThat(red(schedulingOnce(now -> Instant.MAX))).isEmpty();
+    assertThat(red(schedulingOnce(now -> Instant.EPOCH))).isEmpty();
   }
 
   /** Runs the contract on an in-memory network with a faulty transport. */

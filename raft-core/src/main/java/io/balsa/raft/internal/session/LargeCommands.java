@@ -46,8 +46,9 @@ final class LargeCommands {
       if (!makeRoom(part.size(), room, time)) {
         return SessionResponse.failed(
             Failure.BUSY,
-            "the cluster is receiving other large commands, which may have %d bytes in total"
-                .formatted(room));
+            "the cluster is receiving other large commands, which may have "
+                + room
+                + " bytes in total");
       }
       before = new Incomplete(new byte[part.size()], 0, time);
     }

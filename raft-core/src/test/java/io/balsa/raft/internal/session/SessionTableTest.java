@@ -7,7 +7,6 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.SessionLostException;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -130,18 +129,6 @@ class SessionTableTest {
     assertThat(result(part(session, 1, "large", 4, 5))).containsExactly(2);
     assertThat(result(part(session, 1, "large", 4, 5))).as("repeated").containsExactly(2);
     assertThat(journal.executed).containsExactly("small", "large");
-  }
-
-  @Test
-  void laterPartsDoNotChangeCapturedSnapshot() throws IOException {
-    SessionKey session = open(TIMEOUT);
-    part(session, 1, "large", 0, 2);
-    byte[] before = image(table);
-    SnapshotWriter captured = SessionTableCodec.capture(table);
-    part(session, 1, "large", 2, 4);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    captured.writeTo(out);
-    assertThat(out.toByteArray()).isEqualTo(before);
   }
 
   @Test

@@ -1,0 +1,123 @@
+package io.balsa.raft.testkit;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.Timers;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A state machine and its timers, which a node keeps in the same snapshot. For {@link
+ * StateMachineContract}.
+ */
+final class ContractReplica<M extends StateMachine> implements Timers {
+  /** An entry of the log. */
+  sealed interface Entry {
+    CommandContext context();
+  }
+
+  record Command(CommandContext context, byte[] command) implements Entry {
+    @Override
+    public String toString() {
+      return "command " + Arrays.toString(command) + " at " + context;
+    }
+  }
+
+  record EndOfSession(CommandContext context, long session) implements Entry {}
+
+  record DueTimers(CommandContext context) implements Entry {}
+
+  record Timer(String name, Instant time, ByteBuffer command) {
+    @Override
+    public String toString() {
+      return "timer %s with %s at %s".formatted(name, Arrays.toString(command.array()), time);
+    }
+  }
+
+  record Snapshot(SnapshotWriter image, Map<String, Timer> timers) {}
+
+  final M machine;
+  private Map<String, Timer> timers = new TreeMap<>();
+  private Instant now = Instant.EPOCH;
+
+  ContractReplica(M machine) {
+    this.machine = machine;
+  }
+
+  /** Returns the responses to the executed commands. */
+  List<String> apply(Entry entry) {
+    long index = entry.context().index();
+    now = entry.context().time();
+    CommandContext context =
+        new CommandContext(index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
+    List<String> responses = new ArrayList<>();
+    if (entry instanceof Command command) {
+      responses.add(execute(context, command.command));
+    } else if (entry instanceof EndOfSession end) {
+      machine.sessionsEnded(context, List.of(end.session));
+    } else {
+      for (Timer timer : timers()) {
+        if (!timer.time.isAfter(now) && timers.remove(timer.name, timer)) {
+          responses.add(execute(context, timer.command.array()));
+        }
+      }
+      if (responses.isEmpty()) {
+        return responses;
+      }
+    }
+    machine.batchApplied(index);
+    return responses;
+  }
+
+  private String execute(CommandContext context, byte[] command) {
+    byte[] response = machine.apply(context, command.clone());
+    return response == null ? "[]" : Arrays.toString(response);
+  }
+
+  /** Returns the timers in the order in which they fire. */
+  List<Timer> timers() {
+    return timers.values().stream().sorted(Comparator.comparing(Timer::time)).toList();
+  }
+
+  @Override
+  public void schedule(String name, Instant time, byte[] command) {
+    Timer timer = new Timer(name, notInThePast(time), ByteBuffer.wrap(command));
+    Timer before = timers.get(name);
+    if (before == null
+        || !timer.equals(new Timer(name, notInThePast(before.time), before.command))) {
+      timers.put(name, timer);
+    }
+  }
+
+  private Instant notInThePast(Instant time) {
+    return time.isBefore(now) ? now : time;
+  }
+
+  @Override
+  public void cancel(String name) {
+    timers.remove(name);
+  }
+
+  Snapshot snapshot() {
+    return new Snapshot(machine.snapshot(), Map.copyOf(timers));
+  }
+
+  /** Writes a snapshot and restores it. Returns this replica. */
+  ContractReplica<M> restore(Snapshot snapshot) throws IOException {
+    ByteArrayOutputStream image = new ByteArrayOutputStream();
+    snapshot.image.writeTo(image);
+    machine.restore(new ByteArrayInputStream(image.toByteArray()));
+    timers = new TreeMap<>(snapshot.timers);
+    return this;
+  }
+}
