@@ -941,6 +941,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
           }
         }
         List<StateMachine> modules = Decorators.apply(decorators, stateMachine);
+        StateMachine replicated = modules.get(modules.size() - 1);
         NodeRuntime runtime =
             new NodeRuntime(
                 new NodeSettings(
@@ -950,7 +951,9 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     members == null ? address : members.member(id).address(),
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
-                    environment.instrument(modules.get(modules.size() - 1)),
+                    environment.instrument(replicated),
+                    replicated.digest(),
+                    Decorators.withState(modules),
                     version,
                     Call.parse(skipped, group),
                     storage,

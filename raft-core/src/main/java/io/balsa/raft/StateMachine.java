@@ -86,9 +86,9 @@ public interface StateMachine {
    * neither restores a snapshot nor applies the commands up to this index again. The node writes a
    * snapshot only when another node needs one.
    *
-   * <p>The node calls this method before all other methods, and later between two commands. Flush
-   * buffered writes before you return the index. The node keeps a command in its log until the
-   * returned index covers the command.
+   * <p>The node calls this method at its start, and later between two commands. Flush buffered
+   * writes before you return the index. The node keeps a command in its log until the returned
+   * index covers the command.
    *
    * @return an index that survives any crash, 0 if there is none yet, or {@link #IN_MEMORY}
    */
@@ -102,9 +102,9 @@ public interface StateMachine {
    * applying commands. Without a digest, different results are only {@linkplain
    * NodeStatus.Condition#RESULTS_DIFFER reported}, and a replica with a wrong state keeps serving.
    *
-   * <p>The node calls this method before the bootstrap of a cluster, and between two commands,
-   * about twice in an election timeout while the cluster executes commands. It repeats these calls
-   * without a pause when it applies its log after a restart. The method must return quickly.
+   * <p>The node calls this method first at its start, and between two commands, about twice in an
+   * election timeout while the cluster executes commands. It repeats these calls without a pause
+   * when it applies its log after a restart. The method must return quickly.
    *
    * <p>The hash must not depend on the iteration order of a {@code HashMap}, or on the {@code
    * hashCode} of an enum. Each release must return the hashes of the previous one, until a command

@@ -6,6 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -70,7 +71,7 @@ public class ApplyBenchmark {
     machine = new Constant(resultBytes);
     replicated =
         new ReplicatedStateMachine(
-            new Constant(resultBytes), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
+            new Constant(resultBytes), List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
   }
 
   @Benchmark

@@ -98,6 +98,7 @@ final class Applier {
     state =
         new ReplicatedStateMachine(
             settings.stateMachine(),
+            settings.modules(),
             settings.version(),
             settings.skipped(),
             maxBytesAhead,

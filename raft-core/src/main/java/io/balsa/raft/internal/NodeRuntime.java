@@ -204,7 +204,7 @@ public final class NodeRuntime {
   private LogStore openStorage() throws IOException {
     RandomGenerator random = settings.environment().random();
     UUID incarnation = new UUID(random.nextLong(), random.nextLong());
-    Identity fresh = new Identity(NodeSettings.NO_CLUSTER, settings.id(), incarnation);
+    Identity fresh = new Identity(settings.clusterId(), settings.id(), incarnation);
     events.logWithoutEvent(Level.INFO, "opening the storage; the start waits for the disk");
     return settings.storage().open(settings.group(), fresh, settings.environment());
   }

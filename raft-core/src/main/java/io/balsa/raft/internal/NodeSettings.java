@@ -6,9 +6,11 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.StateModule;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -23,6 +25,8 @@ import java.util.concurrent.Executor;
  * @param electionTimeout the shortest election timeout
  * @param requestTimeout the timeout of requests without an individual timeout
  * @param stateMachine the state machine of the service
+ * @param initialDigest the digest of the state machine before the node has used it
+ * @param modules the parts of the state machine that a snapshot can need
  * @param version the version of the state machine
  * @param skipped the calls of the state machine that count as rejected
  * @param storage the log and the snapshots
@@ -38,14 +42,14 @@ public record NodeSettings(
     Duration electionTimeout,
     Duration requestTimeout,
     StateMachine stateMachine,
+    long initialDigest,
+    List<StateModule> modules,
     int version,
     Set<Call> skipped,
     Storage storage,
     Transport transport,
     Executor callbackExecutor,
     Environment environment) {
-  static final UUID NO_CLUSTER = new UUID(0, 0);
-
   private static final RaftOptions DEFAULTS = RaftOptions.defaults();
 
   /** Returns the beginning of each log line: the name of the group and the id of the node. */
@@ -65,15 +69,10 @@ public record NodeSettings(
 
   /**
    * Returns the cluster id that a node without a log uses: the id of the cluster to bootstrap, or
-   * zero. Calls the state machine, so only for the start of the node.
+   * zero.
    */
   UUID clusterId() {
-    return joins() ? NO_CLUSTER : ClusterBootstrap.clusterId(group, members, initialDigest());
-  }
-
-  /** Returns the digest of the state before the first command; only for the start of the node. */
-  long initialDigest() {
-    return stateMachine.appliedIndex() > 0 ? 0 : stateMachine.digest();
+    return joins() ? new UUID(0, 0) : ClusterBootstrap.clusterId(group, members, initialDigest);
   }
 
   Limits limits() {

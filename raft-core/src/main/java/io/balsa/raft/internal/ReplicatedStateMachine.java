@@ -13,6 +13,7 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet.Checkpoint;
 import io.balsa.raft.spi.SnapshotContent;
+import io.balsa.raft.spi.StateModule;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +57,7 @@ final class ReplicatedStateMachine {
   private static final long MAX_STEP_MILLIS = 600_000;
 
   private final StateMachine machine;
+  private final List<StateModule> modules;
   private final SessionTable.Commands commands = this::execute;
   private final long maxResultBytes;
 
@@ -95,6 +97,7 @@ final class ReplicatedStateMachine {
    */
   ReplicatedStateMachine(
       StateMachine machine,
+      List<StateModule> modules,
       int ownVersion,
       Set<Call> skipped,
       long maxResultBytes,
@@ -104,6 +107,7 @@ final class ReplicatedStateMachine {
     this.warnings = warnings;
     this.topics = topics;
     this.machine = machine;
+    this.modules = modules;
     this.ownVersion = ownVersion;
     this.maxResultBytes = maxResultBytes;
     keptIndex = machine.appliedIndex();
@@ -389,6 +393,7 @@ final class ReplicatedStateMachine {
     progress.putLong(last).putLong(lastCall).put((byte) (versionHeld ? 1 : 0));
     checkpoints.write(progress);
     SnapshotWriter scheduled = timers.capture();
+    SnapshotWriter needed = SnapshotModules.capture(modules);
     SnapshotWriter image =
         withImage ? Objects.requireNonNull(machine.snapshot(), "snapshot()") : out -> {};
     return out -> {
@@ -396,6 +401,7 @@ final class ReplicatedStateMachine {
       table.writeTo(out);
       out.write(progress.array());
       scheduled.writeTo(out);
+      needed.writeTo(out);
       image.writeTo(out);
     };
   }
@@ -436,6 +442,7 @@ final class ReplicatedStateMachine {
     setVersion(content.version(), progress.get() != 0);
     checkpoints.read(progress);
     timers.read(snapshot);
+    SnapshotModules.check(snapshot, modules);
     if (keptIndex > called && keptIndex <= metadata.index()) {
       throw new IOException(
           ("the state machine has applied index %d, but this log has no command with that index."

@@ -117,7 +117,7 @@ class ApplierTest {
     private long image(long index) throws IOException {
       ReplicatedStateMachine state =
           new ReplicatedStateMachine(
-              new Numbers(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
+              new Numbers(), List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
       for (long i = 1; i <= index; i++) {
         state.apply(entry(i));
       }

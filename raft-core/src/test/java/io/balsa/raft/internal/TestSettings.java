@@ -1,7 +1,5 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.CommandContext;
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -13,9 +11,9 @@ import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
-import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -47,7 +45,7 @@ final class TestSettings {
   }
 
   static NodeSettings of(Configuration members) {
-    return of(members, new NoState(), null, Limits.forHeap(1 << 30));
+    return of(members, null, null, Limits.forHeap(1 << 30));
   }
 
   static NodeSettings of(StateMachine stateMachine, Limits limits) {
@@ -72,6 +70,8 @@ final class TestSettings {
         other.electionTimeout(),
         other.requestTimeout(),
         other.stateMachine(),
+        other.initialDigest(),
+        other.modules(),
         other.version(),
         other.skipped(),
         other.storage(),
@@ -104,27 +104,14 @@ final class TestSettings {
         Duration.ofSeconds(1),
         REQUEST_TIMEOUT,
         stateMachine,
+        0,
+        List.of(),
         1,
         Set.of(),
         storage,
         null,
         null,
         environment);
-  }
-
-  private static final class NoState implements StateMachine {
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      return null;
-    }
-
-    @Override
-    public SnapshotWriter snapshot() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream image) {}
   }
 
   private record TestEnvironment(Limits limits, Supplier<Runner> runners, LongSupplier clock)

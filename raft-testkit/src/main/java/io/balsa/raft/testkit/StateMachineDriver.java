@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
@@ -27,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>All methods of the driver return when the state machine has executed the commands. If the
  * state machine throws an exception, which would stop a node, the driver throws the exception to
- * the test. Log time begins at {@link Instant#EPOCH} and changes only in {@link #advance}. Not
- * thread-safe.
+ * the test. A {@link CommandRejectedException} only fails the future of its command. Log time
+ * begins at {@link Instant#EPOCH} and changes only in {@link #advance}. Not thread-safe.
  *
  * @param <M> the type of the state machine
  */
@@ -63,10 +64,10 @@ public final class StateMachineDriver<M extends StateMachine> {
    * Executes a command without a session.
    *
    * @param command the command
-   * @return a completed future with the result
+   * @return a completed future with the result or the rejection
    */
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return CompletableFuture.completedFuture(execute(0, command));
+    return execute(0, command);
   }
 
   /**
@@ -113,10 +114,15 @@ public final class StateMachineDriver<M extends StateMachine> {
     this.version = version;
   }
 
-  private byte[] execute(long session, byte[] command) {
-    byte[] result = machine.apply(context(session), command.clone());
+  private CompletableFuture<byte[]> execute(long session, byte[] command) {
+    byte[] result;
+    try {
+      result = machine.apply(context(session), command.clone());
+    } catch (CommandRejectedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     machine.batchApplied(index);
-    return result == null ? new byte[0] : result;
+    return CompletableFuture.completedFuture(result == null ? new byte[0] : result);
   }
 
   private CommandContext context(long session) {
@@ -154,7 +160,7 @@ public final class StateMachineDriver<M extends StateMachine> {
     public CompletableFuture<byte[]> propose(byte[] command) {
       return !isOpen()
           ? CompletableFuture.failedFuture(new ClosedException("the session is closed", null))
-          : CompletableFuture.completedFuture(execute(id, command));
+          : execute(id, command);
     }
 
     @Override

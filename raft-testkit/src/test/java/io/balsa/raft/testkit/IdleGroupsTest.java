@@ -322,7 +322,7 @@ class IdleGroupsTest {
       codec.send(new byte[1], node::propose);
       runFor(1);
     }
-    assertThat(node.events()).anyMatch(e -> e.text().contains("a request failed: the codec"));
+    assertThat(node.events()).anyMatch(e -> e.text().contains("no schema!"));
   }
 
   @Test
