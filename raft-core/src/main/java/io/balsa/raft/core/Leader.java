@@ -336,7 +336,7 @@ final class Leader extends RoleState {
               + raft.last());
       return;
     }
-    if (p.matched(m.matchIndex(), now)) {
+    if (p.matched(m.matchIndex(), raft.log.start().index(), now)) {
       advanceCommitIndex();
     }
     onResponse(from, p, m.round());
@@ -528,6 +528,10 @@ final class Leader extends RoleState {
     if (again && member != null && member.incarnation() == null) {
       discardProgress(peer);
       track(peer, raft.log.lastIndex()); // below the end, so that an idle log is probed, too
+    }
+    Progress p = progressOf(peer);
+    if (p != null) {
+      p.connected();
     }
     if (raft.configuration().isVoter(peer)) {
       raft.priorityPause.start();

@@ -128,17 +128,22 @@ final class Progress {
   /**
    * Records that the follower's log matches up to an index. Returns true if the index is higher
    * than the previous one.
+   *
+   * @param logStart the start of the leader's log. A heartbeat confirms this index, so a match up
+   *     to it says nothing about the speed of the messages in flight
    */
-  boolean matched(long index, long now) {
+  boolean matched(long index, long logStart, long now) {
     streaming |= index >= nextIndex - 1 && index > resentUpTo;
     if (index <= matchIndex) {
       return false;
     }
     matchIndex = index;
-    timeout = index > resentUpTo ? 2 * (now - progressedAt) : timeout;
-    resentUpTo = resentUpTo == UNTIL_NEXT_MATCH ? index : resentUpTo;
-    progressedAt = now;
-    tailRepetitions = 0;
+    if (index > logStart) {
+      timeout = index > resentUpTo ? 2 * (now - progressedAt) : timeout;
+      resentUpTo = resentUpTo == UNTIL_NEXT_MATCH ? index : resentUpTo;
+      progressedAt = now;
+      tailRepetitions = 0;
+    }
     if (index >= nextIndex) {
       nextIndex = index + 1;
       waiting = false;
@@ -177,6 +182,14 @@ final class Progress {
   void disconnected() {
     isDisconnected = true;
     lost();
+  }
+
+  /** Ends the backoff, because messages that were sent without a connection are lost, not slow. */
+  void connected() {
+    timeout = 0;
+    if (hasMessagesInFlight()) {
+      lost();
+    }
   }
 
   /**

@@ -19,7 +19,7 @@ class ProgressTest {
     assertThat(p.hasRoom()).isTrue();
     p.sentAndWaits(0);
     assertThat(p.hasRoom()).isFalse();
-    p.matched(6, 1);
+    p.matched(6, 0, 1);
     assertThat(p.hasRoom()).isTrue();
     assertThat(p.isStreaming()).isTrue();
     assertThat(p.nextIndex()).isEqualTo(7);
@@ -33,7 +33,7 @@ class ProgressTest {
       p.sent(i, 10, 0);
     }
     assertThat(p.hasRoom()).isFalse();
-    p.matched(2, 1);
+    p.matched(2, 0, 1);
     p.sent(4, 10, 1);
     p.sent(5, 10, 1);
     assertThat(p.hasRoom()).isFalse();
@@ -44,11 +44,11 @@ class ProgressTest {
     Progress p = streaming();
     p.sent(1, 1000, 0);
     assertThat(p.hasRoom()).isFalse();
-    p.matched(1, 0);
+    p.matched(1, 0, 0);
     assertThat(p.hasRoom()).isTrue();
     p.sent(2, 5000, 0); // larger than the window, and alone in it
     assertThat(p.hasRoom()).isFalse();
-    p.matched(2, 0);
+    p.matched(2, 0, 0);
     assertThat(p.hasRoom()).isTrue();
   }
 
@@ -59,15 +59,15 @@ class ProgressTest {
     for (int i = 0; i < 100_000; i++) {
       p.sent(++last, 400, i);
       p.sent(++last, 400, i);
-      p.matched(i % 3 == 0 ? last - 1 : last, i);
-      p.matched(last, i);
+      p.matched(i % 3 == 0 ? last - 1 : last, 0, i);
+      p.matched(last, 0, i);
       if (i % 7 == 0) {
         p.sent(++last, 900, i);
         p.lost();
-        p.matched(last - 1, i);
+        p.matched(last - 1, 0, i);
         last--;
         p.sentAndWaits(i);
-        p.matched(++last, i);
+        p.matched(++last, 0, i);
       }
       assertThat(p.hasRoom()).isTrue();
       assertThat(isStuck(p, i + 1000)).isFalse();
@@ -81,10 +81,10 @@ class ProgressTest {
     p.sentAndWaits(100);
     assertThat(isStuck(p, 105)).isFalse();
     assertThat(isStuck(p, 106)).isTrue();
-    p.matched(5, 106);
+    p.matched(5, 0, 106);
     p.sentAndWaits(106);
     assertThat(isStuck(p, 117)).isFalse(); // twice the previous timeout
-    p.matched(6, 107);
+    p.matched(6, 0, 107);
     p.sent(7, 1, 107);
     assertThat(isStuck(p, 116)).isFalse();
     assertThat(isStuck(p, 117)).isTrue();
@@ -105,12 +105,12 @@ class ProgressTest {
   @CsvSource({"5,true", "20,true", "30,true", "60,true", "100,true", "30,false", "100,false"})
   void rp12_doesNotFloodSlowLinkWithRepetitions(int ticksForMessage, boolean knowsSizes) {
     Progress p = new Progress(new RaftOptions(50, 5, 100, 8, 1000, false), 1);
-    p.matched(0, 0);
+    p.matched(0, 0, 0);
     Deque<Long> link = new ArrayDeque<>();
     int sent = 0;
     for (int now = 0; now < 1000 * ticksForMessage; now++) {
       if (now % ticksForMessage == 0 && !link.isEmpty() && (now < 1000 || now > 1100)) {
-        p.matched(Math.max(p.matchIndex(), link.remove()), now);
+        p.matched(Math.max(p.matchIndex(), link.remove()), 0, now);
       }
       if (now % 10 == 0 && p.repeatsTail(now, 10)) {
         link.add(p.nextIndex() - 1);
@@ -138,7 +138,7 @@ class ProgressTest {
     assertThat(p.isRejectedBy(7)).isFalse();
     p.probe(4);
     assertThat(p.isRejectedBy(8)).isFalse(); // BT06: settled long ago
-    p.matched(5, 0);
+    p.matched(5, 0, 0);
     assertThat(p.isRejectedBy(5)).isFalse();
     assertThat(p.isRejectedBy(6)).isTrue();
   }
@@ -153,7 +153,7 @@ class ProgressTest {
       for (int i = 0; i < 200; i++) {
         long index = random.nextLong(last + 1);
         switch (random.nextInt(6)) {
-          case 0 -> p.matched(index, i);
+          case 0 -> p.matched(index, 0, i);
           case 1 -> {
             if (p.isRejectedBy(index)) {
               p.probe(random.nextLong(index) + 1);
@@ -183,14 +183,14 @@ class ProgressTest {
     p.sent(1, 900, 0);
     p.lost();
     p.sentAndWaits(0);
-    p.matched(1, 1);
+    p.matched(1, 0, 1);
     p.sent(2, 900, 1);
     assertThat(p.hasRoom()).isTrue();
   }
 
   private static Progress streaming() {
     Progress p = new Progress(OPTIONS, 1);
-    p.matched(0, 0);
+    p.matched(0, 0, 0);
     return p;
   }
 }

@@ -349,6 +349,53 @@ class ReplicationFailuresTest {
     cluster.step("n1", new Event.Disconnected(id("n9"))); // an unknown node
   }
 
+  /** Takes two snapshots, so that the log of a leader begins at its present last entry. */
+  private static void compact(Cluster cluster, String leader) {
+    cluster.stabilize().snapshot(leader);
+    cluster.propose(leader, "x");
+    cluster.stabilize().snapshot(leader);
+  }
+
+  /** The first heartbeat confirms the start of the log, but says nothing about the lost probe. */
+  @Test
+  void rp09_followerThatMissedAnElectionCatchesUpWithinAHeartbeatAfterCompaction() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").elect("n1").rounds(HB);
+    cluster.snapshot("n2");
+    cluster.propose("n1", "a");
+    cluster.rounds(HB).snapshot("n2");
+    assertThat(cluster.raft("n2").start().index()).isPositive();
+    cluster.crash("n1").rounds(5 * ET);
+    assertThat(cluster.node("n2").leads()).isTrue();
+    cluster.restart("n1").roundsUntil(HB, () -> hasLogOf(cluster, "n1", "n2"));
+  }
+
+  @Test
+  void rp12_resendsLostWindowAlthoughAHeartbeatConfirmsAPartOfIt() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").elect("n1").rounds(HB);
+    cluster.cutOneWay("n3", "n1").propose("n1", "a");
+    cluster.stabilize().partition("n3");
+    compact(cluster, "n1");
+    assertThat(cluster.raft("n1").start()).isEqualTo(cluster.raft("n3").last());
+    cluster.rounds(3 * ET).heal().roundsUntil(2 * HB, () -> hasLogOf(cluster, "n3", "n1"));
+  }
+
+  /** A slow disk has raised the backoff. The probe is then lost between two connections. */
+  @Test
+  void rp12_newConnectionEndsTheBackoff() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").elect("n1").rounds(HB);
+    cluster.holdDisk("n3").propose("n1", "a");
+    cluster.rounds(8 * ET).releaseDisk("n3").stabilize().crash("n3");
+    cluster.step("n1", new Event.Disconnected(id("n3")));
+    cluster.propose("n1", "b");
+    cluster.rounds(HB).restart("n3");
+    cluster.step("n1", new Event.PeerIdentified(id("n3"), Cluster.incarnation("n3", 1)));
+    cluster.roundsUntil(HB, () -> hasLogOf(cluster, "n3", "n1"));
+  }
+
+  private static boolean hasLogOf(Cluster cluster, String follower, String leader) {
+    return cluster.raft(follower).last().equals(cluster.raft(leader).last());
+  }
+
   /** A restart from entry 1 would send the whole log, or a snapshot, for nothing. */
   @Test
   void rp12_repeatsLostProbeAtSamePosition() {
