@@ -622,6 +622,7 @@ final class OpenLog extends LogState {
   void onDisconnected(NodeId peer, long now) {
     raft.step(new Event.Disconnected(peer));
     stopAdvisor.onDisconnected(peer, now);
+    download.onDisconnected(peer);
   }
 
   @Override

@@ -60,7 +60,7 @@ final class SnapshotDownload {
   private long progressedAt;
   private long requestedAt;
 
-  /** Whether the link has refused the latest request, for example because of other groups. */
+  /** Whether the link has lost the latest request, or refused it because of other groups. */
   private boolean isUnsent;
 
   private long timeout;
@@ -123,6 +123,14 @@ final class SnapshotDownload {
         && received > 0
         && !current.from().equals(leader)
         && now - progressedAt < MAX_TIMEOUT * minTimeout;
+  }
+
+  /** The request or its piece may be lost, so the leader's next offer repeats the request. */
+  void onDisconnected(NodeId peer) {
+    if (peer.equals(leader) || peer.equals(sender)) {
+      isUnsent = true;
+      timeout = minTimeout;
+    }
   }
 
   private void repeatOverdueRequest(long now) {

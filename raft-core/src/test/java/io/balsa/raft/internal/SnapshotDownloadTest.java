@@ -104,6 +104,18 @@ class SnapshotDownloadTest {
     assertThat(received).isGreaterThan(before);
   }
 
+  @Test
+  void sn08_repeatsRequestAtOnceAfterBrokenConnection() {
+    pass(35 * 10, 35);
+    link.clear();
+    download.onDisconnected(new NodeId("n9"));
+    pass(1, 1);
+    assertThat(link).as("the node does not send the snapshot").isEmpty();
+    download.onDisconnected(LEADER);
+    pass(1, 1);
+    assertThat(link).hasSize(1);
+  }
+
   /** In a host, the link refuses requests while other groups download. */
   @Test
   void repeatsARefusedRequestAtOnce() {
