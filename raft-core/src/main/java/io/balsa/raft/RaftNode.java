@@ -178,9 +178,10 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @param sessionTimeout the cluster forgets the session after this time without a keep-alive from
    *     this node: 1 second to 7 days, usually 1 minute. The session timeout is measured in log
    *     time, which stops while there is no leader.
-   * @return the session, or one of the exceptions of {@link #propose(byte[])}. A cluster has at
-   *     most 4,096 sessions, and this node at most half of them, so close each session that you no
-   *     longer need.
+   * @return the session, or a {@link NotExecutedException} or {@link ClosedException}. After the
+   *     loss of a leader, the node tries again until {@link Builder#requestTimeout}. A cluster has
+   *     at most 4,096 sessions, and this node at most half of them, so close each session that you
+   *     no longer need.
    * @throws IllegalArgumentException if the timeout is out of range
    */
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {

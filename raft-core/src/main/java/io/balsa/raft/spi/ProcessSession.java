@@ -24,6 +24,8 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>A command without a number was never sent. It waits until the session is open, and until
  *       the cluster has room for its result.
+ *   <li>The request that opens the session is repeated like a command: at each tick after an
+ *       unknown outcome. The cluster ends the sessions of earlier attempts after their timeout.
  *   <li>A command keeps its number however often it is sent. A completed command is never sent
  *       again.
  *   <li>A closed or ended session stays in use until all its commands have a result.
@@ -130,24 +132,24 @@ final class ProcessSession implements Session {
         return CompletableFuture.failedFuture(closedBy);
       }
     }
-    open(deadline, opened);
+    sendUnsent();
     return opened;
   }
 
-  private void open(long deadline, CompletableFuture<Session> opened) {
-    open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline, opened);
+  /** Returns whether a caller waits for this session. */
+  private boolean isAwaited() {
+    return promised != null && !promised.isDone();
   }
 
-  /** Ends the wait of a caller for this session, if an error has lost the result. */
+  /** Ends the wait of a caller for this session. */
   private void failOpening() {
-    if (promised != null && !promised.isDone()) {
+    if (isAwaited()) {
       close(new NotExecutedException(openFailure));
     }
   }
 
   /** If the request waited for a leader for long, a keep-alive confirms the new session. */
-  private void open(
-      ClientRequest.SessionRequest request, long deadline, CompletableFuture<Session> opened) {
+  private void open(ClientRequest.SessionRequest request, long deadline) {
     KeepAliveSchedule schedule = new KeepAliveSchedule(timeout, process.clock.now());
     process
         .access
@@ -157,7 +159,7 @@ final class ProcessSession implements Session {
               if (key != null) {
                 return; // a later attempt was faster
               } else if (failure != null) {
-                opened.completeExceptionally(onOpenFailed(failure, deadline));
+                onOpenFailed(request, failure, deadline);
                 return;
               }
               SessionKey created =
@@ -167,38 +169,40 @@ final class ProcessSession implements Session {
               if (schedule.isConfirmed(process.clock.now())) {
                 keepAlives = schedule;
                 key = created;
-                opened.complete(this);
+                if (promised != null) {
+                  promised.complete(this);
+                }
                 sendUnsent();
                 closeIfIdle();
               } else {
-                open(new ClientRequest.KeepAlive(created, 1), deadline, opened);
+                open(new ClientRequest.KeepAlive(created, 1), deadline);
               }
             });
   }
 
   /**
-   * Returns the failure for the callers. After a timeout, the session is opened again for the
-   * commands that have more time.
+   * A refusal to open ends the session. Otherwise, the next tick tries again while time is left.
    */
-  private RaftException onOpenFailed(Throwable failure, long deadline) {
+  private void onOpenFailed(
+      ClientRequest.SessionRequest request, Throwable failure, long deadline) {
     RaftException why =
         failure instanceof RaftException e && !e.mayBeExecuted()
             ? e
             : new NotExecutedException("could not open a session: " + failure.getMessage());
     openFailure = why.getMessage();
     boolean isTimeout = process.clock.hasPassed(deadline);
-    if (isTimeout) {
-      failUnsent(command -> process.clock.hasPassed(command.deadline), why);
+    boolean isRetryable =
+        request instanceof ClientRequest.KeepAlive
+            || failure instanceof RaftException e && e.mayBeExecuted();
+    boolean isShared = promised == null; // its later commands have later deadlines
+    if (isTimeout ? !isShared : !isRetryable) {
+      end(why);
+      return;
     }
-    boolean continues;
+    failUnsent(command -> process.clock.hasPassed(command.deadline), why);
     synchronized (monitor) {
       isOpening = false;
-      continues = isTimeout && !unsent.isEmpty();
     }
-    if (!continues) {
-      end(why);
-    }
-    return why;
   }
 
   /** Returns whether the cluster had the session at some time. */
@@ -304,7 +308,7 @@ final class ProcessSession implements Session {
    * idle session, because it may close its node next.
    */
   void close(RaftException why) {
-    if (promised != null && !promised.isDone()) {
+    if (isAwaited()) {
       promised.completeExceptionally(why); // first, because no tick reaches a removed session
     }
     boolean isIdle;
@@ -357,14 +361,14 @@ final class ProcessSession implements Session {
         next.sequence = ++lastSequence;
         sent[(int) (lastSequence % sent.length)] = next;
         return next;
-      } else if (key != null || isOpening || unsent.isEmpty() || hasEnded) {
+      } else if (key != null || isOpening || hasEnded || unsent.isEmpty() && !isAwaited()) {
         return null;
       }
       isOpening = true;
-      deadline = unsent.element().deadline;
+      deadline = unsent.isEmpty() ? openingDeadline : unsent.element().deadline;
       openingDeadline = deadline;
     }
-    open(deadline, new CompletableFuture<>());
+    open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline);
     return null;
   }
 
@@ -476,7 +480,7 @@ final class ProcessSession implements Session {
     boolean isLate;
     synchronized (monitor) {
       isOpening &= before - openingDeadline < 0;
-      isLate = promised != null && before - openingDeadline >= 0;
+      isLate = promised != null && !isOpening && now - openingDeadline >= 0;
     }
     if (isLate) {
       failOpening();

@@ -278,6 +278,73 @@ class SessionServiceTest {
   }
 
   @Test
+  void firstCommandSurvivesTheLossOfTheLeader() {
+    CompletableFuture<byte[]> first = service.propose(new byte[] {1}, Long.MAX_VALUE);
+    last().failed(new OutcomeUnknownException("the leader was lost"));
+    assertThat(first).isNotDone();
+    service.tick();
+    last().executed(8, SessionResponse.opened(8));
+    last().executed(9, SessionResponse.executed(new byte[] {5}));
+    assertThat(first.getNow(null)).containsExactly(5);
+  }
+
+  /** The second session expires before its caller gets it, for example during a pause. */
+  @Test
+  void opensSessionAgainAfterTheLossOfTheLeaderOrOfTheSession() {
+    CompletableFuture<Session> opened = service.open(TIMEOUT, Long.MAX_VALUE);
+    last().failed(new OutcomeUnknownException("the leader was lost"));
+    service.tick();
+    nanos = TIMEOUT.toNanos();
+    last().executed(8, SessionResponse.opened(8));
+    last().executed(9, SessionResponse.lost());
+    assertThat(opened).isNotDone();
+    service.tick();
+    last().executed(10, SessionResponse.opened(10));
+    assertThat(opened.getNow(null).id()).isEqualTo(10);
+  }
+
+  /** A client does not send a refused keep-alive to another node. */
+  @Test
+  void opensSessionAgainIfItsFirstKeepAliveIsRefused() {
+    CompletableFuture<Session> opened = service.open(TIMEOUT, Long.MAX_VALUE);
+    nanos = TIMEOUT.toNanos();
+    last().executed(8, SessionResponse.opened(8));
+    last().failed(new NotExecutedException("this node is no longer the leader"));
+    service.tick();
+    last().executed(9, SessionResponse.opened(9));
+    assertThat(opened.getNow(null).id()).isEqualTo(9);
+  }
+
+  @Test
+  void opensSessionOncePerTickUntilTheDeadline() {
+    List<CompletableFuture<?>> callers =
+        List.of(service.open(TIMEOUT, 3), service.propose(new byte[] {1}, 3));
+    for (nanos = 1; nanos <= 3; nanos++) {
+      assertThat(callers).noneMatch(CompletableFuture::isDone);
+      List<Proposal> attempts = List.copyOf(proposals);
+      proposals.clear();
+      assertThat(attempts).hasSize(2);
+      attempts.forEach(attempt -> attempt.failed(new OutcomeUnknownException("lost")));
+      service.tick();
+    }
+    assertThat(proposals).isEmpty();
+    for (CompletableFuture<?> caller : callers) {
+      assertThatThrownBy(() -> caller.getNow(null)).hasCauseInstanceOf(NotExecutedException.class);
+    }
+  }
+
+  @Test
+  void refusalOfASessionFailsAtOnce() {
+    NotExecutedException refusal = NotExecutedException.permanent("not permitted");
+    CompletableFuture<Session> opened = service.open(TIMEOUT, Long.MAX_VALUE);
+    last().failed(refusal);
+    CompletableFuture<byte[]> command = service.propose(new byte[] {1}, Long.MAX_VALUE);
+    last().failed(refusal);
+    assertThatThrownBy(() -> opened.getNow(null)).hasCause(refusal);
+    assertThatThrownBy(() -> command.getNow(null)).hasCause(refusal);
+  }
+
+  @Test
   void commandWithoutSessionNamesTheReason() {
     service.propose(new byte[] {1}, Long.MAX_VALUE);
     CompletableFuture<byte[]> second = service.propose(new byte[] {2}, 5);
