@@ -22,6 +22,7 @@ final class SeedRun<M extends StateMachine> {
   private final long seed;
   private final SimulatedCluster<M> cluster;
   private final RunParameters parameters;
+  private CatchUpCheck catchUp;
 
   SeedRun(SimulationSettings<M> setting, long seed, Consumer<String> lines) {
     this.setting = setting;
@@ -83,11 +84,30 @@ final class SeedRun<M extends StateMachine> {
     cluster.clients().start();
     cluster.staleReaders().start();
     cluster.otherGroups().start();
+    if (seed % 3 == 0) {
+      compactLogs();
+    }
     cluster.faultInjector().start();
-    cluster.advance(cluster.parameters().faultPeriod());
+    cluster.advance(parameters.faultPeriod() - cluster.timeline().now());
+  }
+
+  /**
+   * Makes the cluster old before the first fault: the second snapshot of a node compacts its log.
+   * On a bad network, the faults begin after a third of their period anyway.
+   */
+  private void compactLogs() {
+    List<SimulatedHost<M>> young = new ArrayList<>(cluster.hosts());
+    while (!young.isEmpty()
+        && cluster.timeline().now() < parameters.faultPeriod() / 3
+        && cluster.failure() == null) {
+      young.stream().filter(SimulatedHost::isUp).forEach(h -> h.process().node().snapshot());
+      cluster.advance(RunParameters.SECOND / 4);
+      young.removeIf(host -> cluster.hasCompactedLog(host.id()));
+    }
   }
 
   private void recoveryPhase() {
+    catchUp = new CatchUpCheck(cluster);
     cluster.endFaults();
     if (cluster.parameters().clientsStop()) {
       cluster.clients().stopRequests();
@@ -194,6 +214,7 @@ final class SeedRun<M extends StateMachine> {
                 "expected in time, but did not happen: " + expectation + "\n" + describeNodes()));
       }
       cluster.advance(RunParameters.SECOND / 10);
+      catchUp.run();
     }
   }
 

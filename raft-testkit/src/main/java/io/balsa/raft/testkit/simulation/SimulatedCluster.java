@@ -47,6 +47,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final LogTimeCheck logTime = new LogTimeCheck();
   private final Administrator<M> administrator;
   private final Set<NodeId> nodesWithLog = new TreeSet<>();
+  private final Set<NodeId> compactedNodes = new TreeSet<>();
   private final Set<Long> gainedTerms = new HashSet<>();
   private final FaultInjector<M> faultInjector;
   private final StaleReaders<M> staleReaders;
@@ -228,6 +229,9 @@ final class SimulatedCluster<M extends StateMachine> {
       if (decision instanceof Decision.Persisted p && p.index() > 1) {
         nodesWithLog.add(id);
       }
+      if (view.start().index() > 0) {
+        compactedNodes.add(id);
+      }
       Observation decided = new Observation.Decided(id, decision, view);
       observe(process.hasLaterRelease() ? LaterRelease.convert(decided) : decided);
       process.queues().onDecision(decision, view);
@@ -243,6 +247,11 @@ final class SimulatedCluster<M extends StateMachine> {
    */
   boolean isBootstrapped() {
     return nodesWithLog.size() == hosts.size() && otherGroups.areBootstrapped();
+  }
+
+  /** Returns whether the log of a node has been compacted. */
+  boolean hasCompactedLog(NodeId id) {
+    return compactedNodes.contains(id);
   }
 
   /** Called after a fault has been injected. */
