@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ResponseLostException;
@@ -193,6 +194,7 @@ final class Clients<M extends StateMachine, S, I, O> {
         || cause instanceof ResponseLostException) {
       history.unknown(request.id, now);
     } else if (cause instanceof NotExecutedException || cause instanceof ClosedException) {
+      responseCount += cause instanceof CommandRejectedException ? 1 : 0;
       history.notExecuted(request.id, now);
     } else {
       cluster.fail(
