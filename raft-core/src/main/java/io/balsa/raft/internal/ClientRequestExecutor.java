@@ -5,6 +5,7 @@ import io.balsa.raft.ReadToken;
 import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -48,6 +49,10 @@ record ClientRequestExecutor(
     } else if (request instanceof ClientRequest.LimitSnapshots r) {
       runtime.snapshotRate.limit(r.bytesPerSecond());
       return now(DONE);
+    } else if (request instanceof ClientRequest.Command r) {
+      RequestFuture.OfCommand proposed =
+          runtime.propose(EntryType.COMMAND, r.command(), context, runtime.clock.deadline());
+      return proposed.thenApply(result -> new ClientResponse.Executed(proposed.index(), result));
     } else if (request instanceof ClientRequest.Groups) {
       throw new NotExecutedException("only the group of the hosts knows all groups");
     }

@@ -98,6 +98,9 @@ final class ClientRequestHandler {
   private ClientResponse respondAtOnce(ClientRequest request) {
     if (request instanceof ClientRequest.Status) {
       return view();
+    } else if (request instanceof ClientRequest.Command r && r.command().length > maxBytes) {
+      return tooLarge(
+          "command must have at most %d bytes: %d".formatted(maxBytes, r.command().length));
     } else if (request instanceof ClientRequest.Administrative) {
       return null;
     } else if (request instanceof ClientRequest.Read read) {

@@ -10,6 +10,7 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
@@ -379,12 +380,14 @@ public final class NodeRuntime {
     return propose(EntryType.COMMAND, command, serviceRequests, deadline);
   }
 
-  private RequestFuture.OfCommand propose(
+  /** A closing node still closes a session, whose last command may only just have ended. */
+  RequestFuture.OfCommand propose(
       EntryType type, byte[] data, RequestContext requests, long deadline) {
     Proposal proposal = new Proposal(type, data, requests, deadline);
     if (!Proposal.fits(type, data, budget)) {
       proposal.future.completeExceptionally(overloaded());
-    } else if (isClosing || !mailbox.putGathered(proposal)) {
+    } else if (isClosing && !(type == EntryType.SESSION && SessionEntry.isClose(data))
+        || !mailbox.putGathered(proposal)) {
       proposal.failed(closedException());
     }
     return proposal.future;

@@ -28,7 +28,8 @@ public sealed interface ClientRequest
         ClientRequest.LimitSnapshots,
         ClientRequest.EndSessions,
         ClientRequest.Metrics,
-        ClientRequest.Groups {
+        ClientRequest.Groups,
+        ClientRequest.Command {
 
   /** A request about sessions. It becomes an entry of the log, which every replica executes. */
   interface SessionRequest {}
@@ -233,4 +234,12 @@ public sealed interface ClientRequest
 
   /** Reads a summary of all groups of a host. Only the group of the hosts responds. */
   record Groups() implements ClientRequest, Administrative {}
+
+  /**
+   * Proposes a command without a session, so that the state machine can tell it from the commands
+   * of other clients.
+   *
+   * @param command the command
+   */
+  record Command(byte[] command) implements ClientRequest, Administrative {}
 }

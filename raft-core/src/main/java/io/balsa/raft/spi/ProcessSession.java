@@ -320,7 +320,7 @@ final class ProcessSession implements Session {
       isFirst = isIdle && !isFinished;
       isFinished = isIdle;
     }
-    announceEnd(); // before the cluster frees the locks of the session
+    announceEnd();
     if (isFirst && !hasEnded) {
       closeInCluster();
     }
@@ -579,6 +579,7 @@ final class ProcessSession implements Session {
   }
 
   void closeInCluster() {
+    announceEnd(); // before the cluster frees the locks of the session
     if (key != null) {
       process.access.execute(new ClientRequest.CloseSession(key), process.clock.deadline());
     }

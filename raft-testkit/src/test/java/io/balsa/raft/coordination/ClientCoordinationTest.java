@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.CommandRejectedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Two processes without nodes use the same cluster through clients. */
 class ClientCoordinationTest extends CoordinationTest {
   private final List<RaftClient> clients = new ArrayList<>();
+  private String[] servers;
 
   @Override
   List<String> addresses() throws IOException {
@@ -34,15 +37,26 @@ class ClientCoordinationTest extends CoordinationTest {
 
   @Override
   Coordination connect(int process, List<String> addresses) throws IOException {
-    clients.add(RaftClient.builder(addresses.toArray(String[]::new)).insecure().open());
-    return Coordination.connect(clients.get(process));
+    servers = addresses.toArray(String[]::new);
+    clients.add(RaftClient.builder(servers).insecure().open());
+    return Coordination.connect(clients.get(process), "n" + process);
+  }
+
+  /** A client has the permission to write, but only an administrator may revoke. */
+  @Override
+  void revoke(Coordination process, String name, long token) throws Exception {
+    assertThatThrownBy(process.revoke(name, token)::join)
+        .hasCauseInstanceOf(CommandRejectedException.class);
+    try (RaftAdmin admin = RaftAdmin.connectInsecure(servers[2], "default")) {
+      Coordination.revoke(admin, name, token).join();
+    }
   }
 
   /** The callbacks need 200 seconds. Each is too short to count as blocked. */
   @Override
   Runnable delayCallbacks() {
     CompletableFuture<Void> end = new CompletableFuture<>();
-    byte[] query = new CoordinationQuery.HasFreePermit("none", 1).encode();
+    byte[] query = new CoordinationQuery.CountClaims("none", 0).encode();
     CompletableFuture<?>[] slow = new CompletableFuture<?>[2_000];
     Runnable callback = () -> end.copy().completeOnTimeout(null, 100, TimeUnit.MILLISECONDS).join();
     Arrays.setAll(slow, i -> clients.get(0).read(query).thenRun(callback));

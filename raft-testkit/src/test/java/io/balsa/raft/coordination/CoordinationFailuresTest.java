@@ -156,15 +156,16 @@ class CoordinationFailuresTest {
   }
 
   @Test
-  void closeReleasesTheElectionOfATaskOnAHangingDisk() {
+  void electionOfATaskOnAHangingDiskPassesOnLongAfterTheClose() {
     HangingFileChannel file = new HangingFileChannel();
-    Coordination closed = process(one, LONG);
+    Coordination closed = process(one, SHORT);
     closed.election("a").whenElected(grant -> file.read());
     file.reading.join();
     CompletableFuture<Grant> next = new CompletableFuture<>();
     process(other, LONG).election("a").whenElected(next::complete);
     closed.close();
     file.interrupted.join();
+    assertThat(states.get(leader).locks().list("election/", 0)).allMatch(LockInfo::released);
     next.join();
     file.repaired.complete(null);
   }

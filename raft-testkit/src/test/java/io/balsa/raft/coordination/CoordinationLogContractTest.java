@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
 import io.balsa.raft.internal.RandomLog;
@@ -60,16 +61,20 @@ class CoordinationLogContractTest {
     };
   }
 
-  /** Often releases a lock of the session, which a command with a random claim hardly does. */
+  /** Often releases or revokes a lock, which a command with a random claim hardly does. */
   private static byte[] randomCommand(
       CoordinationState state, CommandContext context, RandomGenerator random) {
-    List<Release> releases = new ArrayList<>();
+    List<CoordinationCommand> releases = new ArrayList<>();
     for (var lock : state.locks().locks()) {
       for (var holder : lock.getValue().holders()) {
         if (holder.getValue().session() == context.session()) {
           long keepMillis = random.nextBoolean() ? 0 : random.nextInt(10_000);
+          long keepUntil = random.nextInt(3);
           releases.add(
-              new Release(lock.getKey(), holder.getKey(), keepMillis, random.nextBoolean()));
+              new Release(
+                  lock.getKey(), holder.getKey(), keepMillis, keepUntil, random.nextBoolean()));
+        } else if (context.session() == 0) {
+          releases.add(new Revoke(lock.getKey(), holder.getValue().token()));
         }
       }
     }

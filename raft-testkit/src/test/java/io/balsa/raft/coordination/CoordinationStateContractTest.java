@@ -24,7 +24,8 @@ class CoordinationStateContractTest extends StateMachineContract<CoordinationSta
     long number = random.nextLong(-1, 100);
     return switch (random.nextInt(8)) {
       case 0, 1, 2 ->
-          new CoordinationCommand.Acquire(name, random.nextInt(1, 4), random.nextBoolean());
+          new CoordinationCommand.Acquire(name, random.nextInt(1, 4), random.nextBoolean())
+              .of(key, random.nextInt(3));
       case 3 ->
           random.nextBoolean()
               ? new CoordinationCommand.Release(name, number, random.nextInt(3))

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -145,7 +146,6 @@ class CoordinationTest {
     List<Boolean> runs = new ArrayList<>();
     assertThat(ann.lock("a").tryRun(grant -> runs.add(bob.lock("a").tryRun(other -> {})))).isTrue();
     assertThat(runs).containsExactly(false);
-    awaitClaims("lock/a", 0); // the release does not wait for its result
     assertThat(bob.lock("a").tryRun(grant -> runs.add(grant.isValid()))).isTrue();
     assertThat(runs).containsExactly(false, true);
   }
@@ -167,7 +167,6 @@ class CoordinationTest {
     bob.semaphore("s", 2).acquire();
     assertThat(bob.semaphore("s", 2).tryAcquire()).isNull();
     first.close();
-    awaitClaims("semaphore/s", 1);
     assertThat(bob.semaphore("s", 2).tryAcquire()).isNotNull();
   }
 
@@ -352,11 +351,53 @@ class CoordinationTest {
   }
 
   @Test
-  void releasedLockIsFreeForTheNextAttempt() throws Exception {
+  void releasedLockIsFreeForEachProcessWithAnyLimit() throws Exception {
     for (int i = 0; i < 100; i++) {
-      Grant grant = ann.lock("a").tryAcquire();
+      ClusterLock lock = (i % 2 == 0 ? ann : bob).lock("a");
+      Grant grant = i % 3 == 0 ? lock.tryAcquire(Duration.ofNanos(1)) : lock.tryAcquire();
       assertThat(grant).as("attempt %d", i).isNotNull();
-      grant.close(); // does not wait for the cluster
+      grant.close();
+    }
+  }
+
+  void revoke(Coordination process, String name, long token) throws Exception {
+    process.revoke(name, token).join();
+  }
+
+  @Test
+  void operatorFindsAndRevokesAGrant() throws Exception {
+    Grant grant = ann.lock("a").acquire();
+    CompletableFuture<Void> loss = new CompletableFuture<>();
+    grant.onLost(() -> loss.complete(null));
+    CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
+    awaitClaims("lock/a", 2);
+    LockInfo listed = bob.locks("").join().get(0);
+    assertThat(listed)
+        .isEqualTo(new LockInfo("lock/a", "n0", grant.token(), listed.age(), 1, false));
+    revoke(bob, listed.name(), listed.token());
+    next.join().close();
+    loss.join();
+  }
+
+  /** Threads that compete for locks are active at each step of the shutdown. */
+  @Test
+  void busyLocksAreFreeAfterAnOrderlyStop() throws Exception {
+    CountDownLatch runs = new CountDownLatch(100);
+    for (int i = 0; i < 8; i++) {
+      ClusterLock lock = ann.lock("busy" + i % 4);
+      Callable<Void> work =
+          () -> {
+            while (true) {
+              lock.run(grant -> runs.countDown());
+            }
+          };
+      new Thread(new FutureTask<>(work)).start();
+    }
+    runs.await();
+    ann.close();
+    nodes.get(0).close();
+    for (int i = 0; i < 4; i++) {
+      assertThat(bob.lock("busy" + i).tryAcquire(Duration.ofSeconds(6))).isNotNull();
     }
   }
 

@@ -55,7 +55,6 @@ public final class LockWorkload
     private final Coordination coordination;
     private final Map<Integer, CompletableFuture<Grant>> requests = new HashMap<>();
     private final Map<Integer, Grant> grants = new HashMap<>();
-    private final List<CompletableFuture<Grant>> limited = new ArrayList<>();
     private boolean hasEnded;
 
     Process(RaftNode<CoordinationState> node) {
@@ -75,8 +74,9 @@ public final class LockWorkload
       switch (request.action) {
         case ACQUIRE -> request(request.lock, lock(request.lock).acquireAsync());
         case ACQUIRE_IN_TIME -> {
-          limited.add(lock(request.lock).request(Duration.ofMinutes(1)));
-          request(request.lock, limited.get(limited.size() - 1));
+          Claim claim = lock(request.lock).claim(true);
+          access.schedule(KEPT, claim::leave);
+          request(request.lock, claim.result);
         }
         case TRY -> request(request.lock, lock(request.lock).tryAcquireAsync());
         case CANCEL -> {
@@ -88,9 +88,9 @@ public final class LockWorkload
         case RELEASE, RELEASE_LATER -> {
           Grant grant = grants.remove(request.lock);
           if (grant != null && request.action == Action.RELEASE) {
-            grant.close();
+            grant.closeInBackground();
           } else if (grant != null) {
-            grant.closeAfter(KEPT);
+            grant.claim.end(KEPT.toMillis(), 0);
           }
         }
         case READ -> {}
@@ -122,10 +122,10 @@ public final class LockWorkload
       highestTokens.merge(lock, grant.token(), Math::max);
       Grant before = grants.put(lock, grant);
       if (before != null) {
-        before.close();
+        before.closeInBackground();
       }
       if (hasEnded) {
-        grant.close();
+        grant.closeInBackground();
       }
     }
 
@@ -140,8 +140,7 @@ public final class LockWorkload
     /** Waits for the pending requests, and releases their grants, too. */
     void end() {
       hasEnded = true;
-      limited.forEach(request -> request.cancel(false));
-      grants.values().forEach(Grant::close);
+      grants.values().forEach(Grant::closeInBackground);
     }
   }
 
@@ -200,8 +199,24 @@ public final class LockWorkload
             });
   }
 
+  /** Returns whether no claim waits for a free lock, or in front of a holder. */
+  private static boolean invariantsHold(LockTable table) {
+    for (Map.Entry<String, ClaimQueue> lock : table.locks()) {
+      ClaimQueue queue = lock.getValue();
+      boolean isInOrder =
+          queue.waiting().size() == 0
+              || lock.getKey().startsWith(LockTable.ELECTION)
+              || queue.waiting().at(0).getKey()
+                  > queue.holders().at(queue.holders().size() - 1).getKey();
+      if (queue.size() == 0 || queue.hasFreePermit() || !isInOrder) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private static List<Long> tokens(CoordinationState state, int lock) {
-    if (!state.locks().invariantsHold()) {
+    if (!invariantsHold(state.locks())) {
       throw new AssertionError(
           "the state is inconsistent: " + CoordinationStateTest.content(state));
     }

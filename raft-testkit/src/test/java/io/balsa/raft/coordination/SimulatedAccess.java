@@ -64,6 +64,11 @@ final class SimulatedAccess implements ClusterAccess {
   }
 
   @Override
+  public long wallMillis() {
+    return 0;
+  }
+
+  @Override
   public CompletableFuture<?> schedule(Duration delay, Runnable task) {
     CompletableFuture<Void> timer = new CompletableFuture<>();
     new CallbackGuard(this).then(timer, due -> task.run());

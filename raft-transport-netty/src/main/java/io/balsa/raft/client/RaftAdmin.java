@@ -256,6 +256,22 @@ public final class RaftAdmin implements AutoCloseable {
     return change(new ClientRequest.EndSessions(client), LONG_TIMEOUT, response -> null);
   }
 
+  /**
+   * Proposes a command of an administrator, at most once. The command has no {@linkplain
+   * io.balsa.raft.CommandContext#session() session}, unlike each command of a {@link RaftClient}.
+   * So a state machine can reserve some commands for administrators and nodes.
+   *
+   * @param command at most 4 MiB, less if the nodes have a small heap; copied
+   * @return the result of the state machine. The future fails like that of {@link
+   *     io.balsa.raft.RaftNode#propose}.
+   */
+  public CompletableFuture<byte[]> propose(byte[] command) {
+    return change(
+        new ClientRequest.Command(command.clone()),
+        LONG_TIMEOUT,
+        response -> ((ClientResponse.Executed) response).response());
+  }
+
   private static byte[] checked(Packet.SnapshotPiece piece) {
     CRC32C crc = new CRC32C();
     crc.update(piece.bytes());

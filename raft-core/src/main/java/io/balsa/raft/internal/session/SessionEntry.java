@@ -79,6 +79,10 @@ public final class SessionEntry {
     return data.length > 0 && data[0] == KEEP_ALIVE;
   }
 
+  public static boolean isClose(byte[] data) {
+    return data.length > 0 && data[0] == CLOSE;
+  }
+
   /** Returns false if only a later release knows the kind of the request. */
   public static boolean isKnown(byte[] data) {
     return data.length > 0 && data[0] >= OPEN && data[0] <= END;

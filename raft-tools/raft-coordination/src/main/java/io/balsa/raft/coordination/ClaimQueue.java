@@ -6,14 +6,14 @@ package io.balsa.raft.coordination;
  * @param permits the number of claims that can have the lock at the same time
  * @param holders the claims that have the lock, by their numbers. After a change of {@code
  *     permits}, there can be more holders than permits.
- * @param waiting the sessions of the claims that wait, by their numbers. The number of a claim is
- *     the log index at which it arrived, so the claims are in the order of their arrival.
+ * @param waiting the claims that wait, by their numbers. The number of a claim is the log index at
+ *     which it arrived, so the claims are in the order of their arrival.
  * @param digest the sum of the hashes of all claims
  */
 record ClaimQueue(
     int permits,
     ImmutableTree<Long, Holder> holders,
-    ImmutableTree<Long, Long> waiting,
+    ImmutableTree<Long, Waiter> waiting,
     long digest) {
   static final ClaimQueue EMPTY =
       new ClaimQueue(1, ImmutableTree.empty(), ImmutableTree.empty(), 0);
@@ -24,15 +24,30 @@ record ClaimQueue(
    * @param session the session with which the claim ends, or 0 if it ends at {@code expiry}
    * @param token the fencing token
    * @param expiry the log time in milliseconds at which the claim ends, or 0
+   * @param wallExpiry the time of the wall clock from which a new claim ends this one, or 0
+   * @param process the name of the process, for operators
+   * @param since the time of the grant on the wall clock of the process, for operators
    */
-  record Holder(long session, long token, long expiry) {
+  record Holder(
+      long session, long token, long expiry, long wallExpiry, String process, long since) {
     private long hash(long claim) {
-      return StateHash.of(claim, session, token, expiry);
+      return StateHash.of(claim, session, token, expiry, wallExpiry);
+    }
+
+    boolean isOver(long wallTime) {
+      return wallExpiry != 0 && wallExpiry <= wallTime;
     }
   }
 
-  private static long hashOfWaiting(long claim, long session) {
-    return StateHash.of(claim, session);
+  /**
+   * A claim that waits.
+   *
+   * @param clockOffset the wall clock of the process minus the log time, in milliseconds
+   */
+  record Waiter(long session, String process, long clockOffset) {
+    private long hash(long claim) {
+      return StateHash.of(claim, session);
+    }
   }
 
   /** Returns the number of claims. */
@@ -48,9 +63,9 @@ record ClaimQueue(
     return new ClaimQueue(newPermits, holders, waiting, digest);
   }
 
-  ClaimQueue withWaiting(long claim, long session) {
-    long sum = digest + hashOfWaiting(claim, session);
-    return new ClaimQueue(permits, holders, waiting.with(claim, session), sum);
+  ClaimQueue withWaiting(long claim, Waiter waiter) {
+    return new ClaimQueue(
+        permits, holders, waiting.with(claim, waiter), digest + waiter.hash(claim));
   }
 
   ClaimQueue withHolder(long claim, Holder holder) {
@@ -59,11 +74,11 @@ record ClaimQueue(
   }
 
   /** Gives the lock to a waiting claim. */
-  ClaimQueue granted(long claim, long token) {
-    long session = waiting.get(claim);
-    long sum = digest - hashOfWaiting(claim, session);
-    return new ClaimQueue(permits, holders, waiting.without(claim), sum)
-        .withHolder(claim, new Holder(session, token, 0));
+  ClaimQueue granted(long claim, long token, long logTime) {
+    Waiter waiter = waiting.get(claim);
+    long since = logTime + waiter.clockOffset;
+    return without(claim)
+        .withHolder(claim, new Holder(waiter.session, token, 0, 0, waiter.process, since));
   }
 
   /** Removes a claim, if it exists. */
@@ -72,10 +87,9 @@ record ClaimQueue(
     if (holder != null) {
       return new ClaimQueue(permits, holders.without(claim), waiting, digest - holder.hash(claim));
     }
-    Long session = waiting.get(claim);
-    return session == null
+    Waiter waiter = waiting.get(claim);
+    return waiter == null
         ? this
-        : new ClaimQueue(
-            permits, holders, waiting.without(claim), digest - hashOfWaiting(claim, session));
+        : new ClaimQueue(permits, holders, waiting.without(claim), digest - waiter.hash(claim));
   }
 }

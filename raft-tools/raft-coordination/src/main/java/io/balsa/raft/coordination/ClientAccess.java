@@ -18,10 +18,17 @@ final class ClientAccess implements ClusterAccess {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
   private final RaftClient client;
+  private final String process;
   private final Timers timers = new Timers(this);
 
-  ClientAccess(RaftClient client) {
+  ClientAccess(RaftClient client, String process) {
     this.client = client;
+    this.process = process;
+  }
+
+  @Override
+  public String process() {
+    return process;
   }
 
   @Override

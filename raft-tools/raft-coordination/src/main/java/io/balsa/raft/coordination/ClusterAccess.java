@@ -19,6 +19,16 @@ interface ClusterAccess {
   /** Executes a command exactly once, independently of the sessions of the caller. */
   CompletableFuture<byte[]> propose(byte[] command);
 
+  /** Executes a command without a session, which a client cannot do. */
+  default CompletableFuture<byte[]> administer(byte[] command) {
+    return propose(command);
+  }
+
+  /** Returns the name of this process for the listing of locks. */
+  default String process() {
+    return "local";
+  }
+
   /** Executes a query, whose result is null if there is none. */
   <R> CompletableFuture<@Nullable R> read(CoordinationQuery<R> query);
 
@@ -57,6 +67,11 @@ interface ClusterAccess {
   /** Returns the time of the monotonic clock. */
   default long nanoTime() {
     return System.nanoTime();
+  }
+
+  /** Returns the time of the wall clock. */
+  default long wallMillis() {
+    return System.currentTimeMillis();
   }
 
   /**

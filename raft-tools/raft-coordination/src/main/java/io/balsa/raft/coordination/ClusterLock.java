@@ -5,8 +5,6 @@ import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterLock {
   static final Duration UNLIMITED = Duration.ofSeconds(Long.MAX_VALUE);
+
+  /** The time for which a blocking call waits for a response of the cluster. */
+  static final Duration RESPONSE_LIMIT = Coordination.SHORTEST_SESSION;
+
+  /** The least time for the response to leaving a queue. */
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(1);
 
   private final RequestSender sender;
   private final ReentrantAdapter.Owners owners;
@@ -39,30 +43,36 @@ public final class ClusterLock {
    * @throws ClosedException if the node or the {@link Coordination} is closed
    */
   public Grant acquire() throws InterruptedException {
-    return await(acquireAsync(), UNLIMITED);
+    return await(claim(true), UNLIMITED);
   }
 
   /**
-   * Waits up to a time limit for the lock.
+   * Waits up to a time limit for the lock. A free lock is granted with any limit.
    *
-   * <p>The caller leaves the queue shortly before the limit, so that the lock does not pass to a
-   * caller that has given up. This takes four times the latency of a command from the limit, but at
-   * most a quarter of it, and at most a second.
+   * <p>At the limit, the caller leaves the queue, which takes the time of one command. If the
+   * cluster does not respond, the call returns after 10 seconds, or a second after a longer limit.
    *
-   * @param limit the time limit. With zero, the call works like {@link #tryAcquire()}, which waits
-   *     up to 10 seconds for the cluster. With a negative limit, the call does not wait.
+   * @param limit the time to wait for other holders. With zero or less, the call works like {@link
+   *     #tryAcquire()}.
    * @return the grant; or null if another caller had the lock, or if the cluster did not respond
-   *     within the limit
    * @throws InterruptedException see {@link #acquire}
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire(Duration limit) throws InterruptedException {
-    return limit.isZero() ? tryAcquire() : await(request(limit), limit);
+    if (limit.isZero() || limit.isNegative()) {
+      return tryAcquire();
+    }
+    Claim claim = claim(true);
+    if (!awaitResult(claim, limit)) {
+      claim.leave();
+    }
+    Duration rest = RESPONSE_LIMIT.minus(limit);
+    return await(claim, rest.compareTo(LEAVE_LIMIT) > 0 ? rest : LEAVE_LIMIT);
   }
 
-  /** Requests the lock for a caller that cancels the future after a time limit. */
-  CompletableFuture<Grant> request(Duration limit) {
-    return Acquisition.start(sender, command, limit);
+  /** Begins a claim for which the current thread waits. */
+  Claim claim(boolean waits) {
+    return sender.claims().request(command.waiting(waits), Thread.currentThread());
   }
 
   /**
@@ -74,7 +84,7 @@ public final class ClusterLock {
    * @throws ClosedException see {@link #acquire}
    */
   public @Nullable Grant tryAcquire() throws InterruptedException {
-    return tryAcquireIfFree(Coordination.SHORTEST_SESSION);
+    return tryAcquireIfFree(RESPONSE_LIMIT);
   }
 
   /**
@@ -92,82 +102,38 @@ public final class ClusterLock {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("limit must be positive: " + limit);
     }
-    CompletableFuture<Grant> request = tryAcquireAsync();
-    Grant grant = await(request, limit);
-    logTimeout(request, limit);
-    return grant;
+    return await(claim(false), limit);
   }
 
-  @Nullable Grant tryAcquireUninterruptibly() {
-    CompletableFuture<Grant> request = tryAcquireAsync();
-    Grant grant = awaitUninterruptibly(request, Coordination.SHORTEST_SESSION);
-    logTimeout(request, Coordination.SHORTEST_SESSION);
-    return grant;
+  @Nullable Grant acquireUninterruptibly(boolean waits) {
+    Claim claim = claim(waits);
+    Duration limit = waits ? UNLIMITED : RESPONSE_LIMIT;
+    Waits.uninterruptibly(claim.result, limit);
+    return takeOrCancel(claim, limit);
   }
 
-  /** The caller cannot tell a timeout from a lock that another process has. */
-  private void logTimeout(CompletableFuture<Grant> request, Duration limit) {
-    if (request.isCancelled()) {
-      sender.attemptTimedOut(command.lock(), limit);
-    }
+  private @Nullable Grant await(Claim claim, Duration limit) throws InterruptedException {
+    awaitResult(claim, limit);
+    return takeOrCancel(claim, limit);
   }
 
-  /** Returns null after the time limit. Without a result, the caller leaves the queue. */
-  static @Nullable Grant await(CompletableFuture<Grant> request, Duration limit)
-      throws InterruptedException {
+  private static boolean awaitResult(Claim claim, Duration limit) throws InterruptedException {
     try {
-      awaitEnd(request, TimeUnit.NANOSECONDS.convert(limit));
+      return Waits.interruptibly(claim.result, limit);
     } catch (InterruptedException e) {
-      giveUp(request);
+      claim.end(); // also if it has got the lock at the same time
+      claim.result.cancel(false);
       throw e;
     }
-    return takeOrCancel(request);
   }
 
-  private static void giveUp(CompletableFuture<Grant> request) {
-    if (!request.cancel(false) && !request.isCompletedExceptionally()) {
-      Grant grant = request.join(); // the caller has got the lock at the same time
-      if (grant != null) {
-        grant.close();
-      }
+  private @Nullable Grant takeOrCancel(Claim claim, Duration limit) {
+    if (claim.result.cancel(false)) { // the caller cannot tell this from a lock that is taken
+      sender.attemptTimedOut(command.lock(), limit);
+      return null;
     }
-  }
-
-  /** Like {@link #await}, but waits also if the thread is interrupted, and preserves its status. */
-  static @Nullable Grant awaitUninterruptibly(CompletableFuture<Grant> request, Duration limit) {
-    long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(limit);
-    boolean isInterrupted = false;
-    while (true) {
-      try {
-        awaitEnd(request, deadline - System.nanoTime());
-        break;
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return takeOrCancel(request);
-  }
-
-  /**
-   * Uses a latch, because a wait for a future runs other tasks in a fork-join pool. One of them
-   * could wait for the same lock, so the caller below it would get the lock and never continue.
-   */
-  private static void awaitEnd(CompletableFuture<Grant> request, long nanos)
-      throws InterruptedException {
-    DependentFuture.prioritize(request);
-    if (!request.isDone()) {
-      CountDownLatch end = new CountDownLatch(1);
-      request.whenComplete((grant, failure) -> end.countDown());
-      end.await(nanos, TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private static @Nullable Grant takeOrCancel(CompletableFuture<Grant> request) {
     try {
-      return request.cancel(false) ? null : request.join();
+      return claim.result.join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
@@ -178,11 +144,11 @@ public final class ClusterLock {
    * CompletableFuture#orTimeout} and {@link CompletableFuture#completeOnTimeout} do this after some
    * time.
    *
-   * @return the grant; or a {@link ClosedException} if the node or the {@link Coordination} is
-   *     closed
+   * @return the grant, which a callback should release with {@link Grant#closeInBackground}; or a
+   *     {@link ClosedException} if the node or the {@link Coordination} is closed
    */
   public CompletableFuture<Grant> acquireAsync() {
-    return request(UNLIMITED);
+    return sender.claims().request(command, null).result;
   }
 
   /**
@@ -191,13 +157,12 @@ public final class ClusterLock {
    * @return the grant, or null if another caller has the lock; see {@link #acquireAsync}
    */
   public CompletableFuture<@Nullable Grant> tryAcquireAsync() {
-    return Acquisition.start(
-        sender, new Acquire(command.lock(), command.permits(), false), UNLIMITED);
+    return sender.claims().request(command.waiting(false), null).result;
   }
 
   /**
    * Runs a task on this thread while this caller has the lock. If the lock is lost, this method
-   * interrupts the thread.
+   * interrupts the thread. When the method returns, any other caller can get the lock.
    *
    * @param task the task
    * @throws GrantLostException if the lock was lost while the task ran; an exception of the task is
@@ -208,7 +173,7 @@ public final class ClusterLock {
    */
   public void run(Grant.Task task) throws Exception {
     try (Grant grant = acquire()) {
-      new TaskInterrupter(grant).run(task);
+      new TaskInterrupter(grant, true).run(task);
     }
   }
 
@@ -229,7 +194,7 @@ public final class ClusterLock {
       if (grant == null) {
         return false;
       }
-      new TaskInterrupter(grant).run(task);
+      new TaskInterrupter(grant, true).run(task);
       return true;
     }
   }

@@ -44,11 +44,6 @@ final class CommandQueue {
     send();
   }
 
-  /** Returns whether all commands have a result. */
-  synchronized boolean isIdle() {
-    return inFlight == 0 && waiting.isEmpty();
-  }
-
   /** Returns whether all further commands wait for the current thread. */
   synchronized boolean isSendingThread() {
     return sending == Thread.currentThread();

@@ -1,14 +1,16 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
-import io.balsa.raft.spi.Interrupts;
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
+import io.balsa.raft.coordination.CoordinationQuery.ListLocks;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -37,16 +39,12 @@ import java.util.function.Function;
 public final class Coordination implements AutoCloseable {
   static final Duration SHORTEST_SESSION = Duration.ofSeconds(10);
   private static final int ELECTIONS_PER_SESSION = 10;
-  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   static final String LOCK = "lock/";
   static final String ELECTION = "election/";
 
   private final RequestSender sender;
   private final ReentrantAdapter.Owners owners = new ReentrantAdapter.Owners();
-
-  /** The threads of elections. */
-  private final List<Thread> candidates = new ArrayList<>();
 
   Coordination(ClusterAccess access, Duration sessionTimeout) {
     sender = new RequestSender(access, sessionTimeout);
@@ -105,7 +103,20 @@ public final class Coordination implements AutoCloseable {
    * @return the object
    */
   public static Coordination connect(RaftClient client) {
-    return new Coordination(new ClientAccess(client), SHORTEST_SESSION);
+    return connect(client, "pid " + ProcessHandle.current().pid());
+  }
+
+  /**
+   * Creates an object like {@link #connect(RaftClient)}, with a name for this process.
+   *
+   * @param client see {@link #connect(RaftClient)}
+   * @param process the {@linkplain LockInfo#holder holder} of the grants, 1 to 1,000 bytes in UTF-8
+   * @return the object
+   * @throws IllegalArgumentException if the name is too long or empty
+   */
+  public static Coordination connect(RaftClient client, String process) {
+    CoordinationCommand.checkName(process);
+    return new Coordination(new ClientAccess(client, process), SHORTEST_SESSION);
   }
 
   /**
@@ -141,7 +152,7 @@ public final class Coordination implements AutoCloseable {
    */
   public Election election(String name) {
     return new Election(
-        this, new ClusterLock(sender, owners, new Acquire(ELECTION + name, 1, true)), name);
+        sender, new ClusterLock(sender, owners, new Acquire(ELECTION + name, 1, true)), name);
   }
 
   /**
@@ -170,53 +181,69 @@ public final class Coordination implements AutoCloseable {
    * @return the state at this moment; the call sends nothing
    */
   public LockStatistics lockStatistics() {
-    return sender.lockStatistics();
+    return sender.claims().statistics();
   }
 
   /**
-   * Interrupts the tasks of all elections, waits up to 3 seconds for their end, and releases all
-   * grants. Requests that wait fail with a {@link ClosedException}. Idempotent.
+   * Lists the grants of all processes, with a linearizable read.
+   *
+   * @param prefix the beginning of the {@linkplain LockInfo#name names}, for example {@code
+   *     "election/"}; empty for all
+   * @return the first 1,000 grants in the order of their names. The future fails like that of
+   *     {@link RaftNode#read}.
+   */
+  public CompletableFuture<List<LockInfo>> locks(String prefix) {
+    return sender.read(new ListLocks(prefix, sender.access().wallMillis()));
+  }
+
+  /**
+   * Takes a grant from its holder, for example from a task that hangs. The lock passes on at once,
+   * but the holder learns of the loss about a second later, and its task may go on. So only the
+   * {@linkplain Grant#token token} protects a resource then.
+   *
+   * @param name the {@linkplain LockInfo#name name} with its kind, for example {@code lock/printer}
+   * @param token the token of the grant; the permits of a semaphore with this token all end
+   * @return a future that fails like that of {@link RaftNode#propose}: with a {@link
+   *     CommandRejectedException} if there is no such grant, or if this process has no node
+   * @throws IllegalArgumentException if the name is too long or empty
+   */
+  public CompletableFuture<Void> revoke(String name, long token) {
+    return new Revoke(name, token).send(sender.access()::administer).thenAccept(result -> {});
+  }
+
+  /**
+   * Revokes a grant like {@link #revoke(String, long)}, from a process without a node.
+   *
+   * @param admin a connection with the permission {@code ADMIN}. The nodes must have a {@link
+   *     CoordinationState}; otherwise, their state machine gets a command that it does not know.
+   * @param name see {@link #revoke(String, long)}
+   * @param token see {@link #revoke(String, long)}
+   * @return see {@link #revoke(String, long)}
+   */
+  public static CompletableFuture<Void> revoke(RaftAdmin admin, String name, long token) {
+    return new Revoke(name, token).send(admin::propose).thenAccept(result -> {});
+  }
+
+  /**
+   * Ends all grants and requests of this process. Idempotent. Preserves the interrupt status.
+   *
+   * <ul>
+   *   <li>Requests that wait fail with a {@link ClosedException}.
+   *   <li>All grants are lost, so their tasks are interrupted. Each lock passes on as soon as its
+   *       task has ended, or its holder has closed the grant. The grants that the calling thread
+   *       has acquired itself pass on at once.
+   *   <li>The call waits up to 3 seconds for the holders, and a second for the cluster. The locks
+   *       that are still in use then pass on after the session timeout, as after a kill.
+   * </ul>
    */
   @Override
   public void close() {
-    synchronized (candidates) {
-      sender.beginClosing();
-    }
-    candidates.forEach(candidate -> Interrupts.send(candidate, candidate::interrupt));
-    awaitCandidates();
-    sender.close(); // interrupts the remaining tasks
-  }
-
-  private void awaitCandidates() {
-    long deadline = System.nanoTime() + CLOSE_NANOS;
-    try {
-      for (Thread candidate : candidates) {
-        long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-        if (candidate != Thread.currentThread() && millis > 0) {
-          candidate.join(millis);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    sender.claims().close();
+    sender.close();
   }
 
   RequestSender sender() {
     return sender;
-  }
-
-  boolean isClosed() {
-    return sender.isClosing();
-  }
-
-  void start(Thread candidate) {
-    synchronized (candidates) {
-      if (isClosed()) {
-        throw closedException();
-      }
-      candidates.add(candidate);
-      candidate.start();
-    }
   }
 
   static ClosedException closedException() {

@@ -46,9 +46,25 @@ sealed interface CoordinationCommand {
    *
    * @param permits the number of permits that the lock has from now on
    * @param waits whether the claim waits in the queue if the lock is taken
+   * @param process the name of the process, for operators
+   * @param wallTime the wall clock of the process, in milliseconds
    */
-  record Acquire(String lock, int permits, boolean waits) implements CoordinationCommand {
+  record Acquire(String lock, int permits, boolean waits, String process, long wallTime)
+      implements CoordinationCommand {
+    Acquire(String lock, int permits, boolean waits) {
+      this(lock, permits, waits, "unknown", 0);
+    }
+
+    Acquire waiting(boolean mayWait) {
+      return mayWait == waits ? this : new Acquire(lock, permits, mayWait);
+    }
+
+    Acquire of(String sender, long now) {
+      return new Acquire(lock, permits, waits, sender, now);
+    }
+
     public Acquire {
+      checkName(process);
       checkLock(lock);
       if (permits < 1) {
         throw new IllegalArgumentException(
@@ -62,12 +78,13 @@ sealed interface CoordinationCommand {
    *
    * @param keepMillis the time in milliseconds for which a holder keeps the lock, even if its
    *     session ends
+   * @param keepUntil the time of the wall clock at which a new claim ends this time early, or 0
    * @param processEnds whether the process releases the lock because it ends
    */
-  record Release(String lock, long claim, long keepMillis, boolean processEnds)
+  record Release(String lock, long claim, long keepMillis, long keepUntil, boolean processEnds)
       implements CoordinationCommand {
     Release(String lock, long claim, long keepMillis) {
-      this(lock, claim, keepMillis, false);
+      this(lock, claim, keepMillis, 0, false);
     }
 
     public Release {
@@ -81,6 +98,13 @@ sealed interface CoordinationCommand {
   /** Ends a claim if it still waits. A claim that has got the lock keeps it. */
   record Withdraw(String lock, long claim) implements CoordinationCommand {
     public Withdraw {
+      checkLock(lock);
+    }
+  }
+
+  /** Ends the claims that have a lock with a token. Only valid without a session. */
+  record Revoke(String lock, long token) implements CoordinationCommand {
+    public Revoke {
       checkLock(lock);
     }
   }
@@ -133,7 +157,7 @@ sealed interface CoordinationCommand {
    */
   record Expire() implements CoordinationCommand {}
 
-  private static void checkName(String name) {
+  static void checkName(String name) {
     if (name.isEmpty() || bytesOf(name) > MAX_NAME) {
       throw new IllegalArgumentException(
           "a name or key must have 1 to %d bytes in UTF-8: %d".formatted(MAX_NAME, bytesOf(name)));
@@ -170,11 +194,14 @@ sealed interface CoordinationCommand {
       out.writeUTF(acquire.lock);
       out.writeInt(acquire.permits);
       out.writeBoolean(acquire.waits);
+      out.writeUTF(acquire.process);
+      out.writeLong(acquire.wallTime);
     } else if (command instanceof Release release) {
       out.writeByte(2);
       out.writeUTF(release.lock);
       out.writeLong(release.claim);
       out.writeLong(release.keepMillis);
+      out.writeLong(release.keepUntil);
       out.writeBoolean(release.processEnds);
     } else if (command instanceof Write write) {
       out.writeByte(3);
@@ -195,6 +222,10 @@ sealed interface CoordinationCommand {
       out.writeByte(6);
       out.writeUTF(withdraw.lock);
       out.writeLong(withdraw.claim);
+    } else if (command instanceof Revoke revoke) {
+      out.writeByte(7);
+      out.writeUTF(revoke.lock);
+      out.writeLong(revoke.token);
     } else {
       out.writeByte(5);
     }
@@ -209,12 +240,17 @@ sealed interface CoordinationCommand {
     byte type = in.readByte();
     CoordinationCommand command =
         switch (type) {
-          case 1 -> new Acquire(in.readUTF(), in.readInt(), in.readBoolean());
-          case 2 -> new Release(in.readUTF(), in.readLong(), in.readLong(), in.readBoolean());
+          case 1 ->
+              new Acquire(
+                  in.readUTF(), in.readInt(), in.readBoolean(), in.readUTF(), in.readLong());
+          case 2 ->
+              new Release(
+                  in.readUTF(), in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
           case 3 -> new Write(in.readUTF(), readChanges(in));
           case 4 -> new Add(in.readUTF(), in.readLong());
           case 5 -> new Expire();
           case 6 -> new Withdraw(in.readUTF(), in.readLong());
+          case 7 -> new Revoke(in.readUTF(), in.readLong());
           default -> throw new UnknownCommandException("type " + type);
         };
     if (in.available() > 0) {

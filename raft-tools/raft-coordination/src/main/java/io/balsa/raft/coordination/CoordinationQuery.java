@@ -7,6 +7,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -28,8 +31,21 @@ sealed interface CoordinationQuery<R> {
 
   R readResult(DataInputStream in) throws IOException;
 
+  /** A query whose result is a number. */
+  sealed interface OfLong extends CoordinationQuery<Long> {
+    @Override
+    default void writeResult(Long value, DataOutputStream out) throws IOException {
+      out.writeLong(value);
+    }
+
+    @Override
+    default Long readResult(DataInputStream in) throws IOException {
+      return in.readLong();
+    }
+  }
+
   /** Waits until a claim has a token or has ended. */
-  record AwaitToken(String lock, long claim) implements CoordinationQuery<Long> {
+  record AwaitToken(String lock, long claim) implements OfLong {
     @Override
     public @Nullable Long execute(CoordinationState state) {
       return state.locks().awaitToken(lock, claim);
@@ -41,40 +57,74 @@ sealed interface CoordinationQuery<R> {
       out.writeUTF(lock);
       out.writeLong(claim);
     }
-
-    @Override
-    public void writeResult(Long token, DataOutputStream out) throws IOException {
-      out.writeLong(token);
-    }
-
-    @Override
-    public Long readResult(DataInputStream in) throws IOException {
-      return in.readLong();
-    }
   }
 
-  /** Asks whether a new claim gets a lock at once. */
-  record HasFreePermit(String lock, int permits) implements CoordinationQuery<Boolean> {
+  /** Counts the claims that a new claim would find, at a time of the wall clock. */
+  record CountClaims(String lock, long wallTime) implements OfLong {
     @Override
-    public Boolean execute(CoordinationState state) {
-      return state.locks().hasFreePermit(lock, permits);
+    public Long execute(CoordinationState state) {
+      return (long) state.locks().count(lock, wallTime);
     }
 
     @Override
     public void write(DataOutputStream out) throws IOException {
       out.writeByte(5);
       out.writeUTF(lock);
-      out.writeInt(permits);
+      out.writeLong(wallTime);
+    }
+  }
+
+  /** Reads the index of the latest revocation, or 0. */
+  record LastRevocation() implements OfLong {
+    @Override
+    public Long execute(CoordinationState state) {
+      return state.locks().lastRevocation();
     }
 
     @Override
-    public void writeResult(Boolean result, DataOutputStream out) throws IOException {
-      out.writeBoolean(result);
+    public void write(DataOutputStream out) throws IOException {
+      out.writeByte(6);
+    }
+  }
+
+  /** Lists grants, with their ages at a time of the wall clock. */
+  record ListLocks(String prefix, long wallTime) implements CoordinationQuery<List<LockInfo>> {
+    @Override
+    public List<LockInfo> execute(CoordinationState state) {
+      return state.locks().list(prefix, wallTime);
     }
 
     @Override
-    public Boolean readResult(DataInputStream in) throws IOException {
-      return in.readBoolean();
+    public void write(DataOutputStream out) throws IOException {
+      out.writeByte(7);
+      out.writeUTF(prefix);
+      out.writeLong(wallTime);
+    }
+
+    @Override
+    public void writeResult(List<LockInfo> locks, DataOutputStream out) throws IOException {
+      out.writeInt(locks.size());
+      for (LockInfo lock : locks) {
+        out.writeUTF(lock.name());
+        out.writeUTF(lock.holder());
+        out.writeLong(lock.token());
+        out.writeLong(lock.age().toMillis());
+        out.writeInt(lock.waiters());
+        out.writeBoolean(lock.released());
+      }
+    }
+
+    @Override
+    public List<LockInfo> readResult(DataInputStream in) throws IOException {
+      List<LockInfo> locks = new ArrayList<>();
+      for (int left = in.readInt(); left > 0; left--) {
+        String name = in.readUTF();
+        String holder = in.readUTF();
+        long token = in.readLong();
+        Duration age = Duration.ofMillis(in.readLong());
+        locks.add(new LockInfo(name, holder, token, age, in.readInt(), in.readBoolean()));
+      }
+      return locks;
     }
   }
 
@@ -148,7 +198,7 @@ sealed interface CoordinationQuery<R> {
   }
 
   /** Reads a counter. */
-  record GetCounter(String name) implements CoordinationQuery<Long> {
+  record GetCounter(String name) implements OfLong {
     @Override
     public Long execute(CoordinationState state) {
       return state.counter(name);
@@ -158,16 +208,6 @@ sealed interface CoordinationQuery<R> {
     public void write(DataOutputStream out) throws IOException {
       out.writeByte(4);
       out.writeUTF(name);
-    }
-
-    @Override
-    public void writeResult(Long value, DataOutputStream out) throws IOException {
-      out.writeLong(value);
-    }
-
-    @Override
-    public Long readResult(DataInputStream in) throws IOException {
-      return in.readLong();
     }
   }
 
@@ -232,7 +272,9 @@ sealed interface CoordinationQuery<R> {
       case 2 -> new GetEntry(in.readUTF(), in.readUTF());
       case 3 -> new AwaitChanges(in.readUTF(), in.readLong(), in.readUTF());
       case 4 -> new GetCounter(in.readUTF());
-      case 5 -> new HasFreePermit(in.readUTF(), in.readInt());
+      case 5 -> new CountClaims(in.readUTF(), in.readLong());
+      case 6 -> new LastRevocation();
+      case 7 -> new ListLocks(in.readUTF(), in.readLong());
       default -> throw new IOException("unknown type " + type);
     };
   }

@@ -7,6 +7,7 @@ import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Add;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
 import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
@@ -134,6 +135,7 @@ public final class CoordinationState implements StateMachine, StateModule {
   /** Returns whether the state equals that of a new object. */
   boolean isUnused() {
     return locks.locks().size() == 0
+        && locks.lastRevocation() == 0
         && maps.maps().size() == 0
         && maps.lastChange() == 0
         && counters.size() == 0;
@@ -184,6 +186,8 @@ public final class CoordinationState implements StateMachine, StateModule {
       locks.release(context, release);
     } else if (command instanceof Withdraw withdraw) {
       locks.withdraw(context, withdraw);
+    } else if (command instanceof Revoke revoke) {
+      locks.revoke(context, revoke);
     } else if (command instanceof Write write) {
       return maps.write(context, write);
     } else if (command instanceof Add add) {
@@ -246,7 +250,7 @@ public final class CoordinationState implements StateMachine, StateModule {
 
   /** Captures this state, which the given part follows; docs/formats.md has the format. */
   SnapshotWriter snapshot(ServicePart service) {
-    var capturedLocks = locks.locks();
+    SnapshotWriter capturedLocks = locks.capture();
     var capturedMaps = maps.maps();
     long lastChange = maps.lastChange();
     var capturedCounters = counters;
@@ -255,7 +259,7 @@ public final class CoordinationState implements StateMachine, StateModule {
       out.write(MARK);
       out.writeInt(FORMAT);
       out.writeByte(service.ordinal());
-      LockTable.write(capturedLocks, out);
+      capturedLocks.writeTo(out);
       MapTable.write(lastChange, capturedMaps, out);
       out.writeInt(capturedCounters.size());
       for (Map.Entry<String, Long> counter : capturedCounters) {

@@ -14,16 +14,14 @@ public final class Election {
   /** Lets another candidate win after the end of a task. */
   private static final long PAUSE_SECONDS = 1;
 
-  private final Coordination coordination;
   private final ClusterLock lock;
   private final String name;
   private final RequestSender sender;
 
-  Election(Coordination coordination, ClusterLock lock, String name) {
-    this.coordination = coordination;
+  Election(RequestSender sender, ClusterLock lock, String name) {
     this.lock = lock;
     this.name = name;
-    sender = coordination.sender();
+    this.sender = sender;
   }
 
   /**
@@ -44,22 +42,28 @@ public final class Election {
    * @throws ClosedException if the {@link Coordination} is closed
    */
   public void whenElected(Grant.Task task) {
-    Runnable candidate = () -> compete(task);
-    coordination.start(new Thread(() -> sender.guard().run(candidate), "balsa-election-" + name));
+    if (isClosing()) {
+      throw Coordination.closedException();
+    }
+    new Thread(() -> sender.guard().run(() -> compete(task)), "balsa-election-" + name).start();
   }
 
   ClusterLock lock() {
     return lock;
   }
 
+  private boolean isClosing() {
+    return sender.claims().isClosing();
+  }
+
   private void compete(Grant.Task task) {
-    while (!coordination.isClosed()) {
+    while (!isClosing()) {
       try {
         runOnce(task);
         Thread.interrupted(); // the task may have left an interrupt
-        TimeUnit.SECONDS.sleep(coordination.isClosed() ? 0 : PAUSE_SECONDS);
+        TimeUnit.SECONDS.sleep(isClosing() ? 0 : PAUSE_SECONDS);
       } catch (ClosedException e) {
-        if (!coordination.isClosed()) {
+        if (!isClosing()) {
           LOG.error("this process has left the election {}: {}", name, e.getMessage());
         }
         return;
@@ -74,7 +78,7 @@ public final class Election {
     try {
       task.run(grant);
     } catch (Exception e) {
-      if ((grant.isValid() || grant.isClosed()) && !coordination.isClosed()) {
+      if (grant.isValid() || grant.claim.isClosed()) {
         String problem = "the task of the election " + name + " threw an exception";
         sender.report(problem, "another candidate is elected", e);
       } else {
@@ -89,7 +93,7 @@ public final class Election {
     } catch (ClosedException | InterruptedException e) {
       throw e;
     } catch (GrantLostException e) {
-      LOG.info("this process has lost the election {}, and becomes a candidate again", name);
+      LOG.info("this process has lost the election {}", name);
     } catch (Exception e) {
       sender.report("this process cannot take part in the election " + name, "trying again", e);
     }

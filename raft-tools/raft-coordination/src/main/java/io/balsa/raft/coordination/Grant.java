@@ -1,11 +1,7 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
+import java.time.Instant;
 
 /**
  * A lock, a permit of a semaphore, or an election that this process has.
@@ -21,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A holder that hangs keeps its lock, unless the grant has a {@linkplain #limit time limit}.
  *
- * <p>Thread-safe. Any thread can close the grant. No method waits for the cluster.
+ * <p>Thread-safe. Any thread can close the grant. Only {@link #close}, {@link #closeAfter} and
+ * {@link #closeAt} wait for the cluster.
  */
 public final class Grant implements AutoCloseable {
 
@@ -38,43 +35,10 @@ public final class Grant implements AutoCloseable {
     void run(Grant grant) throws Exception;
   }
 
-  private static final BackgroundLogger LOG = new BackgroundLogger(Grant.class);
+  final Claim claim;
 
-  private enum State {
-    HELD,
-    LOST,
-    CLOSED
-  }
-
-  private final GrantSession session;
-  private final String lock;
-  private final long claim;
-  private final long token;
-
-  /** The service may hold the monitor of the grant itself while it works. */
-  private final Object monitor = new Object();
-
-  private final List<Runnable> lossActions = new ArrayList<>();
-  private State state = State.HELD;
-
-  /** The time of the monotonic clock at which the grant ends, if there is a timer for it. */
-  private long end;
-
-  private @Nullable Future<?> endTimer;
-
-  Grant(GrantSession session, String lock, long claim, long token) {
-    this.session = session;
-    this.lock = lock;
+  Grant(Claim claim) {
     this.claim = claim;
-    this.token = token;
-  }
-
-  ClusterAccess access() {
-    return session.access();
-  }
-
-  String lock() {
-    return lock;
   }
 
   /**
@@ -84,7 +48,7 @@ public final class Grant implements AutoCloseable {
    * @return a positive number
    */
   public long token() {
-    return token;
+    return claim.token();
   }
 
   /**
@@ -94,21 +58,7 @@ public final class Grant implements AutoCloseable {
    * @return false forever after the grant was closed or lost
    */
   public boolean isValid() {
-    boolean isOpen = session.isOpen();
-    synchronized (monitor) {
-      return isOpen && state == State.HELD && nanosLeft() > 0;
-    }
-  }
-
-  /** Returns whether the holder has closed this grant before any loss. */
-  boolean isClosed() {
-    synchronized (monitor) {
-      return state == State.CLOSED;
-    }
-  }
-
-  private long nanosLeft() {
-    return endTimer == null ? Long.MAX_VALUE : end - session.access().nanoTime();
+    return claim.isValid();
   }
 
   /**
@@ -129,7 +79,7 @@ public final class Grant implements AutoCloseable {
   /** Returns the name of the lock and the token, for log lines. */
   @Override
   public String toString() {
-    return printable(lock) + " with token " + token;
+    return claim.toString();
   }
 
   /** A name can come from a user, and must not forge log lines. */
@@ -145,50 +95,7 @@ public final class Grant implements AutoCloseable {
    *     exceptions are logged.
    */
   public void onLost(Runnable action) {
-    synchronized (monitor) {
-      if (state == State.HELD) {
-        lossActions.add(action);
-      }
-      if (state != State.LOST) {
-        return;
-      }
-    }
-    run(action);
-  }
-
-  void lose() {
-    if (end(State.LOST)) {
-      runLossActions();
-    }
-  }
-
-  private void runLossActions() {
-    session.lockLost();
-    for (Runnable action : lossActions) {
-      session.guard().run(() -> run(action));
-    }
-  }
-
-  private static void run(Runnable action) {
-    try {
-      action.run();
-    } catch (Exception e) {
-      LOG.error("an action of Grant.onLost failed", e);
-    }
-  }
-
-  /** Returns false if the grant has ended before. */
-  private boolean end(State last) {
-    synchronized (monitor) {
-      if (state != State.HELD) {
-        return false;
-      }
-      state = last;
-      if (endTimer != null) {
-        endTimer.cancel(false);
-      }
-      return true;
-    }
+    claim.onLost(action);
   }
 
   /**
@@ -202,86 +109,59 @@ public final class Grant implements AutoCloseable {
    */
   public boolean limit(Duration time) {
     Lifetime.check("time limit of a grant", time);
-    if (!isValid()) {
-      return false;
-    }
-    synchronized (monitor) {
-      if (state != State.HELD) {
-        return false;
-      }
-      end = access().nanoTime() + time.toNanos();
-      checkLimitAfter(time);
-      return true;
-    }
-  }
-
-  private void checkLimitAfter(Duration delay) {
-    if (endTimer != null) {
-      endTimer.cancel(false);
-    }
-    endTimer = access().schedule(delay, this::checkLimit);
-  }
-
-  private void checkLimit() {
-    access().setLate(this, true); // the status names an action that does not return
-    loseAtLimit();
-    access().setLate(this, false);
-  }
-
-  /** The grant is not valid any more when the cluster gets the release. */
-  private void loseAtLimit() {
-    Future<?> late;
-    synchronized (monitor) {
-      if (state != State.HELD) {
-        return;
-      }
-      long left = nanosLeft();
-      if (left > 0) { // extended at the same time
-        checkLimitAfter(Duration.ofNanos(left));
-        return;
-      }
-      // The actions come before the release, but must not prevent it if they block.
-      late = access().schedule(RequestSender.RETRY_DELAY, this::releaseAtLimit);
-      end(State.LOST);
-    }
-    runLossActions();
-    if (late.cancel(false)) {
-      releaseAtLimit();
-    }
-  }
-
-  private void releaseAtLimit() {
-    release(Duration.ZERO);
-    LOG.warn("this process has lost {}, because the time limit of the grant is over", this);
-  }
-
-  private void release(Duration delay) {
-    session.remove(this);
-    session.release(lock, claim, delay);
-  }
-
-  /** Releases the lock, and does not wait for the response of the cluster. Idempotent. */
-  @Override
-  public void close() {
-    if (end(State.CLOSED)) {
-      release(Duration.ZERO);
-    }
+    return claim.limit(time);
   }
 
   /**
-   * Closes the grant, but lets no other caller get the lock for some time, even if this process
-   * ends. For example, a scheduled job then runs only once, although the clocks of the processes
-   * differ. If the grant is already lost, this method has no effect. If the process is disconnected
-   * and its session ends before the cluster gets this request, the lock is free at once.
+   * Releases the lock, and waits until any other caller can get it. Returns after 10 seconds
+   * without a response of the cluster; the lock is then free at the end of the session. Idempotent.
+   * Preserves the interrupt status.
+   */
+  @Override
+  public void close() {
+    close(0, 0);
+  }
+
+  /** Releases the lock like {@link #close}, but does not wait. For the callbacks of futures. */
+  public void closeInBackground() {
+    claim.end();
+  }
+
+  /**
+   * Closes the grant like {@link #close}, but lets no other caller get the lock for some time, even
+   * if this process ends. For example, a scheduled job then runs only once, although the clocks of
+   * the processes differ. If the lock has already passed on, this method has no effect. If the
+   * session ends before the cluster gets this request, the lock is free at once.
    *
    * @param delay 1 millisecond to 365 days, measured as {@linkplain
-   *     io.balsa.raft.CommandContext#time log time}
+   *     io.balsa.raft.CommandContext#time log time}, which stops while the cluster has no leader
    * @throws IllegalArgumentException if the delay is out of range
    */
   public void closeAfter(Duration delay) {
     Lifetime.check("delay of a release", delay);
-    if (end(State.CLOSED)) {
-      release(delay);
+    close(delay.toMillis(), 0);
+  }
+
+  /**
+   * Closes the grant like {@link #closeAfter}, but also counts the time without a leader. A new
+   * request gets the lock as soon as the wall clock of its process has reached the given time.
+   *
+   * @param time at most 365 days from now; with a time in the past, the call works like {@link
+   *     #close}
+   * @throws IllegalArgumentException if the time is out of range
+   */
+  public void closeAt(Instant time) {
+    Duration delay = Duration.between(Instant.ofEpochMilli(claim.access().wallMillis()), time);
+    if (delay.compareTo(Duration.ofMillis(1)) < 0) {
+      close();
+    } else {
+      Lifetime.check("delay of a release", delay);
+      close(delay.toMillis(), time.toEpochMilli());
     }
+  }
+
+  private void close(long keepMillis, long keepUntil) {
+    claim.end(keepMillis, keepUntil);
+    Waits.uninterruptibly(claim.released, ClusterLock.RESPONSE_LIMIT);
   }
 }

@@ -2,26 +2,17 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
-import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ServiceFuture;
 import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A session with the cluster, and the grants that end with it. The session also ends if a command
- * has no result within the session timeout, because the cluster would otherwise keep a claim that
- * this process does not know.
+ * A session with the cluster, for claims and entries of a process. The session also ends if a
+ * command has no result within the session timeout, because the cluster would otherwise keep a
+ * claim that this process does not know.
  */
 final class GrantSession {
-  private static final BackgroundLogger LOG = new BackgroundLogger(GrantSession.class);
-
-  /** The number of checks of the node in a session timeout, so one or less an election timeout. */
-  private static final int CHECKS = 10;
-
   private final RequestSender sender;
   private final Session session;
   private final Duration timeout;
@@ -29,17 +20,11 @@ final class GrantSession {
   /** One queue for locks and writes, so that a release follows the writes of its holder. */
   private final CommandQueue commands = new CommandQueue();
 
-  private final WaitingClaims waitingClaims;
-  private final Set<Grant> grants = new LinkedHashSet<>();
-  private boolean hasEnded;
-
   GrantSession(RequestSender sender, Session session, Duration timeout) {
     this.sender = sender;
     this.session = session;
     this.timeout = timeout;
-    waitingClaims = new WaitingClaims(sender, timeout.dividedBy(CHECKS));
-    Runnable end = this::loseGrants;
-    session.onEnd(() -> guard().run(end));
+    afterEnd(this::onEnd);
   }
 
   /** Returns whether the cluster certainly has the session. Once false, the result stays false. */
@@ -56,63 +41,29 @@ final class GrantSession {
     session.close();
   }
 
-  private void loseGrants() {
-    List<Grant> lost;
-    synchronized (this) {
-      hasEnded = true;
-      lost = List.copyOf(grants);
-    }
-    for (Grant grant : lost) {
-      session.onEnd(grant::lose); // a blocked action delays no other
-    }
+  /** Runs an action in a task of its own when the session has ended. */
+  void afterEnd(Runnable action) {
+    session.onEnd(() -> guard().run(action));
+  }
+
+  private void onEnd() {
+    sender.claims().onEnd(this);
     session.close(); // the cluster may still have it
-    synchronized (this) {
-      grants.clear();
-    }
-    if (!lost.isEmpty() && !sender.isClosed()) {
-      LOG.warn(
-          "the session with the cluster has ended; locks lost: {}, for example {}",
-          lost.size(),
-          lost.get(0));
-    }
     sender.sessionEnded();
   }
 
-  /** Returns false if the session has ended. */
-  synchronized boolean add(Grant grant) {
-    return !hasEnded && grants.add(grant);
-  }
-
-  /** Returns the grants, the oldest first. */
-  synchronized List<Grant> grants() {
-    return hasEnded ? List.of() : List.copyOf(grants);
-  }
-
-  void lockLost() {
-    sender.lockLost();
-  }
-
-  WaitingClaims waitingClaims() {
-    return waitingClaims;
-  }
-
-  synchronized void remove(Grant grant) {
-    grants.remove(grant);
-  }
-
-  /** Ends a claim now, or after some time if it has the lock. */
-  void release(String lock, long claim, Duration delay) {
+  /** Ends a claim, unless it has ended with this session. */
+  CompletableFuture<?> release(CoordinationCommand.Release command) {
     try {
-      CoordinationCommand release =
-          new CoordinationCommand.Release(lock, claim, delay.toMillis(), sender.isClosing());
-      DependentFuture.prioritize(execute(release)); // else it keeps its memory behind callbacks
+      if (isOpen()) {
+        CompletableFuture<?> result = execute(command);
+        DependentFuture.prioritize(result); // else the holder would wait behind callbacks
+        return result;
+      }
     } catch (Error e) { // the holder cannot repeat a release
       guard().stop(e);
     }
-  }
-
-  boolean isIdle() {
-    return commands.isIdle();
+    return CompletableFuture.completedFuture(null);
   }
 
   ClusterAccess access() {

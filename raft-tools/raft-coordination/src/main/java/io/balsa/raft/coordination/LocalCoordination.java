@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
 import java.time.Duration;
@@ -207,7 +208,11 @@ public final class LocalCoordination {
 
     @Override
     public CompletableFuture<byte[]> propose(byte[] command) {
-      return CompletableFuture.completedFuture(execute(0, command));
+      try {
+        return CompletableFuture.completedFuture(execute(0, command));
+      } catch (CommandRejectedException e) {
+        return CompletableFuture.failedFuture(e);
+      }
     }
 
     @Override

@@ -1,15 +1,21 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.coordination.ClaimQueue.Holder;
+import io.balsa.raft.coordination.ClaimQueue.Waiter;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
 import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +31,8 @@ final class LockTable {
   /** Begins the names of elections. */
   static final String ELECTION = "election/";
 
+  private static final int MAX_LISTED = 1_000;
+
   private volatile ImmutableTree<String, ClaimQueue> locks = ImmutableTree.empty();
   private final NavigableSet<Ending<Long>> bySession = new TreeSet<>();
 
@@ -35,6 +43,9 @@ final class LockTable {
   private final Map<Long, Integer> electionCounts = new HashMap<>();
 
   private long digest;
+
+  /** The index of the latest revocation, or 0. Holders check their grants when it rises. */
+  private long lastRevocation;
 
   /** Returns the topic of the queries that wait for the token of a claim. */
   static String topic(long claim) {
@@ -49,17 +60,26 @@ final class LockTable {
     return digest;
   }
 
+  long lastRevocation() {
+    return lastRevocation;
+  }
+
   CoordinationResult acquire(CommandContext context, Acquire command) {
     String lock = command.lock();
+    if (count(lock, command.wallTime()) < find(lock).size()) {
+      takeAway(context, lock, find(lock).holders().at(0).getKey());
+    }
     ClaimQueue queue = find(lock);
     if (bySession.size() + byExpiry.size() >= Limit.CLAIMS.max()) {
       return CoordinationResult.full(Limit.CLAIMS);
-    } else if (!command.waits() && !hasFreePermit(lock, command.permits())) {
+    } else if (!command.waits() && queue.size() >= command.permits()) {
       return new CoordinationResult(Status.CONFLICT, 0);
     }
     long claim = context.index();
     bySession.add(new Ending<>(context.session(), lock, claim));
-    queue = queue.withPermits(command.permits()).withWaiting(claim, context.session());
+    long clockOffset = command.wallTime() - context.time().toEpochMilli();
+    Waiter waiter = new Waiter(context.session(), command.process().intern(), clockOffset);
+    queue = queue.withPermits(command.permits()).withWaiting(claim, waiter);
     boolean waits = update(context, lock, queue, false).holders().get(claim) == null;
     return new CoordinationResult(waits ? Status.WAITING : Status.DONE, claim);
   }
@@ -77,7 +97,16 @@ final class LockTable {
       long expiry = context.time().toEpochMilli() + command.keepMillis();
       byExpiry.add(new Ending<>(expiry, lock, claim));
       countElection(lock, 0, 1);
-      queue = queue.withHolder(claim, new Holder(0, holder.token(), expiry));
+      queue =
+          queue.withHolder(
+              claim,
+              new Holder(
+                  0,
+                  holder.token(),
+                  expiry,
+                  command.keepUntil(),
+                  holder.process(),
+                  holder.since()));
     }
     update(context, lock, queue, command.processEnds());
   }
@@ -87,6 +116,37 @@ final class LockTable {
     if (find(command.lock()).waiting().get(command.claim()) != null) {
       release(context, new Release(command.lock(), command.claim(), 0));
     }
+  }
+
+  /** Clients send all their commands in sessions, so only nodes and administrators can revoke. */
+  void revoke(CommandContext context, Revoke command) {
+    if (context.session() != 0) {
+      throw new CommandRejectedException(
+          "only an administrator can revoke a grant: use Coordination.revoke with a RaftAdmin");
+    }
+    List<Long> revoked = new ArrayList<>();
+    for (Map.Entry<Long, Holder> holder : find(command.lock()).holders()) {
+      if (holder.getValue().token() == command.token()) {
+        revoked.add(holder.getKey());
+      }
+    }
+    if (revoked.isEmpty()) {
+      throw new CommandRejectedException(
+          command.lock()
+              + " has no grant with token "
+              + command.token()
+              + ": list the locks again");
+    }
+    revoked.forEach(claim -> takeAway(context, command.lock(), claim));
+    lastRevocation = context.index();
+  }
+
+  /** Ends a claim that has the lock, and passes the lock on. */
+  private void takeAway(CommandContext context, String lock, long claim) {
+    Holder holder = find(lock).holders().get(claim);
+    bySession.remove(new Ending<>(holder.session(), lock, claim));
+    byExpiry.remove(new Ending<>(holder.expiry(), lock, claim));
+    update(context, lock, end(context, lock, claim), false);
   }
 
   /** Ends all claims of the sessions before it grants locks, so that none of them gets a lock. */
@@ -104,8 +164,7 @@ final class LockTable {
   /** Ends the claims whose time is over. */
   void expire(CommandContext context) {
     while (nextExpiry() <= context.time().toEpochMilli()) {
-      Ending<Long> ending = byExpiry.pollFirst();
-      update(context, ending.container(), end(context, ending.container(), ending.key()), false);
+      takeAway(context, byExpiry.first().container(), byExpiry.first().key());
     }
   }
 
@@ -114,9 +173,32 @@ final class LockTable {
     return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().end();
   }
 
-  /** Returns whether a new claim gets the lock at once. */
-  boolean hasFreePermit(String lock, int permits) {
-    return find(lock).size() < permits;
+  /** Returns the number of claims, without the oldest holder if a wall clock has passed its end. */
+  int count(String lock, long wallTime) {
+    ClaimQueue queue = find(lock);
+    boolean isOver = queue.size() > 0 && queue.holders().at(0).getValue().isOver(wallTime);
+    return queue.size() - (isOver ? 1 : 0);
+  }
+
+  List<LockInfo> list(String prefix, long wallTime) {
+    List<LockInfo> list = new ArrayList<>();
+    for (Map.Entry<String, ClaimQueue> lock : locks) {
+      if (lock.getKey().startsWith(prefix)) {
+        int waiters = lock.getValue().waiting().size();
+        for (Map.Entry<Long, Holder> claim : lock.getValue().holders()) {
+          Holder holder = claim.getValue();
+          Duration age = Duration.ofMillis(Math.max(0, wallTime - holder.since()));
+          boolean isReleased = holder.expiry() != 0;
+          list.add(
+              new LockInfo(
+                  lock.getKey(), holder.process(), holder.token(), age, waiters, isReleased));
+          if (list.size() == MAX_LISTED) {
+            return list;
+          }
+        }
+      }
+    }
+    return list;
   }
 
   private ClaimQueue find(String lock) {
@@ -158,8 +240,8 @@ final class LockTable {
           processEnds && lock.startsWith(ELECTION)
               ? leastElected(queue.waiting())
               : queue.waiting().at(0).getKey();
-      countElection(lock, queue.waiting().get(claim), 1);
-      queue = queue.granted(claim, context.index());
+      countElection(lock, queue.waiting().get(claim).session(), 1);
+      queue = queue.granted(claim, context.index(), context.time().toEpochMilli());
       context.changed(topic(claim));
     }
     put(lock, queue);
@@ -167,11 +249,11 @@ final class LockTable {
   }
 
   /** Chooses the oldest of the candidates that have won the fewest elections. */
-  private long leastElected(ImmutableTree<Long, Long> waiting) {
+  private long leastElected(ImmutableTree<Long, Waiter> waiting) {
     long first = 0;
     int fewest = Integer.MAX_VALUE;
-    for (Map.Entry<Long, Long> candidate : waiting) {
-      int count = electionCounts.getOrDefault(candidate.getValue(), 0);
+    for (Map.Entry<Long, Waiter> candidate : waiting) {
+      int count = electionCounts.getOrDefault(candidate.getValue().session(), 0);
       if (count < fewest) {
         fewest = count;
         first = candidate.getKey();
@@ -210,24 +292,16 @@ final class LockTable {
     return List.of(bySession, byExpiry, electionCounts);
   }
 
-  /** Returns whether no claim waits for a free lock, or in front of a holder. For tests. */
-  boolean invariantsHold() {
-    for (Map.Entry<String, ClaimQueue> lock : locks) {
-      ClaimQueue queue = lock.getValue();
-      boolean isInOrder =
-          queue.waiting().size() == 0
-              || lock.getKey().startsWith(ELECTION)
-              || queue.waiting().at(0).getKey()
-                  > queue.holders().at(queue.holders().size() - 1).getKey();
-      if (queue.size() == 0 || queue.hasFreePermit() || !isInOrder) {
-        return false;
-      }
-    }
-    return true;
+  SnapshotWriter capture() {
+    ImmutableTree<String, ClaimQueue> captured = locks;
+    long revocation = lastRevocation;
+    return out -> write(revocation, captured, new DataOutputStream(out));
   }
 
-  static void write(ImmutableTree<String, ClaimQueue> locks, DataOutputStream out)
+  private static void write(
+      long lastRevocation, ImmutableTree<String, ClaimQueue> locks, DataOutputStream out)
       throws IOException {
+    out.writeLong(lastRevocation);
     out.writeInt(locks.size());
     for (Map.Entry<String, ClaimQueue> lock : locks) {
       ClaimQueue queue = lock.getValue();
@@ -239,11 +313,16 @@ final class LockTable {
         out.writeLong(holder.getValue().session());
         out.writeLong(holder.getValue().token());
         out.writeLong(holder.getValue().expiry());
+        out.writeLong(holder.getValue().wallExpiry());
+        out.writeUTF(holder.getValue().process());
+        out.writeLong(holder.getValue().since());
       }
       out.writeInt(queue.waiting().size());
-      for (Map.Entry<Long, Long> claim : queue.waiting()) {
+      for (Map.Entry<Long, Waiter> claim : queue.waiting()) {
         out.writeLong(claim.getKey());
-        out.writeLong(claim.getValue());
+        out.writeLong(claim.getValue().session());
+        out.writeUTF(claim.getValue().process());
+        out.writeLong(claim.getValue().clockOffset());
       }
     }
   }
@@ -253,6 +332,7 @@ final class LockTable {
     byExpiry.clear();
     electionCounts.clear();
     digest = 0;
+    lastRevocation = in.readLong();
     locks = ImmutableTree.of(in.readInt(), () -> readLock(in));
   }
 
@@ -261,7 +341,14 @@ final class LockTable {
     ClaimQueue queue = ClaimQueue.EMPTY.withPermits(in.readInt());
     for (int left = in.readInt(); left > 0; left--) {
       long claim = in.readLong();
-      Holder holder = new Holder(in.readLong(), in.readLong(), in.readLong());
+      Holder holder =
+          new Holder(
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readLong(),
+              in.readUTF().intern(),
+              in.readLong());
       queue = queue.withHolder(claim, holder);
       countElection(lock, holder.session(), 1);
       if (holder.expiry() == 0) {
@@ -272,9 +359,9 @@ final class LockTable {
     }
     for (int left = in.readInt(); left > 0; left--) {
       long claim = in.readLong();
-      long session = in.readLong();
-      queue = queue.withWaiting(claim, session);
-      bySession.add(new Ending<>(session, lock, claim));
+      Waiter waiter = new Waiter(in.readLong(), in.readUTF().intern(), in.readLong());
+      queue = queue.withWaiting(claim, waiter);
+      bySession.add(new Ending<>(waiter.session(), lock, claim));
     }
     digest += hash(lock, queue);
     return Map.entry(lock, queue);

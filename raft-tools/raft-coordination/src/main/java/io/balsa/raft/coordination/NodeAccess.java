@@ -40,6 +40,16 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   }
 
   @Override
+  public CompletableFuture<byte[]> administer(byte[] command) {
+    return node.propose(command);
+  }
+
+  @Override
+  public String process() {
+    return node.status().id().value();
+  }
+
+  @Override
   public <R> CompletableFuture<@Nullable R> read(CoordinationQuery<R> query) {
     return node.read(state.andThen(query::execute));
   }

@@ -62,7 +62,7 @@ final class ReentrantAdapter implements Lock {
   @Override
   public void lock() {
     if (!reenter()) {
-      own(ClusterLock.awaitUninterruptibly(lock.acquireAsync(), ClusterLock.UNLIMITED));
+      own(lock.acquireUninterruptibly(true));
     }
   }
 
@@ -76,7 +76,7 @@ final class ReentrantAdapter implements Lock {
 
   @Override
   public boolean tryLock() {
-    return hasOwnership() ? reenterOrEnd() : own(lock.tryAcquireUninterruptibly());
+    return hasOwnership() ? reenterOrEnd() : own(lock.acquireUninterruptibly(false));
   }
 
   @Override
@@ -116,12 +116,12 @@ final class ReentrantAdapter implements Lock {
       throw new IllegalMonitorStateException(
           "this thread does not have " + name + ", or has lost it, as tryLock has reported");
     }
-    boolean isValid = ownership.grant.isValid();
+    boolean wasExclusive = ownership.grant.claim.isExclusive(); // also during a shutdown
     if (--ownership.depth == 0) {
       ownerships().remove(name);
       ownership.grant.close();
     }
-    if (!isValid) {
+    if (!wasExclusive) {
       throw ownership.grant.lostException();
     }
   }

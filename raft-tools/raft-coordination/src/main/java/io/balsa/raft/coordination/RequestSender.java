@@ -9,11 +9,8 @@ import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,9 +27,7 @@ final class RequestSender {
 
   private final ProcessEntries processEntries;
   private final BackgroundLogger log;
-  private final AtomicInteger waitingRequests = new AtomicInteger();
-  private final AtomicLong lostLocks = new AtomicLong();
-  private volatile boolean isClosing;
+  private final Claims claims;
   private volatile boolean isClosed;
 
   RequestSender(ClusterAccess access, Duration sessionTimeout) {
@@ -40,6 +35,7 @@ final class RequestSender {
     this.sessionTimeout = sessionTimeout;
     guard = new CallbackGuard(access);
     log = new BackgroundLogger(Coordination.class).limited("coordination", access::nanoTime);
+    claims = new Claims(this, sessionTimeout);
     processEntries = new ProcessEntries(this, sessionTimeout);
   }
 
@@ -60,48 +56,8 @@ final class RequestSender {
     return isClosed;
   }
 
-  /** Called before the tasks of the process release their locks, and before {@link #close}. */
-  void beginClosing() {
-    isClosing = true;
-  }
-
-  boolean isClosing() {
-    return isClosing;
-  }
-
-  void requestStarted() {
-    waitingRequests.incrementAndGet();
-  }
-
-  void requestCompleted() {
-    waitingRequests.decrementAndGet();
-  }
-
-  void lockLost() {
-    lostLocks.incrementAndGet();
-  }
-
-  LockStatistics lockStatistics() {
-    List<String> held = grants().stream().map(Grant::lock).toList();
-    return new LockStatistics(held, waitingRequests.get(), lostLocks.get());
-  }
-
-  List<Grant> grants() {
-    GrantSession present = presentSession();
-    return present == null ? List.of() : present.grants();
-  }
-
-  /** Returns whether the session has commands without a result, such as the release of a lock. */
-  boolean isBusy() {
-    GrantSession present = presentSession();
-    return present != null && !present.isIdle();
-  }
-
-  private synchronized @Nullable GrantSession presentSession() {
-    CompletableFuture<GrantSession> opened = session == null ? null : session.request();
-    return opened == null || !opened.isDone() || opened.isCompletedExceptionally()
-        ? null
-        : opened.join();
+  Claims claims() {
+    return claims;
   }
 
   /** Ends the session with all its grants and entries. */

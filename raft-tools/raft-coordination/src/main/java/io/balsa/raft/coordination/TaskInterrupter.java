@@ -31,10 +31,17 @@ public final class TaskInterrupter {
    * already.
    *
    * @param grant the grant that the task needs
+   * @param interruptsAtLimit false to let the task continue after the {@linkplain Grant#limit time
+   *     limit} of the grant
    */
-  public TaskInterrupter(Grant grant) {
+  public TaskInterrupter(Grant grant, boolean interruptsAtLimit) {
     this.grant = grant;
-    grant.onLost(this::onLost);
+    grant.onLost(
+        () -> {
+          if (interruptsAtLimit || !grant.claim.isOverLimit()) {
+            onLost();
+          }
+        });
   }
 
   void run(Grant.Task task) throws Exception {
@@ -48,7 +55,7 @@ public final class TaskInterrupter {
       wasInterrupted = end();
     }
     // After a pause of the process, the task can end before its interrupt.
-    if (wasInterrupted || !grant.isValid() && !grant.isClosed()) {
+    if (wasInterrupted || !grant.isValid() && !grant.claim.isClosed()) {
       GrantLostException lost = grant.lostException();
       if (failure != null) {
         lost.addSuppressed(failure);
@@ -62,7 +69,7 @@ public final class TaskInterrupter {
   private void onLost() {
     if (markInterrupted()) {
       Interrupts.send(thread, this::interrupt);
-      grant.access().schedule(STOP_TIME, this::reportIfRunning);
+      grant.claim.access().schedule(STOP_TIME, this::reportIfRunning);
     }
   }
 
@@ -88,7 +95,7 @@ public final class TaskInterrupter {
           STOP_TIME.toSeconds(),
           grant,
           thread.getName().isEmpty() ? thread : thread.getName()); // a virtual thread has no name
-      grant.access().setLate(this, true);
+      grant.claim.access().setLate(this, true);
     }
   }
 
@@ -110,7 +117,7 @@ public final class TaskInterrupter {
       if (Thread.currentThread() == thread) {
         Thread.interrupted();
       }
-      grant.access().setLate(this, false);
+      grant.claim.access().setLate(this, false);
     }
     return isInterrupted;
   }

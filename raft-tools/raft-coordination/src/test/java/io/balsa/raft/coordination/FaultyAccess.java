@@ -18,6 +18,7 @@ final class FaultyAccess implements ClusterAccess {
   final List<String> reports = new ArrayList<>();
   final CompletableFuture<Throwable> failure = new CompletableFuture<>();
   long now;
+  long wallMillis;
   Object clusterId = "first";
   boolean isBroken;
   Runnable duringCommand = () -> {};
@@ -41,6 +42,11 @@ final class FaultyAccess implements ClusterAccess {
   @Override
   public long nanoTime() {
     return now;
+  }
+
+  @Override
+  public long wallMillis() {
+    return wallMillis;
   }
 
   @Override

@@ -64,7 +64,7 @@ class GrantSessionTest {
   /** Otherwise, the writes could replace those of the next holder. */
   @Test
   void releaseFollowsEarlierWrites() {
-    withWaitingWrites().release("lock", 1, Duration.ZERO);
+    withWaitingWrites().release(new CoordinationCommand.Release("lock", 1, 0));
     assertThat(sent).hasSize(CommandQueue.LIMIT);
     IntStream.range(0, 3).forEach(this::complete);
     assertThat(sent).hasSize(CommandQueue.LIMIT + 3);
@@ -89,6 +89,5 @@ class GrantSessionTest {
     caller.cancel(false);
     IntStream.range(0, CommandQueue.LIMIT + 2).forEach(this::complete);
     assertThat(sent).hasSize(CommandQueue.LIMIT + 2);
-    assertThat(grants.isIdle()).isTrue();
   }
 }

@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.CommandRejectedException;
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -96,18 +98,14 @@ class GrantTest {
   /** Otherwise, the lock would stay taken until the session ends. */
   @Test
   void callerReleasesALockThatItGetsDuringAnInterrupt() throws Exception {
-    Grant grant = acquire(ann);
-    CompletableFuture<Grant> request =
-        new CompletableFuture<>() {
-          @Override
-          public boolean isDone() {
-            complete(grant);
-            Thread.currentThread().interrupt();
-            return false;
-          }
-        };
-    assertThatThrownBy(() -> ClusterLock.await(request, ClusterLock.UNLIMITED))
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(new Coordination(access, MINUTE).lock("a")::acquire)
         .isInstanceOf(InterruptedException.class);
+    assertThat(acquire(bob)).isNull();
+    response.complete(null);
     assertThat(acquire(bob)).isNotNull();
   }
 
@@ -324,9 +322,9 @@ class GrantTest {
               CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {}, pool);
               caller.complete(Thread.currentThread());
               if (isInterruptible) {
-                ClusterLock.await(request, ClusterLock.UNLIMITED);
+                Waits.interruptibly(request, ClusterLock.UNLIMITED);
               } else {
-                ClusterLock.awaitUninterruptibly(request, ClusterLock.UNLIMITED);
+                Waits.uninterruptibly(request, ClusterLock.UNLIMITED);
               }
               return other.isDone();
             });
@@ -381,6 +379,114 @@ class GrantTest {
     assertThat(next.join().token()).isGreaterThan(grant.token());
   }
 
+  /** The log time stops while the cluster is down. */
+  @Test
+  void lockThatStaysTakenUntilAnInstantFollowsTheWallClock() throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, MINUTE);
+    process.lock("b").acquire().closeAfter(MINUTE);
+    acquire(process).closeAt(Instant.EPOCH.plus(MINUTE));
+    access.wallMillis = MINUTE.toMillis() - 1;
+    assertThat(acquire(process)).isNull();
+    access.wallMillis++;
+    assertThat(process.lock("b").tryAcquire()).as("by the log time").isNull();
+    Grant next = acquire(process);
+    cluster.advance(MINUTE);
+    assertThat(acquire(bob)).isNull();
+
+    next.closeAt(Instant.EPOCH.plus(MINUTE).plus(MINUTE));
+    cluster.advance(MINUTE);
+    assertThat(acquire(process)).as("although the wall clock stands still").isNotNull();
+  }
+
+  @Test
+  void closeWaitsForTheRelease() throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Grant grant = acquire(new Coordination(access, MINUTE));
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    Thread closer = new Thread(grant::close);
+    closer.start();
+    awaitWaiting(closer);
+    response.complete(null);
+    closer.join();
+  }
+
+  private static void awaitWaiting(Thread thread) {
+    while (thread.getState() != Thread.State.TIMED_WAITING) {
+      assertThat(thread.isAlive()).isTrue();
+      Thread.yield();
+    }
+  }
+
+  @Test
+  void closeOfTheProcessPassesALockOnWhenItsHolderHasEnded() throws Exception {
+    Grant grant = acquire(ann);
+    CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
+    Thread closer = new Thread(ann::close);
+    closer.start();
+    awaitWaiting(closer);
+    assertThat(losses).hasSize(1);
+    assertThat(grant.isValid()).isFalse();
+    assertThat(next).isNotDone();
+    grant.close();
+    assertThat(next).isCompleted();
+    closer.join();
+  }
+
+  @Test
+  void closeOfTheProcessKeepsALockInUseAsLongAsAKillWould() {
+    ann.lock("a").acquireAsync();
+    CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
+    ann.close();
+    cluster.advance(Coordination.SHORTEST_SESSION.minus(MILLISECOND));
+    assertThat(next).isNotDone();
+    cluster.advance(MILLISECOND);
+    assertThat(next).isCompleted();
+  }
+
+  @Test
+  void revokedGrantPassesOnAndItsHolderLearnsOfTheLoss() throws Exception {
+    Grant other = ann.lock("b").acquire();
+    Grant revoked = acquire(ann);
+    CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
+    assertThatThrownBy(bob.revoke("lock/a", other.token())::join)
+        .hasCauseInstanceOf(CommandRejectedException.class);
+    assertThat(next).isNotDone();
+
+    bob.revoke("lock/a", revoked.token()).join();
+    assertThat(next).isCompleted();
+    cluster.advance(Duration.ofSeconds(1));
+    assertThat(losses).containsExactly("lost " + revoked.token());
+    revoked.close();
+    assertThat(List.of(other, next.join())).allMatch(Grant::isValid);
+    assertThat(acquire(ann)).isNull();
+  }
+
+  @Test
+  void listsTheGrantsOfAllProcesses() throws Exception {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, MINUTE);
+    Grant first = acquire(process);
+    CompletableFuture<Grant> second = process.lock("a").acquireAsync();
+    bob.lock("a").acquireAsync();
+    Grant kept = process.lock("kept").acquire();
+    kept.closeAfter(MINUTE.plus(MINUTE));
+    join(bob, "e");
+    cluster.advance(MINUTE);
+    access.wallMillis += MINUTE.toMillis();
+    assertThat(process.locks("lock/").join())
+        .containsExactly(
+            new LockInfo("lock/a", "local", first.token(), MINUTE, 2, false),
+            new LockInfo("lock/kept", "local", kept.token(), MINUTE, 0, true));
+
+    first.close();
+    assertThat(process.locks("lock/a").join())
+        .containsExactly(
+            new LockInfo("lock/a", "local", second.join().token(), Duration.ZERO, 1, false));
+    assertThat(process.locks("").join()).hasSize(3);
+  }
+
   @Test
   void attemptsWithoutAResponseLogOneLineAndLeaveTheStatusAlone() throws Exception {
     bob.lock("taken").acquire();
@@ -403,8 +509,7 @@ class GrantTest {
   void uninterruptibleWaitEndsAtItsLimitAndPreservesTheInterrupt() {
     CompletableFuture<Grant> request = new CompletableFuture<>();
     Thread.currentThread().interrupt();
-    assertThat(ClusterLock.awaitUninterruptibly(request, MILLISECOND)).isNull();
+    assertThat(Waits.uninterruptibly(request, MILLISECOND)).isFalse();
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(request).isCancelled();
   }
 }

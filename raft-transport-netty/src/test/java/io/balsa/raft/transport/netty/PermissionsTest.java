@@ -100,6 +100,7 @@ class PermissionsTest {
     REQUESTS.put(new ClientRequest.Groups(), ADMIN);
     REQUESTS.put(new ClientRequest.LimitSnapshots(1), ADMIN);
     REQUESTS.put(new ClientRequest.EndSessions("shop"), ADMIN);
+    REQUESTS.put(new ClientRequest.Command(new byte[1]), ADMIN);
     REQUESTS.put(new ClientRequest.Execute(new Operation.SetVersion(1, false)), ADMIN);
     Configuration members = Configuration.of(List.of(Member.parse("n1=h:1")));
     REQUESTS.put(

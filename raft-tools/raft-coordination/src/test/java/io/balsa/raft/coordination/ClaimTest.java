@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.ref.WeakReference;
@@ -8,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class AcquisitionTest {
+class ClaimTest {
   private final LocalCoordination cluster = new LocalCoordination();
   private final FaultyAccess access = new FaultyAccess(cluster.connect().sender().access());
   private final ClusterLock lock = new Coordination(access, Duration.ofSeconds(10)).lock("a");
@@ -48,32 +50,41 @@ class AcquisitionTest {
 
   /** Otherwise, in a long queue, the lock would pass only to callers that have given up. */
   @Test
-  void callerLeavesTheQueueBeforeItsLimit() {
+  void callerLeavesTheQueueAtItsLimit() {
     Grant holder = lock.acquireAsync().join();
-    access.duringCommand = () -> access.now++;
-    CompletableFuture<Grant> late = lock.request(Duration.ofSeconds(1));
+    Claim late = lock.claim(true);
     CompletableFuture<Grant> next = lock.acquireAsync();
-    access.passTime();
+    access.duringCommand = () -> access.now++;
+    late.leave();
+    assertThat(late.result).isCompletedWithValue(null);
+    assertThat(access.now).as("commands").isOne();
     holder.close();
     assertThat(next).isCompleted();
-    next.join().close();
-    assertThat(late).isNotDone();
-
-    long commands = access.now;
-    late.cancel(false);
-    assertThat(access.now).as("a second command for the same claim").isEqualTo(commands);
   }
 
   @Test
   void callerThatGetsTheLockWhileItLeavesKeepsIt() {
     ClusterLock other = cluster.connect().lock("a");
     Grant holder = other.acquireAsync().join();
-    access.duringCommand = () -> access.now++;
-    CompletableFuture<Grant> late = lock.request(Duration.ofSeconds(1));
+    Claim late = lock.claim(true);
     access.duringCommand = holder::close;
-    access.passTime();
-    assertThat(late).isCompleted();
+    late.leave();
+    assertThat(late.result.join().isValid()).isTrue();
     assertThat(other.tryAcquireAsync().join()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void limitThatEndsBeforeTheResponseRefusesOnlyALockThatIsTaken(boolean isFree) {
+    if (!isFree) {
+      cluster.connect().lock("a").acquireAsync();
+    }
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    Claim claim = lock.claim(true);
+    claim.leave();
+    response.complete(null);
+    assertThat(claim.result).isCompletedWithValueMatching(grant -> isFree == (grant != null));
   }
 
   private WeakReference<?> abandon() {
