@@ -58,6 +58,11 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the example in docs/spring.md. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

@@ -247,4 +247,15 @@ public final class ClusterLock {
   public Lock asLock() {
     return new ReentrantAdapter(this, command.lock(), owners);
   }
+
+  /**
+   * Returns the grant that the current thread has acquired through {@link #asLock}. Use it for the
+   * fencing token or a time limit, and release the lock with {@code unlock}.
+   *
+   * @return the grant, which may be lost
+   * @throws IllegalMonitorStateException if the thread is not the owner of the lock
+   */
+  public Grant grantOfCurrentThread() {
+    return new ReentrantAdapter(this, command.lock(), owners).grant();
+  }
 }

@@ -109,13 +109,22 @@ final class ReentrantAdapter implements Lock {
     return false;
   }
 
-  @Override
-  public void unlock() {
+  Grant grant() {
+    return ownership().grant;
+  }
+
+  private Ownership ownership() {
     Ownership ownership = ownerships().get(name);
     if (ownership == null) {
       throw new IllegalMonitorStateException(
           "this thread does not have " + name + ", or has lost it, as tryLock has reported");
     }
+    return ownership;
+  }
+
+  @Override
+  public void unlock() {
+    Ownership ownership = ownership();
     boolean isValid = ownership.grant.isValid();
     if (--ownership.depth == 0) {
       ownerships().remove(name);

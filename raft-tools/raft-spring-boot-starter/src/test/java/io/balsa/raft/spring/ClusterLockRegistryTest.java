@@ -1,0 +1,57 @@
+package io.balsa.raft.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.coordination.Coordination;
+import io.balsa.raft.coordination.GrantLostException;
+import io.balsa.raft.coordination.LocalCoordination;
+import java.lang.ref.WeakReference;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Test;
+
+class ClusterLockRegistryTest {
+  private final LocalCoordination cluster = new LocalCoordination();
+  private final Coordination coordination = cluster.connect();
+  private final ClusterLockRegistry registry = new ClusterLockRegistry(coordination);
+
+  @Test
+  void returnsTheSameLockForTheSameKey() {
+    Lock lock = registry.obtain(17);
+    System.gc();
+    assertThat(registry.obtain("17")).isSameAs(lock);
+    assertThat(registry.obtain(18)).isNotSameAs(lock);
+  }
+
+  @Test
+  void forgetsUnusedKeysButNotTheirOwners() {
+    registry.obtain("held").lock();
+    WeakReference<String> order = obtainOnce();
+    while (order.get() != null) {
+      System.gc();
+      registry.obtain("other");
+    }
+    registry.expireUnusedOlderThan(0);
+    assertThat(cluster.connect().lock("held").asLock().tryLock()).isFalse();
+    registry.obtain("held").unlock();
+    assertThat(cluster.connect().lock("held").asLock().tryLock()).isTrue();
+  }
+
+  private WeakReference<String> obtainOnce() {
+    String key = UUID.randomUUID().toString();
+    registry.obtain(key);
+    return new WeakReference<>(key);
+  }
+
+  @Test
+  void onlyTheOwnerRenewsALock() {
+    registry.obtain("a").lock();
+    registry.renewLock("a");
+    assertThatThrownBy(() -> CompletableFuture.runAsync(() -> registry.renewLock("a")).join())
+        .hasCauseInstanceOf(IllegalMonitorStateException.class);
+    coordination.close();
+    assertThatThrownBy(() -> registry.renewLock("a")).isInstanceOf(GrantLostException.class);
+  }
+}
