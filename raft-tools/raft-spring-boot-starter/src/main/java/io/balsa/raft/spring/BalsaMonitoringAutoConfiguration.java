@@ -4,6 +4,9 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.micrometer.RaftMetrics;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -13,6 +16,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Adds the node and the locks to the probes, the metrics and the endpoints of the service. */
 @AutoConfiguration(
@@ -34,9 +38,20 @@ class BalsaMonitoringAutoConfiguration {
   static class Node {
     @Bean
     @ConditionalOnMissingBean(ApplicationAvailability.class)
-    ReplicaAvailability nodeAvailability(RaftNode<?> node) {
+    ReplicaAvailability nodeAvailability(RaftNode<?> node, BeanFactory beans) {
+      BooleanSupplier isLive = () -> node.status().live().ok();
+      if (!beans.containsBean(NodeConfiguration.LOCKS_NODE)) {
+        return new ReplicaAvailability(() -> node.status().ready().ok(), isLive);
+      }
+      // Most requests of a service without a state machine do not need the cluster.
+      CompletableFuture<Boolean> hasCaughtUp = node.ready().handle((ready, e) -> e == null);
       return new ReplicaAvailability(
-          () -> node.status().ready().ok(), () -> node.status().live().ok());
+          () -> hasCaughtUp.getNow(false) && isLive.getAsBoolean(), isLive);
+    }
+
+    @Bean
+    ReplicaHealth balsaNodeHealth(RaftNode<?> node, Environment environment) {
+      return new ReplicaHealth(() -> node.status().ready(), environment);
     }
 
     @Bean
@@ -59,6 +74,11 @@ class BalsaMonitoringAutoConfiguration {
     @ConditionalOnMissingBean(ApplicationAvailability.class)
     ReplicaAvailability clientAvailability(RaftClient client) {
       return new ReplicaAvailability(client::isOpen, client::isOpen);
+    }
+
+    @Bean
+    ReplicaHealth balsaClientHealth(RaftClient client, Environment environment) {
+      return new ReplicaHealth(() -> ReplicaHealth.checkCluster(client), environment);
     }
 
     @Bean

@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Configuration;
 @Conditional(ProcessRole.Node.class)
 @ConditionalOnMissingBean(RaftNode.class)
 class NodeConfiguration {
+  static final String LOCKS_NODE = "locksNode";
 
   @Bean
   @ConditionalOnMissingBean
@@ -54,7 +55,7 @@ class NodeConfiguration {
    * The node of a service without a state machine. Its type prevents that Spring injects it as the
    * node of a state machine that is not a bean, and whose commands would be lost.
    */
-  @Bean(destroyMethod = "")
+  @Bean(name = LOCKS_NODE, destroyMethod = "")
   @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
   @SuppressWarnings("unchecked")
   RaftNode<CoordinationState> locksNode(NodeProcess process) {

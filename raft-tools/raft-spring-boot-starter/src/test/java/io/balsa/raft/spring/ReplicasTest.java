@@ -228,7 +228,7 @@ class ReplicasTest {
                     .matches("The service injects .*Counter>, but the node has another state.*"));
   }
 
-  private static String freeAddresses(String... ids) throws IOException {
+  static String freeAddresses(String... ids) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     List<String> addresses = new ArrayList<>();
     for (String id : ids) {
