@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
@@ -100,6 +101,7 @@ class StarterTest {
           switch (kind) {
             case "refused" -> new NotExecutedException("no leader");
             case "invalid" -> NotExecutedException.permanent("unknown group");
+            case "rejected" -> new CommandRejectedException("seat is required");
             default -> new OutcomeUnknownException("no response");
           };
       return CompletableFuture.failedFuture(failure);
@@ -257,6 +259,7 @@ class StarterTest {
     assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
     assertThat(refused.body()).contains("no leader", "\"executed\":\"no\"");
     assertThat(get("/fail/invalid").statusCode()).isEqualTo(400);
+    assertThat(get("/fail/rejected").statusCode()).isEqualTo(400);
     HttpResponse<String> tooLarge = get("/add/" + (80 << 20));
     assertThat(tooLarge.statusCode()).isEqualTo(400);
     assertThat(tooLarge.body()).contains("command must have at most", "\"executed\":\"no\"");
