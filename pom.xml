@@ -43,8 +43,8 @@
     <module>raft-core</module>
     <module>raft-storage</module>
     <module>raft-transport-netty</module>
-    <module>raft-tools/raft-cli</module>
     <module>raft-tools/raft-coordination</module>
+    <module>raft-tools/raft-cli</module>
     <module>raft-examples</module>
     <module>raft-tools/raft-micrometer</module>
     <module>raft-tools/raft-spring-boot-starter</module>

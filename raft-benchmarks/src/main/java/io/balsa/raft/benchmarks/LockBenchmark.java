@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks;
 
+import java.util.function.Consumer;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.ClusterMap;
@@ -185,7 +186,8 @@ public final class LockBenchmark implements AutoCloseable {
     Rate free = pairs();
     long heap = usedHeap();
     Coordination holder = Coordination.of(nodes.get((leader + 1) % NODES));
-    sendAll(count, i -> holder.lock("held" + i).acquireAsync());
+    Consumer<Grant> closeAtLoss = grant -> grant.onLost(grant::closeInBackground);
+    sendAll(count, i -> holder.lock("held" + i).acquireAsync().thenAccept(closeAtLoss));
     long bytes = (usedHeap() - heap) / NODES / count;
     print("memory of each of %,d locks, with its name: %d bytes on each node", count, bytes);
     print("capture of a snapshot: %,d us", nodes.get(leader).read(LockBenchmark::capture).join());

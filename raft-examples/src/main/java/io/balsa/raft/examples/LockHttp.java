@@ -60,6 +60,7 @@ final class LockHttp implements HttpService.Endpoint {
   /** Lets other processes get the locks at once. */
   @Override
   public void close() {
+    grants.values().forEach(Grant::closeInBackground);
     coordination.close();
   }
 

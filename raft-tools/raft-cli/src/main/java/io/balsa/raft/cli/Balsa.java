@@ -44,6 +44,7 @@ import picocli.CommandLine.TypeConversionException;
       MemberCommands.class,
       LeaderCommands.class,
       VersionCommands.class,
+      LockCommands.class,
       SnapshotCommand.class,
       BackupCommand.class,
       RestoreCommand.class,

@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
@@ -92,20 +93,36 @@ final class Connection {
   /** Connects to another group than that of the option. */
   RaftAdmin open(String address, String name) {
     try {
-      if (keys == null) {
-        return RaftAdmin.connectInsecure(address, name);
-      }
-      Tls tls =
-          Tls.builder()
-              .clusterName(keys.clusterName)
-              .certificateChain(keys.certificate)
-              .privateKey(keys.key)
-              .trustedAuthorities(keys.authorities)
-              .build();
-      return RaftAdmin.connect(address, name, tls);
+      return keys == null
+          ? RaftAdmin.connectInsecure(address, name)
+          : RaftAdmin.connect(address, name, tls());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot use the options for TLS: " + e.getMessage(), e);
+      throw invalidKeys(e);
     }
+  }
+
+  /** Opens a client for queries, which stays with the given nodes. */
+  RaftClient openClient() {
+    RaftClient.Builder client =
+        RaftClient.builder(nodes().toArray(String[]::new)).group(group).readFromFollowers();
+    try {
+      return keys == null ? client.insecure().open() : client.tls(tls()).open();
+    } catch (IOException e) {
+      throw invalidKeys(e);
+    }
+  }
+
+  private Tls tls() {
+    return Tls.builder()
+        .clusterName(keys.clusterName)
+        .certificateChain(keys.certificate)
+        .privateKey(keys.key)
+        .trustedAuthorities(keys.authorities)
+        .build();
+  }
+
+  private static UncheckedIOException invalidKeys(IOException e) {
+    return new UncheckedIOException("cannot use the options for TLS: " + e.getMessage(), e);
   }
 
   /** Returns the groups of a host, or throws a {@link CompletionException}. */

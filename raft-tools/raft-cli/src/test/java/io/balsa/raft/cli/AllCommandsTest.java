@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.coordination.Coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -139,6 +140,7 @@ class AllCommandsTest {
     assertThat(balsa("version activate", "1")).contains("version 1", "is active");
 
     endSessions();
+    listAndRevokeLocks();
 
     assertThat(balsa("snapshot").lines()).hasSize(3).allMatch(l -> l.contains("up to index"));
     assertThat(balsa("snapshot", "--max-rate=20").lines())
@@ -159,6 +161,18 @@ class AllCommandsTest {
       assertThat(balsa("end-sessions", "the client at 127.0.0.1")).contains("have ended");
       assertThatThrownBy(client.propose(new byte[1])::join)
           .hasCauseInstanceOf(SessionLostException.class);
+    }
+  }
+
+  private void listAndRevokeLocks() throws IOException {
+    try (RaftClient client = RaftClient.builder(addresses.get(0)).insecure().open();
+        Coordination web = Coordination.connect(client, "web\u001b1")) {
+      long token = web.lock("invoices").acquireAsync().join().token();
+      assertThat(balsa("locks")).containsPattern("lock/invoices +web\\?1 +" + token + " +0:");
+      assertThat(balsa("locks", "--json")).contains("\"token\":" + token);
+      assertThat(balsa("locks", "--prefix=election/")).doesNotContain("invoices");
+      balsa("locks revoke", "lock/invoices", token);
+      assertThat(web.locks("").join()).isEmpty();
     }
   }
 

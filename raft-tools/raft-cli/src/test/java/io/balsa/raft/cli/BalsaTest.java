@@ -115,6 +115,14 @@ class BalsaTest {
     assertThat(await(ExitCode.OK, "leader").out).contains("leads in term");
   }
 
+  @Test
+  void clusterWithoutLocksGetsNoRevocation() {
+    Result result = balsa("locks", "revoke", "lock/a", "1");
+    assertThat(result.exitCode).as("%s", result).isEqualTo(ExitCode.NOT_EXECUTED);
+    assertThat(cluster.node("n1").read(state -> ((LocalCluster.Register) state).value()).join())
+        .hasSizeLessThan(Long.BYTES);
+  }
+
   /** Otherwise, the command would change the default group, perhaps of another cluster. */
   @Test
   void refusesOptionsBeforeTheSubcommand() {

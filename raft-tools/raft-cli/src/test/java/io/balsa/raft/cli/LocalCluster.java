@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -116,6 +117,7 @@ final class LocalCluster implements AutoCloseable {
   void start(String id, Register state) throws IOException {
     RaftNode.Builder<Register> node =
         RaftNode.builder(id, state)
+            .decorate(domain.isEmpty() ? service -> service : new CoordinationState()::beside)
             .storage(FileStorage.open(directory.resolve(id)))
             .transport(NettyTransport.insecure(address(id)))
             .electionTimeout(Duration.ofMillis(500));

@@ -37,7 +37,7 @@ class ClientConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  Coordination coordination(RaftClient client) {
-    return Coordination.connect(client);
+  Coordination coordination(RaftClient client, BalsaProperties properties) {
+    return Coordination.connect(client, ClusterMembers.of(properties).id().value());
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
@@ -20,7 +21,7 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * The locks of the cluster for scheduled tasks. The shutdown waits for these tasks, because only
  * some schedulers do that themselves.
  */
-final class ClusterLockProvider implements LockProvider, SmartLifecycle {
+final class ClusterLockProvider implements ExtensibleLockProvider, SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterLockProvider.class);
 
   /** An election of a leader takes less time. */
@@ -108,7 +109,8 @@ final class ClusterLockProvider implements LockProvider, SmartLifecycle {
     Grant grant = acquire(task.getName());
     try {
       return grant != null && grant.limit(task.getLockAtMostFor())
-          ? Optional.of(new TaskLock(task, grant, new TaskInterrupter(grant), endOfTask(grant)))
+          ? Optional.of(
+              new TaskLock(task, grant, new TaskInterrupter(grant, false), endOfTask(grant)))
           : Optional.empty();
     } catch (RuntimeException e) { // for example, the time limit is out of range
       grant.close();

@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import java.time.Instant;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
@@ -31,11 +32,7 @@ final class TaskLock extends AbstractSimpleLock {
   protected void doUnlock() {
     interrupter.end();
     Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
-    if (rest.toMillis() > 0) {
-      grant.closeAfter(rest);
-    } else {
-      grant.close();
-    }
+    grant.closeAt(Instant.now().plus(rest));
     onEnd.run();
   }
 

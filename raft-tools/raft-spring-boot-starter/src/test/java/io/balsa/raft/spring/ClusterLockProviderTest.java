@@ -1,5 +1,8 @@
 package io.balsa.raft.spring;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.concurrent.CountDownLatch;
+import io.balsa.raft.coordination.Coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.coordination.LocalCoordination;
@@ -69,8 +72,30 @@ class ClusterLockProviderTest {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     provider.stop(() -> stopped.complete(null));
     cluster.advance(MINUTE.multipliedBy(2));
-    Thread.interrupted();
+    assertThat(Thread.interrupted()).as("as with other providers").isFalse();
     assertThat(stopped).isDone();
+  }
+
+  @Test
+  void lossOfTheSessionInterruptsTheTask() {
+    Coordination process = cluster.connect();
+    SimpleLock lock = new ClusterLockProvider(process).lock(task("invoices")).orElseThrow();
+    cluster.loseSession(process);
+    assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+    lock.unlock();
+  }
+
+  /** The log time of this cluster stands still, as during a downtime. */
+  @Test
+  void lockAtLeastForEndsByTheWallClock() {
+    ClusterLockProvider provider = new ClusterLockProvider(cluster.connect());
+    Duration atLeast = Duration.ofMillis(200);
+    provider.lock(new LockConfiguration(Instant.now(), "a", MINUTE, atLeast)).get().unlock();
+    Instant end = Instant.now().plus(atLeast);
+    while (Instant.now().isBefore(end)) {
+      Thread.yield();
+    }
+    assertThat(provider.lock(task("a"))).isPresent();
   }
 
   private static LockConfiguration task(String name) {

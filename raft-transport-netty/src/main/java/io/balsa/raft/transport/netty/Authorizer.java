@@ -37,7 +37,8 @@ public interface Authorizer {
     TRANSFER,
     /**
      * Read the complete status of nodes, hold and activate versions of the state machine, limit the
-     * rate of snapshots, and end the sessions of other clients.
+     * rate of snapshots, end the sessions of other clients, and propose commands without a session,
+     * for example to revoke a lock.
      */
     ADMIN
   }
