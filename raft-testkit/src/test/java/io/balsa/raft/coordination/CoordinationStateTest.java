@@ -178,7 +178,7 @@ class CoordinationStateTest {
   }
 
   @Test
-  void refusesEntriesAboveTheLimitAndFreesTheirMemory() {
+  void fullMapsRefuseOnlyGrowth() {
     String large = "x".repeat(CoordinationCommand.MAX_VALUE);
     int written = 0;
     while (put(ann, "k" + written, large, ANY).status() == Status.DONE) {
@@ -195,6 +195,14 @@ class CoordinationStateTest {
         .hasMessage(reports.get(0))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContaining("limit of 67,108,864 bytes in maps; remove entries");
+    Write renewal = write("k1", large, ANY, Lifetime.of(MINUTE));
+    assertThat(execute(ann, renewal).status()).isEqualTo(Status.DONE);
+    assertThat(put(ann, "k1", large.substring(1), ANY).status()).isEqualTo(Status.DONE);
+    Change added = new Change("m2", large, ANY, Lifetime.UNLIMITED);
+    Change removed = new Change("k2", null, ANY, Lifetime.UNLIMITED);
+    assertThat(execute(ann, new Write("m", List.of(added, removed))).status())
+        .isEqualTo(Status.DONE);
+    assertThat(put(ann, "k2", large, ANY).status()).isEqualTo(Status.FULL);
     execute(ann, write("k0", null, ANY, Lifetime.UNLIMITED));
     assertThat(put(ann, "k" + written, large, ANY).status()).isEqualTo(Status.DONE);
   }

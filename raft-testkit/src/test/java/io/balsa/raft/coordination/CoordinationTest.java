@@ -371,7 +371,8 @@ class CoordinationTest {
         .isNotNull();
     assertThat(bob.map("flags").get("a").join().value()).isEqualTo("2");
     assertThat(bob.map("flags").get("b").join().value()).isEqualTo("1");
-    assertThatThrownBy(() -> flags.update().put("b", "1").remove("b")).hasMessageContaining("b");
+    assertThatThrownBy(() -> flags.update().put("b", "1").remove("b").execute())
+        .hasMessageContaining("b");
   }
 
   @Test

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -117,6 +119,12 @@ sealed interface CoordinationCommand {
         throw new IllegalArgumentException(
             "an update of a map must have 1 to %d changes: %d"
                 .formatted(MAX_CHANGES, changes.size()));
+      }
+      Set<String> keys = new HashSet<>();
+      for (Change change : changes) {
+        if (!keys.add(change.key)) {
+          throw new IllegalArgumentException("an update can change a key only once: " + change.key);
+        }
       }
     }
   }

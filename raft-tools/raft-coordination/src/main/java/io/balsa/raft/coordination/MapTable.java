@@ -87,19 +87,20 @@ final class MapTable {
     return changes.lastIndex();
   }
 
-  /** Executes all changes, or none. */
+  /** Executes all changes, or none. Full maps refuse only a write that needs more memory. */
   CoordinationResult write(CommandContext context, Write write) {
     ImmutableTree<String, Entry> entries = entries(write.map());
-    long needed = 0;
+    long growth = 0;
     for (Change change : write.changes()) {
       Entry before = entries.get(change.key());
       long version = before == null ? ABSENT : before.version;
       if (!change.accepts(version)) {
         return new CoordinationResult(Status.CONFLICT, version);
       }
-      needed += change.value() == null ? 0 : memory(write.map(), change.key(), change.value());
+      growth += change.value() == null ? 0 : memory(write.map(), change.key(), change.value());
+      growth -= before == null ? 0 : memory(write.map(), change.key(), before.value);
     }
-    if (needed > 0 && bytes + needed > Limit.MAP_BYTES.max()) {
+    if (bytes + growth > Limit.MAP_BYTES.max()) {
       return CoordinationResult.full(Limit.MAP_BYTES);
     }
     write.changes().forEach(change -> execute(context, write.map(), change));

@@ -3,9 +3,8 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class MapUpdate {
   private final RequestSender sender;
   private final String map;
-  private final Map<String, Change> changes = new LinkedHashMap<>();
+  private final List<Change> changes = new ArrayList<>();
 
   MapUpdate(RequestSender sender, String map) {
     this.sender = sender;
@@ -31,8 +30,7 @@ public final class MapUpdate {
    * @param key see {@link ClusterMap#put(String, String)}
    * @param value see {@link ClusterMap#put(String, String)}
    * @return this
-   * @throws IllegalArgumentException if the key or the value is too long, or the update already
-   *     changes the key
+   * @throws IllegalArgumentException if the key or the value is too long
    */
   public MapUpdate put(String key, String value) {
     return put(key, value, Lifetime.UNLIMITED);
@@ -124,9 +122,7 @@ public final class MapUpdate {
   }
 
   private MapUpdate add(Change change) {
-    if (changes.putIfAbsent(change.key(), change) != null) {
-      throw new IllegalArgumentException("an update can change a key only once: " + change.key());
-    }
+    changes.add(change);
     return this;
   }
 
@@ -135,7 +131,8 @@ public final class MapUpdate {
    *
    * @return the version of all new entries, or null if an entry was not as expected. The future
    *     fails as described in {@link ClusterMap}.
-   * @throws IllegalArgumentException if the update has no changes, or more than 1,000
+   * @throws IllegalArgumentException if the update has no changes, more than 1,000, or two of the
+   *     same key
    */
   public CompletableFuture<@Nullable Long> execute() {
     return DependentFuture.map(
@@ -143,6 +140,6 @@ public final class MapUpdate {
   }
 
   CompletableFuture<CoordinationResult> send() {
-    return sender.write(new Write(map, List.copyOf(changes.values())));
+    return sender.write(new Write(map, changes));
   }
 }
