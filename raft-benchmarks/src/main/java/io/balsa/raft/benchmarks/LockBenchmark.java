@@ -242,10 +242,10 @@ public final class LockBenchmark implements AutoCloseable {
           .get((leader + 1) % NODES)
           .map("map" + i)
           .watch(
-              (key, entry) -> {
+              changes -> {
                 started.countDown();
                 latencies.recordValue(
-                    Math.max(0, System.nanoTime() - Long.parseLong(entry.value())));
+                    Math.max(0, System.nanoTime() - Long.parseLong(changes.get("k").value())));
               });
     }
     started.await();

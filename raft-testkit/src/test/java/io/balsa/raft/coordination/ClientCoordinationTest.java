@@ -55,7 +55,7 @@ class ClientCoordinationTest extends CoordinationTest {
   /** The cluster refuses further queries without running them. */
   @Test
   void waitsForLockWhileTooManyOtherQueriesWait() throws Exception {
-    byte[] never = new CoordinationQuery.AwaitChanges("none", 0, "").encode();
+    byte[] never = new CoordinationQuery.AwaitChanges("none", MapChanges.Cursor.after(0)).encode();
     CompletableFuture<?>[] waiting = new CompletableFuture<?>[8_200];
     Arrays.setAll(waiting, i -> clients.get(0).readWhen("never", never));
     assertThatThrownBy(() -> CompletableFuture.anyOf(waiting).join())

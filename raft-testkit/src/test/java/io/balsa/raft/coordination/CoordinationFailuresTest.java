@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -279,34 +278,22 @@ class CoordinationFailuresTest {
   /** The watch misses no removal, although the node installs a snapshot without the changes. */
   @Test
   void watchContinuesAfterTheNodeHasInstalledSnapshot() throws Exception {
-    Map<String, String> copy = new ConcurrentHashMap<>();
-    BlockingQueue<String> keys = new LinkedBlockingQueue<>();
+    BlockingQueue<Map<String, MapEntry>> calls = new LinkedBlockingQueue<>();
     ClusterMap map = process(other, LONG).map("m");
     map.update().put("changed", "1").put("removed", "1").put("same", "1").execute().join();
-    process(one, LONG)
-        .map("m")
-        .watch(
-            (key, entry) -> {
-              if (entry == null) {
-                copy.remove(key);
-              } else {
-                copy.put(key, entry.value());
-              }
-              keys.add(key);
-            });
-    for (int i = 0; i < 3; i++) {
-      assertThat(keys.poll(1, TimeUnit.MINUTES)).isNotNull();
-    }
+    process(one, LONG).map("m").watch(calls::add);
+    assertThat(calls.poll(1, TimeUnit.MINUTES)).containsOnlyKeys("changed", "removed", "same");
     isolate(one);
     map.remove("removed").join();
-    map.put("changed", "2").join();
+    long version = map.put("changed", "2").join();
     nodes.get(leader).snapshot().join();
     nodes.get(other).snapshot().join();
     network.heal();
-    assertThat(List.of(keys.poll(1, TimeUnit.MINUTES), keys.poll(1, TimeUnit.MINUTES)))
-        .containsExactlyInAnyOrder("changed", "removed");
-    assertThat(copy).isEqualTo(Map.of("changed", "2", "same", "1"));
+    assertThat(calls.poll(1, TimeUnit.MINUTES))
+        .hasSize(2)
+        .containsEntry("changed", new MapEntry("2", version))
+        .containsEntry("removed", null);
     map.put("last", "1").join();
-    assertThat(keys.poll(1, TimeUnit.MINUTES)).isEqualTo("last");
+    assertThat(calls.poll(1, TimeUnit.MINUTES)).containsOnlyKeys("last");
   }
 }

@@ -268,8 +268,10 @@ class CoordinationTest {
     held.onLost(() -> lost.complete(null));
     ann.map("m")
         .watch(
-            (key, entry) -> {
-              throw new Error("on purpose");
+            changes -> {
+              if (!changes.isEmpty()) {
+                throw new Error("on purpose");
+              }
             });
     bob.map("m").put("key", "value");
 
@@ -294,7 +296,10 @@ class CoordinationTest {
     long first = flags.put("dark", "on").join();
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
     bob.map("flags")
-        .watch((key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value())));
+        .watch(
+            update ->
+                update.forEach(
+                    (key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value()))));
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("dark=on");
     assertThat(flags.putIfAbsent("dark", "off", Lifetime.of(MINUTE)).join()).isNull();
     long second = flags.replace("dark", "off", first).join();
@@ -332,7 +337,10 @@ class CoordinationTest {
   void entryOfProcessIsWrittenAgainAfterLostSession() throws Exception {
     ClusterMap workers = ann.map("workers");
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
-    bob.map("workers").watch((key, entry) -> changes.add(entry == null ? "removed" : "added"));
+    bob.map("workers")
+        .watch(
+            update ->
+                update.forEach((key, entry) -> changes.add(entry == null ? "removed" : "added")));
     workers.put("ann", "host1:8080", Lifetime.ofProcess()).join();
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("added"); // else bob may miss it
     long first = workers.get("ann").join().version();

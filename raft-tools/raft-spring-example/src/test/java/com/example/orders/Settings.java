@@ -23,7 +23,7 @@ class Settings {
     settings = coordination.map("settings");
     copy = settings.localCopy(); // follows the changes of all replicas
     printer = coordination.lock("printer");
-    settings.watch((name, entry) -> System.out.println("the setting " + name + " has changed"));
+    settings.watch(changes -> System.out.println("changed settings: " + changes.keySet()));
   }
 
   @PutMapping("/settings/{name}")

@@ -1,78 +1,85 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.coordination.MapChanges.Cursor;
+import io.balsa.raft.coordination.MapTable.Entry;
 import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.NavigableSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Queue;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of the latest changes in all maps, for watches. The changes are not part of snapshots: a
- * watch that is further behind gets all entries of its map.
+ * All entries of one map, and its latest removals, in the order of their log indexes. A change
+ * moves its key to the end. So a reader that reaches the end has the present state, even if the map
+ * has changed between its pages. The removals are not part of snapshots.
  */
 final class ChangeLog {
-  static final int SIZE = 10_000;
+  /** A page ends with the entry that reaches this size. */
+  private static final int PAGE_BYTES = 1 << 20;
 
-  /**
-   * A change of a key.
-   *
-   * @param previous the index of the change before in the same map, or 0 if the map was empty
-   */
-  record Change(String map, long index, String key, long previous) implements Comparable<Change> {
-    private static final Comparator<Change> ORDER =
-        Comparator.comparing(Change::map)
-            .thenComparingLong(Change::index)
-            .thenComparing(Change::key);
+  /** The log keeps one removal, with a key of up to 1,000 bytes, for this much data of the map. */
+  private static final int BYTES_PER_REMOVAL = 1 << 10;
 
+  private record Position(long index, String key) implements Comparable<Position> {
     @Override
-    public int compareTo(Change other) {
-      return ORDER.compare(this, other);
+    public int compareTo(Position other) {
+      return index == other.index ? key.compareTo(other.key) : Long.compare(index, other.index);
     }
   }
 
-  private final NavigableSet<Change> byMap = new TreeSet<>();
-  private final Queue<Change> byAge = new ArrayDeque<>();
+  private final NavigableMap<Position, @Nullable Entry> changes = new TreeMap<>();
+  private final Queue<Position> removals = new ArrayDeque<>(0);
+  private long bytes;
 
-  /** Changes up to this index may be missing. */
+  /** Removals up to this index may be missing. */
   private long forgottenIndex;
 
-  private long lastIndex;
-
-  /** Returns the log index of the latest change in all maps. */
-  long lastIndex() {
-    return lastIndex;
+  ChangeLog(long forgottenIndex) {
+    this.forgottenIndex = forgottenIndex;
   }
 
-  void add(Change change) {
-    lastIndex = change.index;
-    if (byMap.add(change)) {
-      byAge.add(change);
+  /** Records the change of a key. Null stands for an absent entry. */
+  void add(long index, String key, @Nullable Entry before, @Nullable Entry after) {
+    if (before != null) {
+      changes.remove(new Position(before.version(), key));
+      bytes -= MapTable.memory(key, before.value());
     }
-    if (byAge.size() > SIZE) {
-      Change oldest = byAge.remove();
-      byMap.remove(oldest);
-      forgottenIndex = oldest.index;
+    Position position = new Position(index, key);
+    changes.put(position, after);
+    if (after == null) {
+      removals.add(position);
+    } else {
+      bytes += MapTable.memory(key, after.value());
+    }
+    while (removals.size() > bytes / BYTES_PER_REMOVAL) {
+      forgottenIndex = removals.element().index;
+      changes.remove(removals.remove(), null); // the same log entry may have added the key again
     }
   }
 
-  /** Returns the changes of a map after an index, oldest first, or null if some are forgotten. */
-  @Nullable Collection<Change> after(String map, long index) {
-    Collection<Change> later =
-        byMap.subSet(new Change(map, index + 1, "", 0), new Change(map, Long.MAX_VALUE, "", 0));
-    // The forgotten changes may all belong to other maps.
-    boolean isComplete =
-        index >= forgottenIndex
-            || later.stream().anyMatch(change -> change.previous != 0 && change.previous <= index);
-    return isComplete ? later : null;
-  }
-
-  /** Forgets all changes, after a snapshot with this latest change was restored. */
-  void restart(long index) {
-    byMap.clear();
-    byAge.clear();
-    forgottenIndex = index;
-    lastIndex = index;
+  /**
+   * Returns the page at a cursor. Returns the first page of the whole map if the reader has missed
+   * a removal, or if its index belongs to another cluster.
+   *
+   * @param changedAt the log index of the latest change
+   */
+  MapChanges page(Cursor cursor, long changedAt) {
+    boolean restarts = cursor.since() < forgottenIndex || cursor.since() > changedAt;
+    long since = restarts ? changedAt : cursor.since();
+    var rest = restarts ? changes : changes.tailMap(new Position(cursor.index(), cursor.key()));
+    Map<String, @Nullable MapEntry> page = new HashMap<>();
+    long size = 0;
+    for (Map.Entry<Position, @Nullable Entry> change : rest.entrySet()) {
+      Position position = change.getKey();
+      if (size >= PAGE_BYTES) {
+        return new MapChanges(restarts, page, new Cursor(since, position.index, position.key));
+      }
+      Entry entry = change.getValue();
+      page.put(position.key, MapEntry.of(entry));
+      size += MapTable.memory(position.key, entry == null ? "" : entry.value());
+    }
+    return new MapChanges(restarts, page, Cursor.after(changedAt));
   }
 }

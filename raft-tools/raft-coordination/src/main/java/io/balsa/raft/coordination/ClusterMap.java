@@ -4,15 +4,11 @@ import static io.balsa.raft.coordination.DependentFuture.map;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
-import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * All maps of a cluster can have 64 MiB together. A map without entries needs no memory.
  *
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#proposeOnce} and
- * {@link RaftNode#read}. A {@link NotExecutedException} also reports that the maps are full.
+ * {@link RaftNode#read}. A {@link NotExecutedException} also reports a write that needs more memory
+ * than the maps have left.
  */
 public final class ClusterMap {
   private final RequestSender sender;
@@ -42,28 +39,20 @@ public final class ClusterMap {
   }
 
   /**
-   * Reads all entries. The result reflects every change that was complete before this call. If the
-   * entries have more than 256 KiB, with 250 additional bytes for each, the result can also contain
-   * a part of the changes during the call.
+   * Reads all entries, as the map had them at one moment during this call. The call needs a round
+   * trip for each MiB, and continues while the map changes faster than that.
    *
    * @return a new map, in the order of the keys
    */
   public CompletableFuture<NavigableMap<String, MapEntry>> entries() {
-    NavigableMap<String, MapEntry> found = new TreeMap<>();
-    return map(readBehind("", found), done -> found);
+    return map(readPages(new MapCopy(sender.access(), name)), entries -> entries);
   }
 
-  private CompletableFuture<@Nullable Void> readBehind(
-      String key, NavigableMap<String, MapEntry> found) {
+  private CompletableFuture<NavigableMap<String, MapEntry>> readPages(MapCopy copy) {
     return sender
-        .read(new AwaitChanges(name, -1, key))
-        .thenCompose(
-            part -> {
-              part.entries().forEach((k, entry) -> found.put(k, MapEntry.of(entry)));
-              return part.hasMore()
-                  ? readBehind(part.entries().lastKey(), found)
-                  : CompletableFuture.completedFuture(null);
-            });
+        .read(copy.query())
+        .thenApply(copy::add)
+        .thenCompose(all -> all == null ? readPages(copy) : CompletableFuture.completedFuture(all));
   }
 
   /**
@@ -75,27 +64,22 @@ public final class ClusterMap {
    * boolean isDark = "on".equals(flags.get("dark-mode")); // in each request
    * }</pre>
    *
-   * <p>Changes arrive after some milliseconds. While the process is disconnected from the cluster,
-   * the copy does not change.
+   * <p>The copy moves from one state of the map to a later one, and never shows a part of an {@link
+   * #update}. Two calls can see two states. {@code Map.copyOf(flags)} returns one state. So do
+   * {@code entrySet}, {@code keySet} and {@code values}, which copy the entries.
+   *
+   * <p>Changes arrive after some milliseconds, including the acknowledged writes of this process.
+   * Use {@link #get} to read such a write at once. While the process is disconnected from the
+   * cluster, the copy does not change.
    *
    * @return the values by key, as soon as the copy has all entries. The call waits while the
    *     cluster has no leader. The map is thread-safe, and refuses changes by the caller.
    */
   public CompletableFuture<Map<String, String>> localCopy() {
-    Map<String, String> copy = new ConcurrentHashMap<>();
-    MapWatch watch =
-        watch(
-            (key, entry) -> {
-              if (entry == null) {
-                copy.remove(key);
-              } else {
-                copy.put(key, entry.value());
-              }
-            });
-    CompletableFuture<Map<String, String>> result =
-        map(watch.listed(), listed -> Collections.unmodifiableMap(copy));
+    MapWatch watch = watch(changes -> {});
+    CompletableFuture<Map<String, String>> result = map(watch.loaded(), copy -> copy);
     result.whenComplete(
-        (listed, failure) -> {
+        (copy, failure) -> {
           if (failure != null) {
             watch.close();
           }
@@ -218,16 +202,17 @@ public final class ClusterMap {
   }
 
   /**
-   * Reports all present entries to a listener, and then each change, until the watch or the {@link
-   * Coordination} is closed. If an entry changes several times in a short time, the listener may
-   * get only the latest value.
+   * Reports all present entries to a listener, and then the changes, until the watch or the {@link
+   * Coordination} is closed. The first call has all entries, or an empty map. Each further call
+   * leads to a later state of the map: it has one or more whole {@linkplain #update updates}, with
+   * only the latest value of each key.
    *
-   * @param listener gets a key and its new entry, or null after a removal. The calls come one after
-   *     the other, on the threads that complete the futures of the node or the client. An exception
-   *     of the listener is logged.
-   * @return the watch
+   * @param listener gets the new entries in the order of their keys, with null for each removed
+   *     entry. The calls come one after the other, on the threads that complete the futures of the
+   *     node or the client. An exception of the listener is logged, and the watch continues.
+   * @return the watch, which keeps a copy of the map in memory
    */
-  public MapWatch watch(BiConsumer<String, @Nullable MapEntry> listener) {
+  public MapWatch watch(Consumer<Map<String, @Nullable MapEntry>> listener) {
     MapWatch watch = new MapWatch(sender, name, listener);
     watch.start();
     return watch;

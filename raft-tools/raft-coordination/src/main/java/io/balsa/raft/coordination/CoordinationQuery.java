@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.coordination.MapChanges.Cursor;
 import io.balsa.raft.coordination.MapTable.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -7,9 +8,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,46 +104,42 @@ sealed interface CoordinationQuery<R> {
   }
 
   /** Waits for changes of a map; see {@link MapTable#awaitChanges}. */
-  record AwaitChanges(String map, long since, String behind)
-      implements CoordinationQuery<MapChanges> {
+  record AwaitChanges(String map, Cursor cursor) implements CoordinationQuery<MapChanges> {
     @Override
     public @Nullable MapChanges execute(CoordinationState state) {
-      return state.maps().awaitChanges(map, since, behind);
+      return state.maps().awaitChanges(map, cursor);
     }
 
     @Override
     public void write(DataOutputStream out) throws IOException {
       out.writeByte(3);
       out.writeUTF(map);
-      out.writeLong(since);
-      out.writeUTF(behind);
+      cursor.write(out);
     }
 
     @Override
-    public void writeResult(MapChanges changes, DataOutputStream out) throws IOException {
-      out.writeLong(changes.index());
-      out.writeBoolean(changes.isListing());
-      out.writeBoolean(changes.hasMore());
-      out.writeInt(changes.entries().size());
-      for (Map.Entry<String, @Nullable Entry> change : changes.entries().entrySet()) {
+    public void writeResult(MapChanges page, DataOutputStream out) throws IOException {
+      out.writeInt(page.entries().size());
+      for (Map.Entry<String, @Nullable MapEntry> change : page.entries().entrySet()) {
         out.writeUTF(change.getKey());
         out.writeBoolean(change.getValue() != null);
         if (change.getValue() != null) {
-          MapTable.write(change.getValue(), out);
+          out.writeUTF(change.getValue().value());
+          out.writeLong(change.getValue().version());
         }
       }
+      out.writeBoolean(page.restarts());
+      page.next().write(out);
     }
 
     @Override
     public MapChanges readResult(DataInputStream in) throws IOException {
-      long index = in.readLong();
-      boolean isListing = in.readBoolean();
-      boolean hasMore = in.readBoolean();
-      NavigableMap<String, @Nullable Entry> entries = new TreeMap<>();
+      Map<String, @Nullable MapEntry> entries = new HashMap<>();
       for (int left = in.readInt(); left > 0; left--) {
-        entries.put(in.readUTF(), in.readBoolean() ? MapTable.readEntry(in) : null);
+        entries.put(
+            in.readUTF(), in.readBoolean() ? new MapEntry(in.readUTF(), in.readLong()) : null);
       }
-      return new MapChanges(index, isListing, hasMore, entries);
+      return new MapChanges(in.readBoolean(), entries, Cursor.read(in));
     }
   }
 
@@ -230,7 +226,7 @@ sealed interface CoordinationQuery<R> {
     return switch (type) {
       case 1 -> new AwaitToken(in.readUTF(), in.readLong());
       case 2 -> new GetEntry(in.readUTF(), in.readUTF());
-      case 3 -> new AwaitChanges(in.readUTF(), in.readLong(), in.readUTF());
+      case 3 -> new AwaitChanges(in.readUTF(), Cursor.read(in));
       case 4 -> new GetCounter(in.readUTF());
       case 5 -> new HasFreePermit(in.readUTF(), in.readInt());
       default -> throw new IOException("unknown type " + type);

@@ -133,10 +133,7 @@ public final class CoordinationState implements StateMachine, StateModule {
 
   /** Returns whether the state equals that of a new object. */
   boolean isUnused() {
-    return locks.locks().size() == 0
-        && maps.maps().size() == 0
-        && maps.lastChange() == 0
-        && counters.size() == 0;
+    return locks.locks().size() == 0 && maps.maps().size() == 0 && counters.size() == 0;
   }
 
   /**
@@ -248,7 +245,6 @@ public final class CoordinationState implements StateMachine, StateModule {
   SnapshotWriter snapshot(ServicePart service) {
     var capturedLocks = locks.locks();
     var capturedMaps = maps.maps();
-    long lastChange = maps.lastChange();
     var capturedCounters = counters;
     return image -> {
       DataOutputStream out = new DataOutputStream(image);
@@ -256,7 +252,7 @@ public final class CoordinationState implements StateMachine, StateModule {
       out.writeInt(FORMAT);
       out.writeByte(service.ordinal());
       LockTable.write(capturedLocks, out);
-      MapTable.write(lastChange, capturedMaps, out);
+      MapTable.write(capturedMaps, out);
       out.writeInt(capturedCounters.size());
       for (Map.Entry<String, Long> counter : capturedCounters) {
         out.writeUTF(counter.getKey());

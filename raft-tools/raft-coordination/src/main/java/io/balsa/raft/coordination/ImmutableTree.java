@@ -274,28 +274,6 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return count(node) + 1L;
   }
 
-  /**
-   * Returns the entries with higher keys, for iteration. The returned map may be unbalanced.
-   *
-   * @param key the key, which the map need not contain
-   */
-  ImmutableTree<K, V> above(K key) {
-    return new ImmutableTree<>(above(root, key));
-  }
-
-  private static <K extends Comparable<K>, V> @Nullable Node<K, V> above(
-      @Nullable Node<K, V> node, K key) {
-    if (node == null) {
-      return null;
-    }
-    int order = key.compareTo(node.key);
-    if (order >= 0) {
-      return order == 0 ? node.right : above(node.right, key);
-    }
-    Node<K, V> left = above(node.left, key);
-    return left == node.left ? node : node.with(left, node.right);
-  }
-
   /** Iterates over the keys in ascending order. */
   @Override
   public Iterator<Map.Entry<K, V>> iterator() {

@@ -1,20 +1,45 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.coordination.MapTable.Entry;
-import java.util.NavigableMap;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a watch.
+ * A page of a {@link ChangeLog}.
  *
- * @param index the log index of the latest change up to which the answer is complete
- * @param isListing whether the answer contains the entries behind a key, and not the changes since
- *     an index
- * @param hasMore whether the answer had no room for further entries or changes
+ * @param restarts whether this page and the following ones replace all entries of the reader
  * @param entries the entries by key, or null for each removed entry
+ * @param next the start of the next page
  */
-record MapChanges(
-    long index,
-    boolean isListing,
-    boolean hasMore,
-    NavigableMap<String, @Nullable Entry> entries) {}
+record MapChanges(boolean restarts, Map<String, @Nullable MapEntry> entries, Cursor next) {
+  /**
+   * The progress of a reader.
+   *
+   * @param since the reader needs all removals after this log index
+   * @param index the log index of the next change
+   * @param key the key of the next change, or an empty string if the reader has a whole state
+   */
+  record Cursor(long since, long index, String key) {
+    static final Cursor START = after(-1);
+
+    static Cursor after(long index) {
+      return new Cursor(index, index + 1, "");
+    }
+
+    boolean hasMore() {
+      return !key.isEmpty();
+    }
+
+    void write(DataOutputStream out) throws IOException {
+      out.writeLong(since);
+      out.writeLong(index);
+      out.writeUTF(key);
+    }
+
+    static Cursor read(DataInputStream in) throws IOException {
+      return new Cursor(in.readLong(), in.readLong(), in.readUTF());
+    }
+  }
+}

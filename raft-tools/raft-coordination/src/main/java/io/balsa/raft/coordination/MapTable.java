@@ -5,15 +5,13 @@ import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import io.balsa.raft.coordination.MapChanges.Cursor;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +26,6 @@ final class MapTable {
   /** The approximate memory of an entry without its key and value, in bytes. */
   private static final int OVERHEAD = 250;
 
-  /** The approximate limit for an answer to a watch, in bytes. */
-  private static final int ANSWER_BYTES = 1 << 18;
-
-  /** The same limit for an answer that completes the changes of a command. */
-  private static final int MAX_ANSWER_BYTES = 1 << 20;
-
   /**
    * An entry.
    *
@@ -46,16 +38,16 @@ final class MapTable {
   /**
    * A map.
    *
-   * @param changedAt the log index of the latest change
+   * @param changedAt the log index of the latest change, or 0 if the map is empty
+   * @param changes mutable, and therefore not for snapshots
    */
-  record Table(long changedAt, ImmutableTree<String, Entry> entries) {
-    private static final Table EMPTY = new Table(0, ImmutableTree.empty());
+  record Table(long changedAt, ImmutableTree<String, Entry> entries, ChangeLog changes) {
+    private static final Table EMPTY = new Table(0, ImmutableTree.empty(), new ChangeLog(0));
   }
 
   private volatile ImmutableTree<String, Table> maps = ImmutableTree.empty();
   private final NavigableSet<Ending<String>> bySession = new TreeSet<>();
   private final NavigableSet<Ending<String>> byExpiry = new TreeSet<>();
-  private final ChangeLog changes = new ChangeLog();
   private long bytes;
   private long digest;
 
@@ -83,10 +75,6 @@ final class MapTable {
     return digest;
   }
 
-  long lastChange() {
-    return changes.lastIndex();
-  }
-
   /** Executes all changes, or none. Full maps refuse only a write that needs more memory. */
   CoordinationResult write(CommandContext context, Write write) {
     ImmutableTree<String, Entry> entries = entries(write.map());
@@ -112,7 +100,7 @@ final class MapTable {
     return map.length() + memory(key, value);
   }
 
-  private static long memory(String key, String value) {
+  static long memory(String key, String value) {
     return OVERHEAD + key.length() + CoordinationCommand.bytesOf(value);
   }
 
@@ -145,11 +133,12 @@ final class MapTable {
       index(map, key, entry);
     }
     var entries = entry == null ? table.entries.without(key) : table.entries.with(key, entry);
+    ChangeLog changes = table == Table.EMPTY ? new ChangeLog(context.index()) : table.changes;
+    changes.add(context.index(), key, before, entry);
     maps =
         entries.size() == 0
             ? maps.without(map)
-            : maps.with(map, new Table(context.index(), entries));
-    changes.add(new ChangeLog.Change(map, context.index(), key, table.changedAt));
+            : maps.with(map, new Table(context.index(), entries, changes));
     context.changed(topic(map));
   }
 
@@ -192,66 +181,11 @@ final class MapTable {
     return byExpiry.isEmpty() ? Long.MAX_VALUE : byExpiry.first().end();
   }
 
-  /**
-   * Returns the changes of a map since an index, or null if there are none. The result is a part of
-   * a listing if the caller already reads one, if one command has changed very much, or if the
-   * {@link ChangeLog} does not contain all of them. A caller with a higher index than the latest
-   * change has watched another cluster, which this one has replaced.
-   *
-   * @param behind the last key of the previous part of the listing, or an empty string
-   */
-  @Nullable MapChanges awaitChanges(String map, long since, String behind) {
+  /** Returns the next page for a reader, or null if the reader has the present state. */
+  @Nullable MapChanges awaitChanges(String map, Cursor cursor) {
     Table table = find(map);
-    if (behind.isEmpty() && since <= lastChange()) {
-      if (table.changedAt != 0 && table.changedAt <= since) {
-        return null;
-      }
-      Collection<ChangeLog.Change> later = changes.after(map, since);
-      if (later != null && later.isEmpty()) {
-        return null;
-      }
-      MapChanges first = later == null ? null : firstCommands(later, table.entries);
-      if (first != null) {
-        return first;
-      }
-    }
-    NavigableMap<String, @Nullable Entry> found = new TreeMap<>();
-    long size = 0;
-    for (Map.Entry<String, Entry> entry : table.entries.above(behind)) {
-      found.put(entry.getKey(), entry.getValue());
-      size += memory(entry.getKey(), entry.getValue().value);
-      if (size >= ANSWER_BYTES) {
-        break;
-      }
-    }
-    return new MapChanges(lastChange(), true, size >= ANSWER_BYTES, found);
-  }
-
-  /**
-   * Returns the present entries of the keys that the first commands have changed, or null if one
-   * command is too large. A watch that is behind needs no listing, during which it would fall
-   * behind again.
-   */
-  private @Nullable MapChanges firstCommands(
-      Collection<ChangeLog.Change> later, ImmutableTree<String, Entry> entries) {
-    NavigableMap<String, @Nullable Entry> found = new TreeMap<>();
-    long size = 0;
-    long index = 0;
-    for (ChangeLog.Change change : later) {
-      if (change.index() != index && size >= ANSWER_BYTES) {
-        return new MapChanges(index, false, true, found);
-      }
-      index = change.index();
-      if (!found.containsKey(change.key())) {
-        Entry entry = entries.get(change.key());
-        found.put(change.key(), entry);
-        size += memory(change.key(), entry == null ? "" : entry.value);
-      }
-      if (size >= MAX_ANSWER_BYTES) {
-        return null;
-      }
-    }
-    return new MapChanges(lastChange(), false, false, found);
+    boolean isUpToDate = cursor.equals(Cursor.after(table.changedAt));
+    return isUpToDate ? null : table.changes.page(cursor, table.changedAt);
   }
 
   /** For tests. */
@@ -259,9 +193,7 @@ final class MapTable {
     return List.of(bySession, byExpiry, bytes);
   }
 
-  static void write(long lastChange, ImmutableTree<String, Table> maps, DataOutputStream out)
-      throws IOException {
-    out.writeLong(lastChange);
+  static void write(ImmutableTree<String, Table> maps, DataOutputStream out) throws IOException {
     out.writeInt(maps.size());
     for (Map.Entry<String, Table> map : maps) {
       out.writeUTF(map.getKey());
@@ -286,7 +218,6 @@ final class MapTable {
     byExpiry.clear();
     bytes = 0;
     digest = 0;
-    changes.restart(in.readLong());
     maps =
         ImmutableTree.of(
             in.readInt(),
@@ -294,7 +225,10 @@ final class MapTable {
               String map = in.readUTF();
               long changedAt = in.readLong();
               var entries = ImmutableTree.of(in.readInt(), () -> readEntry(map, in));
-              return Map.entry(map, new Table(changedAt, entries));
+              ChangeLog changes = new ChangeLog(changedAt);
+              entries.forEach(
+                  e -> changes.add(e.getValue().version, e.getKey(), null, e.getValue()));
+              return Map.entry(map, new Table(changedAt, entries, changes));
             });
   }
 

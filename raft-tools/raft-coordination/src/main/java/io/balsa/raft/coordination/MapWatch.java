@@ -1,63 +1,37 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
-import io.balsa.raft.coordination.MapTable.Entry;
 import io.balsa.raft.spi.BackgroundLogger;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the entries of a {@link ClusterMap} and their changes to a listener. Thread-safe. */
 public final class MapWatch implements AutoCloseable {
-  // The watch gets the changes since the latest index that it knows. If the cluster does not have
-  // all of them any more, the watch lists the map in parts, and finds the removed entries itself.
-
   private static final BackgroundLogger LOG = new BackgroundLogger(MapWatch.class);
-
-  /** Stands for a version of another cluster. */
-  private static final Long UNKNOWN_VERSION = 0L;
 
   private final RequestSender sender;
   private final String map;
-  private final BiConsumer<String, @Nullable MapEntry> listener;
-
-  /** The versions of the entries that the listener knows. */
-  private final NavigableMap<String, Long> reported = new TreeMap<>();
-
-  /** The cluster to which the indexes and versions belong. */
-  private @Nullable Object cluster;
-
-  /** The listener knows all changes up to this index. */
-  private long index = -1;
-
-  /** The last key of the previous part of a listing, or an empty string. */
-  private String behind = "";
-
-  /** The index at which the listing began. Its later parts can be more recent. */
-  private long listedAt;
+  private final Consumer<Map<String, @Nullable MapEntry>> listener;
+  private final MapCopy copy;
+  private final CompletableFuture<Map<String, String>> loaded = new CompletableFuture<>();
 
   /** The response that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
 
-  private final CompletableFuture<@Nullable Void> listed = new CompletableFuture<>();
-  private volatile boolean isListed;
-
-  /** The changes that the listener gets at the moment. */
+  /** The page whose changes the listener gets at the moment. */
   private volatile @Nullable MapChanges reporting;
 
+  private volatile boolean isLoaded;
   private volatile boolean isClosed;
 
-  MapWatch(RequestSender sender, String map, BiConsumer<String, @Nullable MapEntry> listener) {
+  MapWatch(RequestSender sender, String map, Consumer<Map<String, @Nullable MapEntry>> listener) {
     this.sender = sender;
     this.map = map;
     this.listener = listener;
+    copy = new MapCopy(sender.access(), map);
   }
 
   /** Ends the watch. A call of the listener that has already begun continues. Idempotent. */
@@ -70,9 +44,9 @@ public final class MapWatch implements AutoCloseable {
     }
   }
 
-  /** Completes when the listener has got all present entries. */
-  CompletableFuture<@Nullable Void> listed() {
-    return listed;
+  /** Completes with the copy of the map as soon as it has its first state. */
+  CompletableFuture<Map<String, String>> loaded() {
+    return loaded;
   }
 
   /** Starts the watch, or continues it after a failure. */
@@ -83,20 +57,21 @@ public final class MapWatch implements AutoCloseable {
     CompletableFuture<MapChanges> response = request();
     // A loop, because a series of immediate responses would overflow the stack in callbacks.
     while (response.isDone() && !response.isCompletedExceptionally() && !hasEnded()) {
-      reportInTime(response.join());
+      add(response.join());
       response = request();
     }
-    sender.guard(listed).whenComplete(response, this::onResponse);
-    if (isListed) {
-      listed.complete(null); // only now, because a callback of the service may block
+    sender.guard(loaded).whenComplete(response, this::onResponse);
+    if (isLoaded) {
+      loaded.complete(copy); // only now, because a callback of the service may block
     }
   }
 
   private CompletableFuture<MapChanges> request() {
+    // A waiting query has at most 2 KiB, which leaves no room for the key of a cursor.
     CompletableFuture<MapChanges> response =
-        behind.isEmpty()
-            ? sender.await(MapTable.topic(map), this::query)
-            : sender.retry(() -> sender.read(query()), RequestSender::isRefused);
+        copy.query().cursor().hasMore()
+            ? sender.retry(() -> sender.read(copy.query()), RequestSender::isRefused)
+            : sender.await(MapTable.topic(map), copy::query);
     next = response;
     if (isClosed) { // meanwhile
       response.cancel(false);
@@ -108,39 +83,21 @@ public final class MapWatch implements AutoCloseable {
     return isClosed || sender.isClosed();
   }
 
-  private void onResponse(MapChanges changes, @Nullable Throwable failure) {
+  private void onResponse(MapChanges page, @Nullable Throwable failure) {
     if (hasEnded()) {
-      listed.completeExceptionally(Coordination.closedException());
+      loaded.completeExceptionally(Coordination.closedException());
     } else if (failure != null) {
       onFailed(failure);
     } else {
-      reportInTime(changes);
+      add(page);
       start();
     }
   }
 
-  private AwaitChanges query() {
-    restartInOtherCluster();
-    return new AwaitChanges(map, index, behind);
-  }
-
-  /** Indexes and versions mean nothing in another cluster. Returns whether the watch restarts. */
-  private boolean restartInOtherCluster() {
-    Object present = sender.access().clusterId();
-    if (present.equals(cluster)) {
-      return false;
-    }
-    reported.replaceAll((key, version) -> UNKNOWN_VERSION);
-    index = -1;
-    behind = "";
-    cluster = present;
-    return true;
-  }
-
   /** For example, the {@code Authorizer} of a node refuses each request for some time. */
   private void onFailed(Throwable cause) {
-    if (!isListed) {
-      listed.completeExceptionally(cause);
+    if (!isLoaded) {
+      loaded.completeExceptionally(cause);
     }
     if (isClosed || cause instanceof ClosedException) {
       LOG.error("the watch of the map {} has ended: {}", map, cause.toString());
@@ -150,14 +107,19 @@ public final class MapWatch implements AutoCloseable {
     sender.access().schedule(ClusterAccess.REPORT_PERIOD, this::start);
   }
 
-  private void reportInTime(MapChanges changes) {
-    if (restartInOtherCluster()) {
+  private void add(MapChanges page) {
+    Map<String, @Nullable MapEntry> changes = copy.add(page);
+    if (changes == null || changes.isEmpty() && isLoaded) {
       return;
     }
-    reporting = changes;
-    Future<?> timer = checkLater(changes);
+    isLoaded = true;
+    reporting = page;
+    Future<?> timer = checkLater(page);
     try {
-      report(changes);
+      listener.accept(changes);
+    } catch (Exception e) {
+      String problem = "the listener of the map " + map + " threw an exception";
+      sender.report(problem, "it does not get these changes again", e);
     } finally {
       reporting = null;
       timer.cancel(false);
@@ -165,59 +127,15 @@ public final class MapWatch implements AutoCloseable {
   }
 
   /** The node itself does not notice a listener that blocks an executor of the service. */
-  private Future<?> checkLater(MapChanges changes) {
+  private Future<?> checkLater(MapChanges page) {
     Runnable check =
         () -> {
-          if (reporting == changes && !hasEnded()) {
+          if (reporting == page && !hasEnded()) {
             String problem = "the listener of the map " + map + " has not returned for seconds";
             sender.report(problem, "it gets no changes meanwhile", null);
-            checkLater(changes);
+            checkLater(page);
           }
         };
     return sender.access().schedule(ClusterAccess.REPORT_PERIOD, check);
-  }
-
-  private void report(MapChanges changes) {
-    if (!changes.isListing()) {
-      changes.entries().forEach(this::report);
-      index = changes.index();
-      return;
-    }
-    if (behind.isEmpty()) {
-      listedAt = changes.index();
-    }
-    boolean isComplete = !changes.hasMore();
-    Map<String, Long> known =
-        isComplete
-            ? reported.tailMap(behind, false)
-            : reported.subMap(behind, false, changes.entries().lastKey(), true);
-    List<String> removed = new ArrayList<>(known.keySet());
-    removed.removeAll(changes.entries().keySet());
-    removed.forEach(key -> report(key, null));
-    changes.entries().forEach(this::report);
-    index = isComplete ? listedAt : index;
-    behind = isComplete ? "" : changes.entries().lastKey();
-    isListed = isListed || isComplete;
-  }
-
-  private void report(String key, @Nullable Entry entry) {
-    Long before = reported.get(key);
-    if (entry == null ? before == null : before != null && before == entry.version()) {
-      return; // known from a listing
-    }
-    if (isClosed) {
-      return;
-    }
-    try {
-      listener.accept(key, MapEntry.of(entry));
-    } catch (Exception e) {
-      String problem = "the listener of the map " + map + " threw an exception";
-      sender.report(problem, "the key was " + key, e);
-    }
-    if (entry == null) {
-      reported.remove(key);
-    } else {
-      reported.put(key, entry.version());
-    }
   }
 }

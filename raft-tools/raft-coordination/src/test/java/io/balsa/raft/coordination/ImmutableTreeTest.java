@@ -47,12 +47,6 @@ class ImmutableTreeTest {
     }
     versions.add(new Version(tree, expected));
     versions.forEach(v -> assertThat(content(v.tree)).isEqualTo(v.content));
-    for (Version version : versions) {
-      int key = random.nextInt(keys);
-      Map<Integer, Integer> above = new TreeMap<>();
-      version.tree.above(key).forEach(entry -> above.put(entry.getKey(), entry.getValue()));
-      assertThat(above).isEqualTo(new TreeMap<>(version.content).tailMap(key, false));
-    }
   }
 
   @Test

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
-import java.util.ArrayList;
+import io.balsa.raft.coordination.MapChanges.Cursor;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A watch lists its map only if it must, because a large map takes seconds. */
+/** A watch reads its whole map again only if it must, because a large map takes seconds. */
 class MapTableTest {
   private final MapTable table = new MapTable();
   private long index;
@@ -23,58 +23,68 @@ class MapTableTest {
     table.write(CommandContext.of(++index), new Write(map, changes));
   }
 
-  private void changeOtherMap(int changes) {
-    for (int i = 0; i < changes; i++) {
-      write("other", "k", 1, "v");
-    }
+  private MapChanges changesAfter(long since) {
+    return table.awaitChanges("m", Cursor.after(since));
   }
 
   @Test
-  void watchThatIsBehindGetsTheChangesInPartsOfWholeCommands() {
-    write("m", "old", 1, "v");
-    for (int i = 0; i < 5; i++) {
-      write("m", i + "/", 700, "v");
+  void watchThatIsBehindGetsEachChangedKeyOnce() {
+    write("m", "old", 100, "v");
+    write("m", "old", 1, null);
+    for (int i = 0; i < 10; i++) {
+      write("m", "new", 1_000, "v" + i);
     }
-    List<Integer> sizes = new ArrayList<>();
-    for (MapChanges part = table.awaitChanges("m", 1, "");
-        part != null;
-        part = table.awaitChanges("m", part.index(), "")) {
-      assertThat(part.isListing()).isFalse();
-      sizes.add(part.entries().size());
-      assertThat(part.hasMore()).isEqualTo(sizes.size() < 3);
-    }
-    assertThat(sizes).containsExactly(1400, 1400, 700);
+    MapChanges page = changesAfter(1);
+    assertThat(page.restarts()).isFalse();
+    assertThat(page.entries()).hasSize(1_001).containsEntry("old0", null);
+    assertThat(table.awaitChanges("m", page.next())).isNull();
   }
 
   @Test
-  void watchThatGetsOneLargeCommandIsNotBehind() {
-    write("m", "old", 1, "v");
-    write("m", "new", 1000, "a value of some length");
-    assertThat(table.awaitChanges("m", 1, "").hasMore()).isFalse();
-  }
-
-  @Test
-  void changesOfOtherMapsCauseNoListing() {
+  void removalsInOtherMapsCauseNoRestart() {
     write("m", "old", 2, "v");
-    changeOtherMap(ChangeLog.SIZE + 1);
+    write("other", "k", 1_000, "v");
+    write("other", "k", 999, null);
+    assertThat(changesAfter(1)).isNull();
     write("m", "new", 2, "v");
-    assertThat(table.awaitChanges("m", 1, "").entries()).containsOnlyKeys("new0", "new1");
+    assertThat(changesAfter(1).entries()).containsOnlyKeys("new0", "new1");
   }
 
   @Test
-  void forgottenPartOfACommandCausesAListing() {
-    write("m", "old", 1, "v");
-    write("m", "new", 2, "v");
-    changeOtherMap(ChangeLog.SIZE - 1);
-    assertThat(table.awaitChanges("m", 1, "").isListing()).isTrue();
+  void forgottenRemovalCausesARestart() {
+    write("m", "old", 100, "v");
+    write("m", "old", 50, null);
+    assertThat(changesAfter(1).restarts()).isTrue();
+    assertThat(changesAfter(1).entries()).as("keeps few removals").hasSizeLessThan(70);
+    assertThat(changesAfter(2)).isNull();
   }
 
   @Test
-  void forgottenRemovalOfTheLastEntryCausesAListing() {
+  void removalOfTheLastEntryCausesARestart() {
     write("m", "old", 1, "v");
     write("m", "old", 1, null);
-    changeOtherMap(ChangeLog.SIZE);
+    assertThat(changesAfter(1).restarts()).isTrue();
     write("m", "new", 1, "v");
-    assertThat(table.awaitChanges("m", 1, "").isListing()).isTrue();
+    assertThat(changesAfter(1).restarts()).isTrue();
+  }
+
+  /** An entry can end at the index of the command that writes its key again. */
+  @Test
+  void forgottenRemovalKeepsTheEntryWithTheSameIndex() {
+    write("m", "a", 10, "v");
+    write("m", "b", 1, "old");
+    write("m", "b", 1, null);
+    index--;
+    write("m", "b", 1, "new");
+    write("m", "a", 10, null);
+    assertThat(changesAfter(-1).entries()).containsOnlyKeys("b0");
+  }
+
+  @Test
+  void indexOfAnotherClusterCausesARestart() {
+    assertThat(changesAfter(1_000).restarts()).isTrue();
+    write("m", "k", 1, "v");
+    assertThat(changesAfter(1_000).restarts()).isTrue();
+    assertThat(changesAfter(1_000).next()).isEqualTo(Cursor.after(1));
   }
 }

@@ -3,7 +3,7 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.coordination.CoordinationQuery.AwaitChanges;
+import io.balsa.raft.coordination.MapChanges.Cursor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,11 +11,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.SplittableRandom;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,16 +23,20 @@ class MapWatchTest {
   private final LocalCoordination cluster = new LocalCoordination();
   private final ClusterMap map = cluster.connect().map("m");
   private final Map<String, String> copy = new TreeMap<>();
-  private final List<String> calls = new ArrayList<>();
+  private final List<Set<String>> calls = new ArrayList<>();
 
   @BeforeEach
   void watch() {
     map.watch(
-        (key, entry) -> {
-          calls.add(key);
-          String before = entry == null ? copy.remove(key) : copy.put(key, entry.value());
-          assertThat(entry == null ? before : entry).as(key).isNotNull();
+        changes -> {
+          calls.add(changes.keySet());
+          changes.forEach(
+              (key, entry) -> copy.compute(key, (k, old) -> entry == null ? null : entry.value()));
         });
+  }
+
+  private static MapChanges page(long index, Map<String, MapEntry> entries) {
+    return new MapChanges(true, entries, Cursor.after(index));
   }
 
   private static String large(int number) {
@@ -41,7 +44,7 @@ class MapWatchTest {
   }
 
   @Test
-  void reportsLargeUpdate() {
+  void reportsLargeUpdateInOneCall() {
     MapUpdate update = map.update();
     for (int i = 100; i < 300; i++) {
       update.put("k" + i, large(i));
@@ -57,88 +60,36 @@ class MapWatchTest {
     calls.clear();
     next.execute().join();
     assertThat(copy).hasSize(101).containsEntry("k299", large(298)).containsEntry("k0", "new");
-    assertThat(calls).as("each change once").hasSize(201).doesNotHaveDuplicates();
+    assertThat(calls).extracting(Set::size).containsExactly(201);
   }
 
-  /** The listener closes the watch while it gets a change. */
   @Test
-  void closedWatchReportsNothing() {
-    List<String> reported = new ArrayList<>();
-    List<MapWatch> watches = new ArrayList<>();
-    watches.add(
-        map.watch(
-            (key, entry) -> {
-              reported.add(key);
-              watches.forEach(MapWatch::close);
-            }));
-    map.update().put("a", "1").put("b", "1").execute().join();
-    map.put("c", "1").join();
-    assertThat(reported).containsExactly("a");
-    assertThat(calls).containsExactly("a", "b", "c");
-  }
-
-  /** A map without changes is not listed again, even if the changes are forgotten. */
-  @Test
-  void reportsChangesAfterManyInOtherMaps() {
-    map.put("a", "1").join();
-    map.put("b", "1", Lifetime.of(Duration.ofMinutes(1))).join();
-    ClusterMap other = cluster.connect().map("other");
-    for (int i = 0; i <= ChangeLog.SIZE; i++) {
-      other.put("k" + i % 10, "v").join();
-    }
-    calls.clear();
+  void reportsEmptyMapAndThenEachUpdate() {
+    map.update().put("a", "1").put("b", "1").put("c", "1").execute().join();
+    map.update().remove("a").put("b", "2", Lifetime.of(Duration.ofMinutes(1))).execute().join();
+    map.remove("absent").join();
     cluster.advance(Duration.ofMinutes(1));
-    assertThat(calls).containsExactly("b");
-    map.remove("a").join();
+    map.remove("c").join();
+    assertThat(calls)
+        .containsExactly(
+            Set.of(), Set.of("a", "b", "c"), Set.of("a", "b"), Set.of("b"), Set.of("c"));
     assertThat(copy).isEmpty();
   }
 
-  /** A queue of jobs has a further key after each round trip. */
   @Test
-  void listingEndsAlthoughAscendingKeysAreAdded() {
-    map.put("job", "v").join();
-    for (int i = 0; i <= ChangeLog.SIZE; i++) {
-      map.put("flag", "old").join();
-    }
-    List<String> reported = new ArrayList<>();
-    map.watch(
-        (key, entry) -> {
-          reported.add(key);
-          if (key.equals("job")) {
-            map.put("flag", "new");
-          }
-          if (key.startsWith("job") && key.length() < 20) {
-            map.put(key + "1", "v");
-          }
-        });
-    assertThat(reported).hasSize(20).startsWith("flag", "job", "flag");
-  }
-
-  @Test
-  void copyIsEqualAfterRandomChanges() {
-    map.put("k0", "v").join();
-    Map<String, String> local = map.localCopy().join();
-    assertThat(local).containsOnlyKeys("k0");
-    RandomGenerator random = new SplittableRandom(1);
-    for (int i = 0; i < 1_000; i++) {
-      String key = "k" + random.nextInt(20);
-      if (random.nextBoolean()) {
-        map.put(key, "v" + i).join();
-      } else {
-        map.remove(key).join();
-      }
-      MapEntry entry = map.get(key).join();
-      assertThat(copy.get(key)).isEqualTo(entry == null ? null : entry.value());
-    }
-    assertThat(local).isEqualTo(copy);
+  void closedWatchReportsNothing() {
+    List<Map<String, MapEntry>> reported = new ArrayList<>();
+    map.watch(reported::add).close();
+    map.put("a", "1").join();
+    assertThat(reported).containsExactly(Map.of());
   }
 
   @Test
   void watchContinuesAfterFailuresOfTheListener() {
     List<String> reported = new ArrayList<>();
     map.watch(
-        (key, entry) -> {
-          reported.add(key);
+        changes -> {
+          reported.addAll(changes.keySet());
           throw new IllegalStateException("on purpose");
         });
     map.put("a", "1").join();
@@ -172,14 +123,9 @@ class MapWatchTest {
     private final Deque<CompletableFuture<MapChanges>> answers =
         new ArrayDeque<>(
             List.of(
-                CompletableFuture.completedFuture(new MapChanges(1, true, false, new TreeMap<>())),
+                CompletableFuture.completedFuture(page(1, Map.of())),
                 CompletableFuture.failedFuture(NotExecutedException.permanent("not permitted")),
-                CompletableFuture.completedFuture(
-                    new MapChanges(
-                        2,
-                        false,
-                        false,
-                        new TreeMap<>(Map.of("a", new MapTable.Entry("1", 2, 0, 0))))),
+                CompletableFuture.completedFuture(page(2, Map.of("a", new MapEntry("1", 2)))),
                 new CompletableFuture<>()));
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private String problem = "";
@@ -225,7 +171,9 @@ class MapWatchTest {
     RefusingAccess access = new RefusingAccess();
     access.answers.remove();
     List<String> keys = new ArrayList<>();
-    new Coordination(access, Duration.ofMinutes(1)).map("m").watch((key, entry) -> keys.add(key));
+    new Coordination(access, Duration.ofMinutes(1))
+        .map("m")
+        .watch(changes -> keys.addAll(changes.keySet()));
     access.passTime();
     assertThat(keys).containsExactly("a");
   }
@@ -250,7 +198,7 @@ class MapWatchTest {
     new Coordination(access, Duration.ofMinutes(1))
         .map("m")
         .watch(
-            (key, entry) -> {
+            changes -> {
               for (int i = 0; i < 2; i++) {
                 access.passTime();
                 problems.add(access.problem);
@@ -267,22 +215,8 @@ class MapWatchTest {
   void closedWatchLeavesNoQuery() {
     IdleAccess access = new IdleAccess();
     ClusterMap idle = new Coordination(access, Duration.ofMinutes(1)).map("m");
-    idle.watch((key, entry) -> {}).close();
+    idle.watch(changes -> {}).close();
     assertThat(access.queries).hasSize(1).allMatch(CompletableFuture::isCancelled);
-  }
-
-  /** A backup was restored, or a group of hosts was deleted and created again. */
-  @Test
-  void watchOfAReplacedClusterGetsItsEntries() {
-    map.put("a", "1").join();
-    RequestSender sender = cluster.connect().sender();
-    long ofEarlierCluster = 1_000;
-    for (String name : List.of("m", "map without entries")) {
-      MapChanges changes = sender.read(new AwaitChanges(name, ofEarlierCluster, "")).join();
-      assertThat(changes).as(name).isNotNull();
-      assertThat(changes.isListing()).isTrue();
-      assertThat(changes.index()).isLessThan(ofEarlierCluster);
-    }
   }
 
   /** For example, the service runs its main loop in the callback. */
@@ -294,27 +228,8 @@ class MapWatchTest {
             .map("m")
             .localCopy()
             .thenApply(listed -> access.queries.size());
-    access.answer(0, new MapChanges(1, true, false, new TreeMap<>()));
+    access.answer(0, page(1, Map.of()));
     assertThat(queriesInCallback).isCompletedWithValue(2);
-  }
-
-  /** A second query could see a part of a later update. */
-  @Test
-  void readsASmallMapInOneQuery() {
-    Deque<MapChanges> answers = new ArrayDeque<>();
-    answers.add(
-        new MapChanges(
-            1, true, false, new TreeMap<>(Map.of("a", new MapTable.Entry("1", 1, 0, 0)))));
-    ClusterAccess access =
-        new UnusedAccess() {
-          @Override
-          @SuppressWarnings("unchecked")
-          public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-            return CompletableFuture.completedFuture((R) answers.remove());
-          }
-        };
-    assertThat(new Coordination(access, Duration.ofMinutes(1)).map("m").entries().join())
-        .containsOnlyKeys("a");
   }
 
   @Test
@@ -327,11 +242,12 @@ class MapWatchTest {
   @Test
   void immediateResponsesNeedNoStack() {
     ClusterMap busy = cluster.connect().map("busy");
+    busy.put("left", "0");
     busy.watch(
-        (key, entry) -> {
-          int left = Integer.parseInt(entry.value());
+        changes -> {
+          int left = Integer.parseInt(changes.get("left").value());
           if (left > 0) {
-            busy.put(key, Integer.toString(left - 1));
+            busy.put("left", Integer.toString(left - 1));
           }
         });
     busy.put("left", "10000");
