@@ -5,6 +5,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.simulation.Workload;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,8 @@ import java.util.random.RandomGenerator;
  * <ul>
  *   <li>The results are linearizable. The state of the model is the value of a key. Values are
  *       unique.
+ *   <li>Copies, listeners and listings see only states that the map had. Each write changes a key
+ *       and its twin in one update, so both are always equal. The version of a key never falls.
  *   <li>The copies of all processes become equal to the map.
  *   <li>An entry with the lifetime of a process exists as long as the process.
  * </ul>
@@ -24,9 +27,11 @@ public final class MapWorkload
   private static final String MAP = "m";
   private static final String PROCESSES = "processes";
   private static final String ABSENT = "absent";
+  private static final String TWIN = "twin of ";
 
   enum Action {
     GET,
+    LIST,
     PUT,
     PUT_IF_ABSENT,
     REPLACE,
@@ -38,6 +43,9 @@ public final class MapWorkload
 
   private Map<RaftNode<CoordinationState>, Process> processes = new LinkedHashMap<>();
 
+  /** A violation in a callback, which cannot throw it to the simulation. */
+  private String failure;
+
   /** The map as one process sees it. */
   private final class Process {
     private final String name = "process" + processes.size();
@@ -45,6 +53,8 @@ public final class MapWorkload
     private final SimulatedAccess access;
     private final ClusterMap map;
     private final CompletableFuture<Map<String, String>> copy;
+    private final Map<String, String> watched = new TreeMap<>();
+    private final Map<String, Long> versions = new TreeMap<>();
     private boolean isRegistered;
 
     /** Whether the process runs at the end of the faults. */
@@ -56,10 +66,23 @@ public final class MapWorkload
       Coordination coordination = access.open();
       map = coordination.map(MAP);
       copy = map.localCopy();
+      map.watch(this::onChanges);
       coordination
           .map(PROCESSES)
           .put(name, "", Lifetime.ofProcess())
           .thenRun(() -> isRegistered = true);
+    }
+
+    private void onChanges(Map<String, MapEntry> changes) {
+      changes.forEach(
+          (key, entry) -> {
+            watched.compute(key, (k, old) -> entry == null ? null : entry.value());
+            Long before = entry == null ? null : versions.put(key, entry.version());
+            if (before != null && before >= entry.version()) {
+              failure = "%s got %s=%s after version %d".formatted(name, key, entry, before);
+            }
+          });
+      checkTwins("the listener of " + name, watched);
     }
 
     /** Returns whether the process still runs. An outdated node restarts after the faults. */
@@ -71,7 +94,9 @@ public final class MapWorkload
     boolean isUpToDate(CoordinationState state) {
       boolean isMember = state.maps().entries(PROCESSES).get(name) != null;
       return runs()
-          ? (isMember || !isRegistered) && copy.getNow(Map.of()).equals(copyOf(state))
+          ? (isMember || !isRegistered)
+              && copy.getNow(Map.of()).equals(copyOf(state))
+              && watched.equals(copyOf(state))
           : !isMember;
     }
   }
@@ -82,8 +107,25 @@ public final class MapWorkload
     return copy;
   }
 
+  private void checkTwins(String reader, Map<String, ?> seen) {
+    for (String name : seen.keySet()) {
+      String key = name.replace(TWIN, "");
+      if (!Objects.equals(seen.get(key), seen.get(TWIN + key))) {
+        failure = "%s saw a part of an update of %s: %s".formatted(reader, key, seen);
+      }
+    }
+  }
+
   private void runDelayedTasks() {
-    processes.values().forEach(process -> process.access.runDelayedTasks());
+    for (Process process : processes.values()) {
+      process.access.runDelayedTasks();
+      if (!process.copy.isCompletedExceptionally()) {
+        checkTwins("the copy of " + process.name, process.copy.getNow(Map.of()));
+      }
+    }
+    if (failure != null) {
+      throw new AssertionError(failure);
+    }
   }
 
   @Override
@@ -107,12 +149,28 @@ public final class MapWorkload
     String key = request.key;
     return switch (request.action) {
       case GET -> map.get(key).thenApply(MapWorkload::value);
-      case PUT -> map.put(key, request.value).thenApply(version -> "done");
+      case LIST ->
+          map.entries()
+              .thenApply(
+                  entries -> {
+                    checkTwins("a listing", entries);
+                    return value(entries.get(key));
+                  });
+      case PUT ->
+          putTwin(map, request).put(key, request.value).execute().thenApply(version -> "done");
       case PUT_IF_ABSENT ->
-          map.putIfAbsent(key, request.value).thenApply(version -> String.valueOf(version != null));
+          putTwin(map, request)
+              .putIfAbsent(key, request.value, Lifetime.UNLIMITED)
+              .execute()
+              .thenApply(version -> String.valueOf(version != null));
       case REPLACE -> replace(map, request);
-      case REMOVE -> map.remove(key).thenApply(done -> "done");
+      case REMOVE ->
+          map.update().remove(TWIN + key).remove(key).execute().thenApply(version -> "done");
     };
+  }
+
+  private static MapUpdate putTwin(ClusterMap map, Request request) {
+    return map.update().put(TWIN + request.key, request.value);
   }
 
   /** Returns the replaced value. Tries again if the entry has changed meanwhile. */
@@ -122,7 +180,9 @@ public final class MapWorkload
             old ->
                 old == null
                     ? CompletableFuture.completedFuture(ABSENT)
-                    : map.replace(request.key, request.value, old.version())
+                    : putTwin(map, request)
+                        .replace(request.key, request.value, old.version())
+                        .execute()
                         .thenCompose(
                             version ->
                                 version != null
@@ -154,13 +214,14 @@ public final class MapWorkload
   @Override
   public String initial() {
     processes = new LinkedHashMap<>();
+    failure = null;
     return ABSENT;
   }
 
   @Override
   public Step<String, String> step(String state, Request request) {
     return switch (request.action) {
-      case GET -> new Step<>(state, state);
+      case GET, LIST -> new Step<>(state, state);
       case PUT -> new Step<>(request.value, "done");
       case PUT_IF_ABSENT ->
           state.equals(ABSENT) ? new Step<>(request.value, "true") : new Step<>(state, "false");
@@ -174,7 +235,7 @@ public final class MapWorkload
 
   @Override
   public boolean isReadOnly(Request request) {
-    return request.action == Action.GET;
+    return request.action == Action.GET || request.action == Action.LIST;
   }
 
   @Override
