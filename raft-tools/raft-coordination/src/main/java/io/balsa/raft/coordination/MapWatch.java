@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ public final class MapWatch implements AutoCloseable {
 
   /** The response that the watch waits for. */
   private volatile @Nullable CompletableFuture<MapChanges> next;
+
+  /** The page whose changes the listener gets at the moment. */
+  private volatile @Nullable MapChanges reporting;
 
   private volatile boolean isLoaded;
   private volatile boolean isClosed;
@@ -109,11 +113,29 @@ public final class MapWatch implements AutoCloseable {
       return;
     }
     isLoaded = true;
+    reporting = page;
+    Future<?> timer = checkLater(page);
     try {
       listener.accept(changes);
     } catch (Exception e) {
       String problem = "the listener of the map " + map + " threw an exception";
       sender.report(problem, "it does not get these changes again", e);
+    } finally {
+      reporting = null;
+      timer.cancel(false);
     }
+  }
+
+  /** The node itself does not notice a listener that blocks an executor of the service. */
+  private Future<?> checkLater(MapChanges page) {
+    Runnable check =
+        () -> {
+          if (reporting == page && !hasEnded()) {
+            String problem = "the listener of the map " + map + " has not returned for seconds";
+            sender.report(problem, "it gets no changes meanwhile", null);
+            checkLater(page);
+          }
+        };
+    return sender.access().schedule(ClusterAccess.REPORT_PERIOD, check);
   }
 }

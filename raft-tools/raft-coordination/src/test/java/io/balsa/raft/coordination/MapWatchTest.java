@@ -188,6 +188,28 @@ class MapWatchTest {
     assertThat(access.answers).hasSize(2);
   }
 
+  /** On an executor of the service, the node does not notice a callback that blocks. */
+  @Test
+  void listenerThatDoesNotReturnIsAProblem() {
+    RefusingAccess access = new RefusingAccess();
+    access.answers.remove();
+    access.answers.remove();
+    List<String> problems = new ArrayList<>();
+    new Coordination(access, Duration.ofMinutes(1))
+        .map("m")
+        .watch(
+            changes -> {
+              for (int i = 0; i < 2; i++) {
+                access.passTime();
+                problems.add(access.problem);
+                access.problem = "";
+              }
+            });
+    access.passTime();
+    assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("has not returned"));
+    assertThat(access.problem).isEmpty();
+  }
+
   /** A node has room for a limited number of waiting queries. */
   @Test
   void closedWatchLeavesNoQuery() {
