@@ -1,6 +1,5 @@
 package io.balsa.raft.benchmarks;
 
-import java.util.function.Consumer;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.ClusterMap;
@@ -21,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -244,10 +244,10 @@ public final class LockBenchmark implements AutoCloseable {
           .get((leader + 1) % NODES)
           .map("map" + i)
           .watch(
-              (key, entry) -> {
+              changes -> {
                 started.countDown();
                 latencies.recordValue(
-                    Math.max(0, System.nanoTime() - Long.parseLong(entry.value())));
+                    Math.max(0, System.nanoTime() - Long.parseLong(changes.get("k").value())));
               });
     }
     started.await();

@@ -1,11 +1,11 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.client.RaftAdmin;
-import io.balsa.raft.CommandRejectedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.examples.FreePorts;
 import io.balsa.raft.spi.Transport;
@@ -69,7 +69,7 @@ class ClientCoordinationTest extends CoordinationTest {
   /** The cluster refuses further queries without running them. */
   @Test
   void waitsForLockWhileTooManyOtherQueriesWait() throws Exception {
-    byte[] never = new CoordinationQuery.AwaitChanges("none", 0, "").encode();
+    byte[] never = new CoordinationQuery.AwaitChanges("none", MapChanges.Cursor.after(0)).encode();
     CompletableFuture<?>[] waiting = new CompletableFuture<?>[8_200];
     Arrays.setAll(waiting, i -> clients.get(0).readWhen("never", never));
     assertThatThrownBy(() -> CompletableFuture.anyOf(waiting).join())

@@ -1,8 +1,8 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.coordination.CoordinationCommand.Revoke;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
 import io.balsa.raft.internal.RandomLog;
 import io.balsa.raft.internal.Reminders;
 import io.balsa.raft.testkit.StateMachineContract;

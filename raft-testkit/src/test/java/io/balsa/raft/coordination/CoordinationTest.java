@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -267,8 +267,10 @@ class CoordinationTest {
     held.onLost(() -> lost.complete(null));
     ann.map("m")
         .watch(
-            (key, entry) -> {
-              throw new Error("on purpose");
+            changes -> {
+              if (!changes.isEmpty()) {
+                throw new Error("on purpose");
+              }
             });
     bob.map("m").put("key", "value");
 
@@ -293,7 +295,10 @@ class CoordinationTest {
     long first = flags.put("dark", "on").join();
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
     bob.map("flags")
-        .watch((key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value())));
+        .watch(
+            update ->
+                update.forEach(
+                    (key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value()))));
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("dark=on");
     assertThat(flags.putIfAbsent("dark", "off", Lifetime.of(MINUTE)).join()).isNull();
     long second = flags.replace("dark", "off", first).join();
@@ -331,7 +336,10 @@ class CoordinationTest {
   void entryOfProcessIsWrittenAgainAfterLostSession() throws Exception {
     ClusterMap workers = ann.map("workers");
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
-    bob.map("workers").watch((key, entry) -> changes.add(entry == null ? "removed" : "added"));
+    bob.map("workers")
+        .watch(
+            update ->
+                update.forEach((key, entry) -> changes.add(entry == null ? "removed" : "added")));
     workers.put("ann", "host1:8080", Lifetime.ofProcess()).join();
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("added"); // else bob may miss it
     long first = workers.get("ann").join().version();
@@ -412,7 +420,8 @@ class CoordinationTest {
         .isNotNull();
     assertThat(bob.map("flags").get("a").join().value()).isEqualTo("2");
     assertThat(bob.map("flags").get("b").join().value()).isEqualTo("1");
-    assertThatThrownBy(() -> flags.update().put("b", "1").remove("b")).hasMessageContaining("b");
+    assertThatThrownBy(() -> flags.update().put("b", "1").remove("b").execute())
+        .hasMessageContaining("b");
   }
 
   @Test

@@ -1,12 +1,12 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;

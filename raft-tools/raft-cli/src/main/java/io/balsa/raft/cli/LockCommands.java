@@ -89,8 +89,7 @@ final class LockCommands implements Runnable {
       throw new IllegalArgumentException(name + " has no holder. See balsa locks");
     }
     cluster.request(admin -> Coordination.revoke(admin, name, token));
-    out.print(
-        "revoked " + name + " with token " + token, Map.of("name", name, "token", token));
+    out.print("revoked " + name + " with token " + token, Map.of("name", name, "token", token));
     return ExitCode.OK;
   }
 }

@@ -1,12 +1,12 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.coordination.Coordination;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.SessionLostException;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.coordination.Coordination;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

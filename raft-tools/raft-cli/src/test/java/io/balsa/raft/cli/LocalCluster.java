@@ -1,10 +1,10 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;

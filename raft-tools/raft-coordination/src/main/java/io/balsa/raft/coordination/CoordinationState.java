@@ -137,7 +137,6 @@ public final class CoordinationState implements StateMachine, StateModule {
     return locks.locks().size() == 0
         && locks.lastRevocation() == 0
         && maps.maps().size() == 0
-        && maps.lastChange() == 0
         && counters.size() == 0;
   }
 
@@ -252,7 +251,6 @@ public final class CoordinationState implements StateMachine, StateModule {
   SnapshotWriter snapshot(ServicePart service) {
     SnapshotWriter capturedLocks = locks.capture();
     var capturedMaps = maps.maps();
-    long lastChange = maps.lastChange();
     var capturedCounters = counters;
     return image -> {
       DataOutputStream out = new DataOutputStream(image);
@@ -260,7 +258,7 @@ public final class CoordinationState implements StateMachine, StateModule {
       out.writeInt(FORMAT);
       out.writeByte(service.ordinal());
       capturedLocks.writeTo(out);
-      MapTable.write(lastChange, capturedMaps, out);
+      MapTable.write(capturedMaps, out);
       out.writeInt(capturedCounters.size());
       for (Map.Entry<String, Long> counter : capturedCounters) {
         out.writeUTF(counter.getKey());

@@ -1,6 +1,5 @@
 package io.balsa.raft.spring;
 
-import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
@@ -8,8 +7,8 @@ import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
-import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

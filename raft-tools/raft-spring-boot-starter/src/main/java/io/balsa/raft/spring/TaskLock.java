@@ -1,9 +1,9 @@
 package io.balsa.raft.spring;
 
-import java.time.Instant;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.LockConfiguration;

@@ -1,15 +1,15 @@
 package io.balsa.raft.spring;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.concurrent.CountDownLatch;
-import io.balsa.raft.coordination.Coordination;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.LocalCoordination;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
