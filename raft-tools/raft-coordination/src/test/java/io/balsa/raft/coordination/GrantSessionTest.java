@@ -45,6 +45,9 @@ class GrantSessionTest {
     Session session =
         sessionOf(
             (proxy, method, arguments) -> {
+              if (method.getName().equals("isOpen")) {
+                return true;
+              }
               ServiceFuture<byte[]> result = new ServiceFuture<>(slowCallbacks);
               return method.getName().equals("propose") && sent.add(result) ? result : null;
             });

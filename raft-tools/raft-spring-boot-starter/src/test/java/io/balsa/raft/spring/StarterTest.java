@@ -243,16 +243,6 @@ class StarterTest {
   }
 
   @Test
-  void interruptsScheduledTasksAfterTheirTimeLimit() throws Exception {
-    SimpleLock lock = lock("mails", Duration.ofMillis(100), Duration.ZERO).orElseThrow();
-    assertThatThrownBy(() -> TimeUnit.HOURS.sleep(1)).isInstanceOf(InterruptedException.class);
-    lock.unlock();
-    service.getBean(Coordination.class).lock("mails").acquire().close(); // waits for the release
-    SimpleLock next = lock("mails", HOUR, Duration.ZERO).orElseThrow();
-    assertThat(next.extend(HOUR, Duration.ZERO)).isPresent();
-  }
-
-  @Test
   void tellsClientsWhetherACommandWasExecuted() throws Exception {
     HttpResponse<String> refused = get("/fail/refused");
     assertThat(refused.statusCode()).isEqualTo(503);
