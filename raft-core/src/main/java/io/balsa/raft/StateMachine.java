@@ -56,8 +56,7 @@ public interface StateMachine {
    * these calls, because each node calls this method at different indexes. Queries and {@link
    * #digest} can run within a batch, and must see its commands.
    *
-   * @param lastIndex the index of the last call of {@link #apply} or {@link #sessionsEnded} that
-   *     has returned normally
+   * @param lastIndex the index of the last command or end of a session, also of a rejected one
    * @throws RuntimeException stops this node, as in {@link #apply}
    */
   default void batchApplied(long lastIndex) {}
@@ -85,6 +84,9 @@ public interface StateMachine {
    * keeps its state on disk, together with the index of each command. At its start, the node then
    * neither restores a snapshot nor applies the commands up to this index again. The node writes a
    * snapshot only when another node needs one.
+   *
+   * <p>Also store the index that {@link #batchApplied} gets. Otherwise, a restart applies rejected
+   * commands again, and a release with another validation would execute them.
    *
    * <p>The node calls this method at its start, and later between two commands. Flush buffered
    * writes before you return the index. The node keeps a command in its log until the returned

@@ -132,10 +132,9 @@ public final class LockBenchmark implements AutoCloseable {
     return rate(i -> () -> processes.get(leader).lock("lock" + i).acquire().close());
   }
 
-  /** Returns the rate of commands that the state machine refuses. */
+  /** Returns the rate of the cheapest command. */
   private Rate writes() throws InterruptedException {
-    byte[] command = new byte[100];
-    return rate(i -> () -> nodes.get(leader).propose(command).join());
+    return rate(i -> () -> processes.get(leader).counter("counter").add(0).join());
   }
 
   private interface Task {

@@ -215,7 +215,7 @@ final class Applier {
   }
 
   private void endBatch() {
-    long last = state.lastExecuted();
+    long last = state.lastCall();
     if (failure != null || last <= lastBatch) {
       return;
     }

@@ -75,6 +75,10 @@ final class ReplicaComparison {
             .formatted(differing, difference);
   }
 
+  boolean differs(NodeId member) {
+    return differing.contains(member);
+  }
+
   /** A member may return with another release. */
   void onDisconnected(NodeId member) {
     differing.remove(member);

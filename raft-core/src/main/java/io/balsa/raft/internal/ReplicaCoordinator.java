@@ -91,7 +91,11 @@ final class ReplicaCoordinator {
   void onReport(NodeId from, Packet.ReplicaReport report) {
     reports.put(from, report);
     Checkpoint latest = state.checkpoints.latest();
-    snapshotSources.onReport(from, report, latest, coveredIndex(latest));
+    if (comparison.differs(from)) {
+      snapshotSources.forget(from);
+    } else {
+      snapshotSources.onReport(from, report, latest, coveredIndex(latest));
+    }
   }
 
   /**

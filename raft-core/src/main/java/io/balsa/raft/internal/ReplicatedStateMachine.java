@@ -43,8 +43,8 @@ final class ReplicatedStateMachine {
       "If a healthy majority has the data, start this node with an empty directory and an empty"
           + " state";
 
-  /** The last executed command, the last call, whether the version is held, the checkpoints. */
-  private static final int PROGRESS_BYTES = 2 * Long.BYTES + 1 + Checkpoints.BYTES;
+  /** The last executed command, the last call, the hold of the version, checkpoints, digest. */
+  private static final int PROGRESS_BYTES = 2 * Long.BYTES + 1 + Checkpoints.BYTES + Long.BYTES;
 
   private static final int VERSION_BYTES = Integer.BYTES + 1;
   private static final int CHECKPOINT_BYTES = 3 * Long.BYTES;
@@ -76,7 +76,7 @@ final class ReplicatedStateMachine {
   private final AtomicReference<String> problem = new AtomicReference<>();
   private final Consumer<String> problems = problem::set;
   private volatile SessionTable sessions;
-  private volatile long lastExecuted;
+  private long lastExecuted;
   private volatile long lastCall;
 
   /** The number of calls for the present entry. */
@@ -119,11 +119,6 @@ final class ReplicatedStateMachine {
   /** Returns the log time of the last applied entry, in milliseconds; thread-safe. */
   long logTime() {
     return logTime;
-  }
-
-  /** Returns the index of the last executed command or reported end of a session; thread-safe. */
-  long lastExecuted() {
-    return lastExecuted;
   }
 
   /** Returns the index of the last call, which may have been rejected; thread-safe. */
@@ -229,6 +224,7 @@ final class ReplicatedStateMachine {
         onExecuted(index, null);
       } catch (CommandRejectedException e) {
         onRejected(index, e);
+        modules.forEach(module -> module.endSessions(context(index, 0), ended));
       }
     }
   }
@@ -392,6 +388,7 @@ final class ReplicatedStateMachine {
     ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
     progress.putLong(last).putLong(lastCall).put((byte) (versionHeld ? 1 : 0));
     checkpoints.write(progress);
+    progress.putLong(withImage ? machine.digest() : Checkpoint.UNKNOWN);
     SnapshotWriter scheduled = timers.capture();
     SnapshotWriter needed = SnapshotModules.capture(modules);
     SnapshotWriter image =
@@ -462,6 +459,11 @@ final class ReplicatedStateMachine {
               .formatted(keptIndex, lastExecuted, REBUILD));
     }
     restoreMachine(new SnapshotInput(snapshot));
+    if (Checkpoint.differ(progress.getLong(), machine.digest())) {
+      throw diverged(
+          "after restore(...), the digest() differs from that of the state in " + metadata,
+          isOnDisk()); // a restart would continue with this state
+    }
   }
 
   private void restoreMachine(SnapshotInput image) throws IOException {

@@ -19,7 +19,7 @@ import java.util.UUID;
  *   <li>Members report their latest snapshot. The leader offers it to a follower that needs one,
  *       and passes the requests for its pieces on to the member that has it.
  *   <li>The leader offers only a snapshot of a committed position after which its own log
- *       continues. The member must also have the same results as the leader up to this position.
+ *       continues. The leader must also know of no difference between itself and the member.
  *   <li>If no member has such a snapshot, or the follower makes no progress, the leader sends its
  *       own one.
  * </ul>
@@ -71,6 +71,11 @@ final class SnapshotSources {
     }
     snapshots.keySet().retainAll(responding);
     transfers.keySet().retainAll(loading);
+  }
+
+  /** Forgets the snapshot of a member whose state may be wrong. */
+  void forget(NodeId member) {
+    snapshots.remove(member);
   }
 
   /** Forgets everything, because this node does not lead. */

@@ -1,5 +1,9 @@
 package io.balsa.raft.spi;
 
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.StateMachine;
+import java.util.List;
+
 /**
  * Implemented by a state machine or a decorator that adds a state of its own to snapshots, such as
  * the locks of {@code raft-coordination}. A node without the module refuses a snapshot with this
@@ -21,4 +25,13 @@ public interface StateModule {
    * @return false if the module adds no bytes to such a snapshot
    */
   boolean isInSnapshot();
+
+  /**
+   * Reports ended sessions to the module alone, because the call of {@link
+   * StateMachine#sessionsEnded} was skipped or rejected. So the module may know of them already.
+   *
+   * @param context the context of that call
+   * @param sessions the ids of the sessions
+   */
+  void endSessions(CommandContext context, List<Long> sessions);
 }

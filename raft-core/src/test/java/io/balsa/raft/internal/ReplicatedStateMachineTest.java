@@ -44,7 +44,8 @@ class ReplicatedStateMachineTest {
 
           @Override
           public long digest() {
-            return ++digests;
+            digests++;
+            return 1;
           }
 
           @Override

@@ -115,14 +115,15 @@ public final class StateMachineDriver<M extends StateMachine> {
   }
 
   private CompletableFuture<byte[]> execute(long session, byte[] command) {
-    byte[] result;
+    CompletableFuture<byte[]> outcome = new CompletableFuture<>();
     try {
-      result = machine.apply(context(session), command.clone());
+      byte[] result = machine.apply(context(session), command.clone());
+      outcome.complete(result == null ? new byte[0] : result);
     } catch (CommandRejectedException e) {
-      return CompletableFuture.failedFuture(e);
+      outcome.completeExceptionally(e);
     }
     machine.batchApplied(index);
-    return CompletableFuture.completedFuture(result == null ? new byte[0] : result);
+    return outcome;
   }
 
   private CommandContext context(long session) {

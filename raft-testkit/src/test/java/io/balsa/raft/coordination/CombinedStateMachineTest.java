@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
@@ -17,8 +18,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Locks beside the state machine of a service. */
 class CombinedStateMachineTest {
@@ -110,7 +114,7 @@ class CombinedStateMachineTest {
     assertThat(both.digest()).isEqualTo(orders.digest());
 
     acquire(new StateMachineDriver<>(both).openSession());
-    assertThat(both.digest()).isNotEqualTo(orders.digest());
+    assertThat(both.digest()).as("so that a later release can add a digest").isZero();
     both.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(locks.lockCount()).as("locks that were released before the snapshot").isZero();
   }
@@ -125,6 +129,43 @@ class CombinedStateMachineTest {
       assertThat(node.read(orders -> orders.accepted).join()).isEqualTo(grant.token());
       assertThat(coordination.counter("c").add(2).join()).isEqualTo(2);
       assertThat(coordination.counter("c").get().join()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void skippedEndOfASessionReleasesItsLocks(@TempDir Path directory) throws Exception {
+    String skip = "";
+    for (int start = 0; start < 2; start++) {
+      CoordinationState locks = new CoordinationState();
+      long[] failedAt = {0};
+      Orders failing =
+          new Orders(locks) {
+            @Override
+            public void sessionsEnded(CommandContext context, List<Long> sessions) {
+              failedAt[0] = context.index();
+              throw new IllegalStateException("a defect of the service");
+            }
+          };
+      try (RaftNode<Orders> node =
+          RaftNode.builder("n1", failing)
+              .decorate(locks::beside)
+              .skip(skip)
+              .members("n1=memory:1")
+              .storage(TestStorage.open(directory, 1 << 16))
+              .transport(new MemoryNetwork().transport())
+              .start()) {
+        if (start == 0) {
+          Session session = node.openSession(Duration.ofMinutes(1)).join();
+          send(session, acquire(session));
+          session.close();
+          while (node.status().health().state() != NodeStatus.State.FAILED) {
+            Thread.onSpinWait();
+          }
+          skip = "default:" + failedAt[0];
+        } else {
+          assertThat(node.read(orders -> locks.lockCount()).join()).isZero();
+        }
+      }
     }
   }
 

@@ -164,10 +164,12 @@ class CoordinationUpgradeTest {
     orders.count = 7;
     StateMachine both = new CoordinationState().beside(orders);
     assertThat(both.digest()).as("for the bootstrap").isEqualTo(7);
+    StateMachine alone = new CoordinationState();
+    acquire(alone);
     acquire(both);
-    assertThat(both.digest()).isZero();
+    assertThat(both.digest()).isEqualTo(alone.digest());
     new StateMachineDriver<>(both).propose(ORDER);
-    assertThat(both.digest()).isNotZero();
+    assertThat(both.digest()).isNotZero().isNotEqualTo(alone.digest());
   }
 
   private static Session acquire(StateMachine machine) {

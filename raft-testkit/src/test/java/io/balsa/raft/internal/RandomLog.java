@@ -185,7 +185,6 @@ public class RandomLog implements StateMachine {
     }
     return List.of(
         state.logTime(),
-        state.lastExecuted(),
         state.version(),
         state.isVersionHeld(),
         state.timerDelay(),

@@ -12,6 +12,7 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Staleness;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -142,6 +143,56 @@ class DivergenceTest {
     assertThat(count("n2")).isEqualTo(2);
     cluster.start("n3", first());
     assertThat(count("n3")).isEqualTo(2);
+  }
+
+  /** No checkpoint follows the snapshot of an idle cluster. */
+  @Test
+  void releaseThatMisreadsTheSnapshotStopsAtItsFirstNode() {
+    deploy(DivergenceTest::first);
+    add("n1");
+    add("n1");
+    cluster.settle();
+    cluster.result(cluster.node("n3").snapshot());
+    Rows misreading =
+        new Rows() {
+          @Override
+          public void restore(InputStream image) {
+            table.rows = 1;
+          }
+        };
+    cluster.start("n3", misreading.withDigest(1));
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+    cluster.start("n3", first());
+    assertThat(count("n3")).isEqualTo(2);
+  }
+
+  @Test
+  void memberWithOtherResultsProvidesNoSnapshot() {
+    deploy(Rows::new);
+    Rows wrong = new Rows().withResult("wrong");
+    cluster.start("n3", wrong);
+    cluster.makeLeader("n1");
+    wrong.table.rows = 5;
+    add("n1");
+    cluster.settle();
+    cluster.result(cluster.node("n3").snapshot());
+    cluster.settle();
+    cluster.loseDirectory("n2");
+    cluster.start("n2", new Rows());
+    cluster.settle();
+    assertThat(count("n2")).isOne();
+  }
+
+  @Test
+  void databaseDoesNotGetARejectedCommandAgain() {
+    Rows.Table disk = new Rows.Table();
+    deploy(DivergenceTest::first);
+    cluster.start("n3", Rows.on(disk).rejecting("invalid"));
+    addOneAndRejectOne();
+    cluster.start("n3", Rows.on(disk));
+    cluster.settle();
+    assertThat(count("n3")).isOne();
   }
 
   @Test

@@ -67,6 +67,11 @@ class Rows implements StateMachine {
     return command(result);
   }
 
+  @Override
+  public void batchApplied(long lastIndex) {
+    table.index = lastIndex;
+  }
+
   long count() {
     return table.rows;
   }

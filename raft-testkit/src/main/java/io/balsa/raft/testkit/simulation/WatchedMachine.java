@@ -173,7 +173,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return;
     }
-    if (lastIndex != index) {
+    if (lastIndex < index) { // it is greater after a rejection
       failCall("batchApplied(" + lastIndex + ") after the command with index " + index);
     }
     isInBatch = false;

@@ -64,6 +64,11 @@ final class CombinedStateMachine implements StateMachine, StateModule {
   }
 
   @Override
+  public void endSessions(CommandContext context, List<Long> sessions) {
+    coordination.sessionsEnded(context, sessions);
+  }
+
+  @Override
   public void batchApplied(long lastIndex) {
     service.batchApplied(lastIndex);
   }
@@ -73,12 +78,14 @@ final class CombinedStateMachine implements StateMachine, StateModule {
     return CoordinationCommand.isMarked(query) ? coordination.query(query) : service.query(query);
   }
 
-  /** Is 0, and so not compared, while it would differ from that of the coordination alone. */
+  /** Equals the digest of a node that has only the used part. Is 0 if a used service returns 0. */
   @Override
   public long digest() {
+    if (!isServiceUsed && !coordination.isUnused()) {
+      return coordination.digest();
+    }
     long ofService = service.digest();
-    boolean mayBeNew = !isServiceUsed && !coordination.isUnused();
-    return mayBeNew && ofService != 0 ? 0 : coordination.digest() + ofService;
+    return ofService == 0 ? 0 : coordination.digest() + ofService;
   }
 
   @Override

@@ -230,6 +230,11 @@ public final class CoordinationState implements StateMachine, StateModule {
   }
 
   @Override
+  public void endSessions(CommandContext context, List<Long> sessions) {
+    sessionsEnded(context, sessions);
+  }
+
+  @Override
   public String moduleName() {
     return "CoordinationState";
   }

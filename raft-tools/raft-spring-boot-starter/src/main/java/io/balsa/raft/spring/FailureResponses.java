@@ -2,7 +2,6 @@ package io.balsa.raft.spring;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.ResponseLostException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
@@ -29,9 +28,7 @@ class FailureResponses {
     if (!failure.mayBeExecuted()) {
       return response(HttpStatus.SERVICE_UNAVAILABLE, "no", failure);
     }
-    return failure instanceof ResponseLostException
-        ? response(HttpStatus.INTERNAL_SERVER_ERROR, "yes", failure)
-        : response(HttpStatus.GATEWAY_TIMEOUT, "unknown", failure);
+    return response(HttpStatus.GATEWAY_TIMEOUT, "unknown", failure);
   }
 
   /** The library throws this exception for input that exceeds a limit, such as a long value. */
