@@ -98,13 +98,16 @@ public interface StateMachine {
     return IN_MEMORY;
   }
 
+  /** The result of {@link #digest()} if the states are not compared. */
+  long NO_DIGEST = Long.MIN_VALUE;
+
   /**
    * Returns a hash of the state, so that the nodes can compare their states. A node whose digest
    * differs from that of the majority is {@linkplain NodeStatus.State#DIVERGED diverged}, and stops
    * applying commands. Without a digest, different results are only {@linkplain
    * NodeStatus.Condition#RESULTS_DIFFER reported}, and a replica with a wrong state keeps serving.
    *
-   * <p>The node calls this method first at its start, and between two commands, about twice in an
+   * <p>The node calls this method first at its start, with each snapshot, and about twice in an
    * election timeout while the cluster executes commands. It repeats these calls without a pause
    * when it applies its log after a restart. The method must return quickly.
    *
@@ -112,10 +115,10 @@ public interface StateMachine {
    * hashCode} of an enum. Each release must return the hashes of the previous one, until a command
    * has a new {@linkplain CommandContext#version() version}.
    *
-   * @return the same value on all replicas with the same state; 0 if states are not compared
+   * @return the same value on all replicas with the same state, or {@link #NO_DIGEST}
    */
   default long digest() {
-    return 0;
+    return NO_DIGEST;
   }
 
   /**

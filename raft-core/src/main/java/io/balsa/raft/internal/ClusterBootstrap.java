@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -106,6 +107,7 @@ final class ClusterBootstrap {
     return "cannot bootstrap the cluster yet, because these members are not connected: "
         + missing
         + ". Start all members, each with the same members(...) and the same initial state;"
-        + (" this node has " + members.members() + " and the digest() " + digest);
+        + (" this node has " + members.members())
+        + (digest == StateMachine.NO_DIGEST ? "" : " and the digest() " + digest);
   }
 }

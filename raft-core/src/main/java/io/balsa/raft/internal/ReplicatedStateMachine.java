@@ -190,7 +190,7 @@ final class ReplicatedStateMachine {
     } else if (entry.type() == EntryType.CHECKPOINT) {
       ByteBuffer data = ByteBuffer.wrap(entry.data());
       compare(data.getLong(), data.getLong(), data.getLong());
-      checkpoints.end(entry.index(), isKept ? Checkpoint.UNKNOWN : machine.digest());
+      checkpoints.end(entry.index(), isKept ? Checkpoint.UNKNOWN : digest());
     }
     reportEndedSessions(entry.index());
     return response == null ? NOTHING : response;
@@ -299,6 +299,11 @@ final class ReplicatedStateMachine {
     versionHeld = held;
   }
 
+  /** Returns {@link Checkpoint#UNKNOWN} for no digest, but not for 0, which an empty state has. */
+  private long digest() {
+    return machine.digest() ^ StateMachine.NO_DIGEST;
+  }
+
   /** Compares the latest checkpoint of this replica with the values of the majority. */
   private void compare(long index, long digest, long rejections) {
     Checkpoint own = checkpoints.latest();
@@ -388,7 +393,7 @@ final class ReplicatedStateMachine {
     ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
     progress.putLong(last).putLong(lastCall).put((byte) (versionHeld ? 1 : 0));
     checkpoints.write(progress);
-    progress.putLong(withImage ? machine.digest() : Checkpoint.UNKNOWN);
+    progress.putLong(withImage ? digest() : Checkpoint.UNKNOWN);
     SnapshotWriter scheduled = timers.capture();
     SnapshotWriter needed = SnapshotModules.capture(modules);
     SnapshotWriter image =
@@ -459,7 +464,7 @@ final class ReplicatedStateMachine {
               .formatted(keptIndex, lastExecuted, REBUILD));
     }
     restoreMachine(new SnapshotInput(snapshot));
-    if (Checkpoint.differ(progress.getLong(), machine.digest())) {
+    if (Checkpoint.differ(progress.getLong(), digest())) {
       throw diverged(
           "after restore(...), the digest() differs from that of the state in " + metadata,
           isOnDisk()); // a restart would continue with this state

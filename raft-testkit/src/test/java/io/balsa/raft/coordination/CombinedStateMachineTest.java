@@ -114,7 +114,7 @@ class CombinedStateMachineTest {
     assertThat(both.digest()).isEqualTo(orders.digest());
 
     acquire(new StateMachineDriver<>(both).openSession());
-    assertThat(both.digest()).as("so that a later release can add a digest").isZero();
+    assertThat(both.digest()).as("a later release can add one").isEqualTo(StateMachine.NO_DIGEST);
     both.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(locks.lockCount()).as("locks that were released before the snapshot").isZero();
   }

@@ -148,13 +148,14 @@ class CoordinationUpgradeTest {
   void unusedPartDoesNotChangeTheDigest() {
     StateMachine alone = new CoordinationState();
     StateMachine both = new CoordinationState().beside(new Orders());
-    assertThat(both.digest()).isEqualTo(alone.digest()).isEqualTo(new Orders().digest());
+    assertThat(both.digest()).isEqualTo(new Orders().digest());
+    assertThat(alone.digest()).isEqualTo(StateMachine.NO_DIGEST);
     Session first = acquire(alone);
     Session second = acquire(both);
-    assertThat(both.digest()).isEqualTo(alone.digest()).isNotZero();
+    assertThat(both.digest()).isEqualTo(alone.digest()).isNotEqualTo(StateMachine.NO_DIGEST);
     first.close();
     second.close();
-    assertThat(both.digest()).isEqualTo(alone.digest());
+    assertThat(alone.digest()).isEqualTo(StateMachine.NO_DIGEST);
   }
 
   /** The new release replays the checkpoints of the coordination alone. */
@@ -169,7 +170,7 @@ class CoordinationUpgradeTest {
     acquire(both);
     assertThat(both.digest()).isEqualTo(alone.digest());
     new StateMachineDriver<>(both).propose(ORDER);
-    assertThat(both.digest()).isNotZero().isNotEqualTo(alone.digest());
+    assertThat(both.digest()).isNotIn(alone.digest(), StateMachine.NO_DIGEST);
   }
 
   private static Session acquire(StateMachine machine) {

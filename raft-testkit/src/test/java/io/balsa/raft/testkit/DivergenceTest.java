@@ -156,9 +156,7 @@ class DivergenceTest {
     Rows misreading =
         new Rows() {
           @Override
-          public void restore(InputStream image) {
-            table.rows = 1;
-          }
+          public void restore(InputStream image) {} // so its digest is 0
         };
     cluster.start("n3", misreading.withDigest(1));
     cluster.settle();

@@ -83,7 +83,7 @@ class Rows implements StateMachine {
 
   @Override
   public long digest() {
-    return digestFactor * table.rows;
+    return digestFactor == 0 ? NO_DIGEST : digestFactor * table.rows;
   }
 
   @Override

@@ -182,7 +182,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
   @Override
   public long digest() {
-    return process.hasEnded() ? 0 : machine.digest();
+    return process.hasEnded() ? NO_DIGEST : machine.digest();
   }
 
   /** A state machine on disk may hold an open transaction until the end of a batch. */

@@ -78,14 +78,16 @@ final class CombinedStateMachine implements StateMachine, StateModule {
     return CoordinationCommand.isMarked(query) ? coordination.query(query) : service.query(query);
   }
 
-  /** Equals the digest of a node that has only the used part. Is 0 if a used service returns 0. */
+  /** Equals the digest of a node that has only the used part. */
   @Override
   public long digest() {
-    if (!isServiceUsed && !coordination.isUnused()) {
+    if (coordination.isUnused()) {
+      return service.digest();
+    } else if (!isServiceUsed) {
       return coordination.digest();
     }
     long ofService = service.digest();
-    return ofService == 0 ? 0 : coordination.digest() + ofService;
+    return ofService == NO_DIGEST ? NO_DIGEST : coordination.digest() + ofService;
   }
 
   @Override

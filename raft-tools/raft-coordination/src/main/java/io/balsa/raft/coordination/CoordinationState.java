@@ -213,7 +213,8 @@ public final class CoordinationState implements StateMachine, StateModule {
   /** Returns the sum of the hashes of all locks, map entries and counters; 0 without any. */
   @Override
   public long digest() {
-    return locks.digest() + maps.digest() + digestOfCounters;
+    // A node that also has a service returns the digest of that service meanwhile.
+    return isUnused() ? NO_DIGEST : locks.digest() + maps.digest() + digestOfCounters;
   }
 
   @Override
