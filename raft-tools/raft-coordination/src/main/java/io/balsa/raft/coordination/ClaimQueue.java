@@ -83,13 +83,13 @@ record ClaimQueue(
 
   /** Removes a claim, if it exists. */
   ClaimQueue without(long claim) {
-    Holder holder = holders.get(claim);
-    if (holder != null) {
-      return new ClaimQueue(permits, holders.without(claim), waiting, digest - holder.hash(claim));
-    }
     Waiter waiter = waiting.get(claim);
-    return waiter == null
+    if (waiter != null) {
+      return new ClaimQueue(permits, holders, waiting.without(claim), digest - waiter.hash(claim));
+    }
+    Holder holder = holders.get(claim);
+    return holder == null
         ? this
-        : new ClaimQueue(permits, holders, waiting.without(claim), digest - waiter.hash(claim));
+        : new ClaimQueue(permits, holders.without(claim), waiting, digest - holder.hash(claim));
   }
 }
