@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.nio.ByteBuffer;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
   private static final BackgroundLogger LOG = new BackgroundLogger(CallbackGuard.class);
   private static final long PAUSE_NANOS = 10_000_000;
+  private static final int ROOM_BYTES = 1 << 20;
 
   /** Creates a guard for callbacks for which no caller waits. */
   CallbackGuard(ClusterAccess access) {
@@ -71,6 +73,18 @@ record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
     LOG.error(
         "coordination failed, and has stopped its node or client; restart the process", cause);
     onFailure.accept(new IllegalStateException("coordination failed; restart the process", cause));
+  }
+
+  /** Waits while the heap is full, before work that cannot be repeated. */
+  static void awaitMemory() {
+    while (true) {
+      try {
+        ByteBuffer.allocate(ROOM_BYTES);
+        return;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
+    }
   }
 
   /** Waits for memory, because a node can outlast a full heap, and would keep the session alive. */

@@ -47,6 +47,7 @@ final class GrantSession {
   }
 
   private void onEnd() {
+    CallbackGuard.awaitMemory(); // otherwise, a task might never get its interrupt
     sender.claims().onEnd(this);
     session.close(); // the cluster may still have it
     sender.sessionEnded();
