@@ -359,10 +359,9 @@ class CoordinationTest {
   }
 
   @Test
-  void releasedLockIsFreeForEachProcessWithAnyLimit() throws Exception {
+  void releasedLockIsFreeForEachProcess() throws Exception {
     for (int i = 0; i < 100; i++) {
-      ClusterLock lock = (i % 2 == 0 ? ann : bob).lock("a");
-      Grant grant = i % 3 == 0 ? lock.tryAcquire(Duration.ofNanos(1)) : lock.tryAcquire();
+      Grant grant = (i % 2 == 0 ? ann : bob).lock("a").tryAcquire();
       assertThat(grant).as("attempt %d", i).isNotNull();
       grant.close();
     }

@@ -1,5 +1,7 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.LockInfo;
@@ -7,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,7 +52,11 @@ final class LockCommands implements Runnable {
     cluster.request(admin -> admin.status()); // explains wrong options and a missing leader
     try (RaftClient client = cluster.openClient();
         Coordination coordination = Coordination.connect(client)) {
-      return coordination.locks(prefix).join();
+      return coordination.locks(prefix).thenApply(List::copyOf).join();
+    } catch (CompletionException e) { // a state machine without locks can respond in any way
+      String reason = e.getCause() instanceof RaftException ? ": " + e.getCause().getMessage() : "";
+      throw new NotExecutedException(
+          "cannot list the locks" + reason + ". Check that the nodes have a CoordinationState");
     }
   }
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.coordination;
 
-import java.nio.ByteBuffer;
 import io.balsa.raft.spi.BackgroundLogger;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;

@@ -135,8 +135,8 @@ final class Claims {
     return isClosing;
   }
 
-  /** Ends all claims, as {@link Coordination#close} describes. */
-  void close() {
+  /** Ends all claims, as {@link Coordination#close} describes. Returns whether all are released. */
+  boolean close() {
     synchronized (this) {
       isClosing = true;
     }
@@ -148,7 +148,7 @@ final class Claims {
       }
     }
     if (awaitReleases(WAIT_FOR_HOLDERS)) {
-      return;
+      return true;
     }
     List<Claim> held = all().stream().filter(Claim::isExclusive).toList();
     if (!held.isEmpty()) {
@@ -158,8 +158,8 @@ final class Claims {
           held.get(0),
           sessionTimeout.toSeconds());
       held.forEach(claim -> claim.end(sessionTimeout.toMillis(), 0));
-      awaitReleases(WAIT_FOR_RELEASES);
     }
+    return awaitReleases(WAIT_FOR_RELEASES);
   }
 
   private boolean awaitReleases(Duration limit) {

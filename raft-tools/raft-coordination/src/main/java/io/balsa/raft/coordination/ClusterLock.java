@@ -22,7 +22,7 @@ public final class ClusterLock {
   /** The time for which a blocking call waits for a response of the cluster. */
   static final Duration RESPONSE_LIMIT = Coordination.SHORTEST_SESSION;
 
-  /** The least time for the response to leaving a queue. */
+  /** The time for the response to leaving a queue. */
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(1);
 
   private final RequestSender sender;
@@ -50,7 +50,7 @@ public final class ClusterLock {
    * Waits up to a time limit for the lock. A free lock is granted with any limit.
    *
    * <p>At the limit, the caller leaves the queue, which takes the time of one command. If the
-   * cluster does not respond, the call returns after 10 seconds, or a second after a longer limit.
+   * cluster does not respond, the call returns a second after the limit.
    *
    * @param limit the time to wait for other holders. With zero or less, the call works like {@link
    *     #tryAcquire()}.
@@ -66,8 +66,7 @@ public final class ClusterLock {
     if (!awaitResult(claim, limit)) {
       claim.leave();
     }
-    Duration rest = RESPONSE_LIMIT.minus(limit);
-    return await(claim, rest.compareTo(LEAVE_LIMIT) > 0 ? rest : LEAVE_LIMIT);
+    return await(claim, LEAVE_LIMIT);
   }
 
   /** Begins a claim for which the current thread waits. */

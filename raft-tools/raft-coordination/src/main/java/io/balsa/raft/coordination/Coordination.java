@@ -41,7 +41,6 @@ public final class Coordination implements AutoCloseable {
   private static final int ELECTIONS_PER_SESSION = 10;
 
   static final String LOCK = "lock/";
-  static final String ELECTION = "election/";
 
   private final RequestSender sender;
   private final ReentrantAdapter.Owners owners = new ReentrantAdapter.Owners();
@@ -152,7 +151,9 @@ public final class Coordination implements AutoCloseable {
    */
   public Election election(String name) {
     return new Election(
-        sender, new ClusterLock(sender, owners, new Acquire(ELECTION + name, 1, true)), name);
+        sender,
+        new ClusterLock(sender, owners, new Acquire(LockTable.ELECTION + name, 1, true)),
+        name);
   }
 
   /**
@@ -231,14 +232,14 @@ public final class Coordination implements AutoCloseable {
    *   <li>Requests that wait fail with a {@link ClosedException}.
    *   <li>All grants are lost, so their tasks are interrupted. Each lock passes on as soon as its
    *       task has ended, or its holder has closed the grant. The grants that the calling thread
-   *       has acquired itself pass on at once.
+   *       has acquired itself pass on at once, so use {@link ClusterLock#acquireAsync} for a grant
+   *       that you hand to another thread.
    *   <li>The call waits up to 3 seconds for the holders, and a second for the cluster. The locks
    *       that are still in use then pass on after the session timeout, as after a kill.
    * </ul>
    */
   @Override
   public void close() {
-    sender.claims().close();
     sender.close();
   }
 

@@ -120,7 +120,7 @@ final class GrantSession {
             sender.retry(
                 () -> command.send(bytes -> propose(bytes, freePlace)), RequestSender::isRefused)),
         (response, failure) -> {
-          if (failure instanceof RaftException) {
+          if (failure instanceof RaftException && !sender.isClosed()) {
             close();
           }
           freePlace.run();

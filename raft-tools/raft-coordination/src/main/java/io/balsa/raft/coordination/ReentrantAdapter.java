@@ -106,6 +106,7 @@ final class ReentrantAdapter implements Lock {
       return true;
     }
     ownerships().remove(name);
+    ownership.grant.closeInBackground();
     return false;
   }
 

@@ -60,14 +60,15 @@ final class RequestSender {
     return claims;
   }
 
-  /** Ends the session with all its grants and entries. */
+  /** Ends the session, unless that could free a lock in use. Then it ends as after a kill. */
   void close() {
+    boolean areReleased = claims.close();
     CompletableFuture<GrantSession> last;
     synchronized (this) {
       isClosed = true;
       last = session == null ? null : session.request();
     }
-    if (last != null) {
+    if (last != null && areReleased) {
       guard.then(last, GrantSession::close);
     }
   }

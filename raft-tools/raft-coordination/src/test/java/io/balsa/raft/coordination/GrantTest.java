@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.io.ByteArrayOutputStream;
@@ -443,6 +445,29 @@ class GrantTest {
     assertThat(next).isNotDone();
     cluster.advance(MILLISECOND);
     assertThat(next).isCompleted();
+  }
+
+  /** The end of the session would overtake the releases that wait in the process. */
+  @Test
+  void closeOfTheProcessLeavesTheSessionOpenWithoutAResponse() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, MINUTE);
+    process.lock("a").acquireAsync();
+    CompletableFuture<Void> response = new CompletableFuture<>();
+    access.response = response;
+    process.close();
+    response.completeExceptionally(new ClosedException("the node is closed", null));
+    assertThat(access.ended).isEmpty();
+  }
+
+  @Test
+  void waitWithALimitEndsSoonWithoutAMajority() {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    access.majority = new CompletableFuture<>();
+    ClusterLock lock = new Coordination(access, MINUTE).lock("a");
+    assertTimeout(
+        ClusterLock.RESPONSE_LIMIT.minusSeconds(1),
+        () -> assertThat(lock.tryAcquire(MILLISECOND)).isNull());
   }
 
   @Test

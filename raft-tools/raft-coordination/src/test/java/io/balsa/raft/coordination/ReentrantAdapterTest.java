@@ -43,6 +43,17 @@ class ReentrantAdapterTest {
   }
 
   @Test
+  void ownerThatLearnsOfAShutdownPassesTheLockOn() {
+    lock.lock();
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(ann::close);
+    while (lock.tryLock()) {
+      lock.unlock();
+    }
+    closed.join();
+    assertThat(bob.lock("a").asLock().tryLock()).isTrue();
+  }
+
+  @Test
   void otherMethodsThrowAfterTheLoss() {
     lock.lock();
     lock.lock();
