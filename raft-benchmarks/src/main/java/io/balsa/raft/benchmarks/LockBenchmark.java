@@ -117,20 +117,22 @@ public final class LockBenchmark implements AutoCloseable {
   private void measureRates() throws InterruptedException {
     for (int round = 0; round < 2; round++) { // the first one warms up
       Rate writes = writes();
-      Rate pairs = pairs();
+      Rate pairs = pairs(Grant::close);
+      Rate unconfirmed = pairs(Grant::closeInBackground);
       Rate changes = rate(i -> () -> processes.get(i % NODES).lock("one").acquire().close());
       if (round > 0) {
         print("%d callers; the numbers in brackets compare with the first line", CALLERS);
-        print("commands without effect: %s", writes.comparedWith(writes));
+        print("additions to a counter: %s", writes.comparedWith(writes));
         print("lock and release, different locks: %s", pairs.comparedWith(writes));
+        print("the same with closeInBackground: %s", unconfirmed.comparedWith(writes));
         print("changes of the holder of one lock: %s", changes.comparedWith(writes));
       }
     }
   }
 
   /** Acquires and releases a lock for each thread, on the leader. */
-  private Rate pairs() throws InterruptedException {
-    return rate(i -> () -> processes.get(leader).lock("lock" + i).acquire().close());
+  private Rate pairs(Consumer<Grant> release) throws InterruptedException {
+    return rate(i -> () -> release.accept(processes.get(leader).lock("lock" + i).acquire()));
   }
 
   /** Returns the rate of the cheapest command. */
@@ -182,7 +184,7 @@ public final class LockBenchmark implements AutoCloseable {
 
   /** One process acquires many locks, and ends. */
   private void measureHeldLocks(int count) throws Exception {
-    Rate free = pairs();
+    Rate free = pairs(Grant::close);
     long heap = usedHeap();
     Coordination holder = Coordination.of(nodes.get((leader + 1) % NODES));
     Consumer<Grant> closeAtLoss = grant -> grant.onLost(grant::closeInBackground);
@@ -190,12 +192,13 @@ public final class LockBenchmark implements AutoCloseable {
     long bytes = (usedHeap() - heap) / NODES / count;
     print("memory of each of %,d locks, with its name: %d bytes on each node", count, bytes);
     print("capture of a snapshot: %,d us", nodes.get(leader).read(LockBenchmark::capture).join());
-    print("lock and release, compared with no other locks: %s", pairs().comparedWith(free));
+    Rate beside = pairs(Grant::close);
+    print("lock and release, compared with no other locks: %s", beside.comparedWith(free));
     longestCall.reset();
     long start = System.nanoTime();
     CompletableFuture<Grant> next = processes.get(leader).lock("held0").acquireAsync();
     holder.close();
-    next.get(1, TimeUnit.MINUTES);
+    next.get(1, TimeUnit.MINUTES).closeInBackground();
     print("next holder after an orderly stop: %,d ms", (System.nanoTime() - start) / 1_000_000);
     print("longest call of the state machine: %,d ms of processor time", longestCall.millis());
   }
