@@ -60,6 +60,7 @@ final class RestingState {
           "SharedLink.remotes",
           // the state machine and its decorators
           "RaftNode.modules",
+          "ReplicatedStateMachine.modules",
           // the kinds of log lines of one minute
           "LogLimiter.permitted",
           // snapshots of interrupted backups, for a minute
