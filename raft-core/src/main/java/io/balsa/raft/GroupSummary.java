@@ -3,71 +3,76 @@ package io.balsa.raft;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.model.UnreachablePeer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a group on one host of a {@link RaftHost}. {@link RaftNode#status} has the details.
+ * The state of a group in one process. {@link RaftNode#status} has the details.
  *
  * @param name the name of the group
- * @param role the role of the node on this host
+ * @param node the id of the node or host
+ * @param role the role of the node
  * @param leader the leader of the group, or null if the node knows none
  * @param isResting whether the group is idle; see {@link RaftNode#isResting}
- * @param problem the most important problem of the node, or the reason why it cannot serve
- *     requests. If the node is the leader, also the reason why another host runs without a node of
- *     the group. An empty string if there is none
- * @param node the id of the host
- * @param isReady whether the node can serve requests; see {@link NodeStatus#ready}
+ * @param health the health of the node; {@link NodeStatus.State#FAILED} if it did not start
+ * @param ready whether the node can serve requests; see {@link NodeStatus#ready}
  * @param safeToStop whether the group stays available without this node
- * @param voters the number of voters, or 0 if the node does not know them
- * @param warning see {@link NodeStatus.Health#warning}; an empty string if there is none
- * @param isVoter whether the node is a voter, as far as it knows
+ * @param configurationIndex the index of the configuration; the highest one of a cluster is its
+ *     latest
+ * @param configuration the members and the cluster id, or {@link Configuration#NONE}
  */
 public record GroupSummary(
     String name,
+    NodeId node,
     Role role,
     @Nullable NodeId leader,
     boolean isResting,
-    String problem,
-    NodeId node,
-    boolean isReady,
+    NodeStatus.Health health,
+    NodeStatus.Check ready,
     NodeStatus.Check safeToStop,
-    int voters,
-    String warning,
-    boolean isVoter) {
+    long configurationIndex,
+    Configuration configuration) {
 
-  static GroupSummary failed(String name, NodeId node, String reason) {
-    NodeStatus.Check noLoss = new NodeStatus.Check(true, "the node does not run");
-    return new GroupSummary(
-        name, Role.STOPPED, null, false, reason, node, false, noLoss, 0, "", false);
-  }
-
-  static GroupSummary of(String name, RaftNode<?> node, List<UnreachablePeer> missingNodes) {
-    NodeStatus status = node.status();
-    Configuration members = status.configuration();
-    String problem = status.health().problem();
-    if (problem.isEmpty() && !status.ready().ok()) {
-      problem = status.ready().reason();
-    } else if (problem.isEmpty() && status.role() == Role.LEADER) {
-      problem =
-          missingNodes.stream()
-              .filter(peer -> members.member(peer.id()) != null)
-              .map(peer -> "no connection to " + peer.id() + ": " + peer.reason())
-              .findFirst()
-              .orElse("");
-    }
-    return new GroupSummary(
+  /**
+   * Creates the summary of a node that runs.
+   *
+   * @param name the name of the group
+   * @param status the status of the node
+   * @param isResting whether the group is idle
+   */
+  public GroupSummary(String name, NodeStatus status, boolean isResting) {
+    this(
         name,
+        status.id(),
         status.role(),
         status.leader(),
-        node.isResting(),
-        problem,
-        status.id(),
-        status.ready().ok(),
+        isResting,
+        status.health(),
+        status.ready(),
         status.safeToStop(),
-        (int) members.members().stream().filter(member -> members.isVoter(member.id())).count(),
-        status.health().warning(),
-        members.isVoter(status.id()));
+        status.configurationIndex(),
+        status.configuration());
+  }
+
+  static GroupSummary failed(String name, NodeId node, String reason) {
+    return new GroupSummary(
+        name,
+        node,
+        Role.STOPPED,
+        null,
+        false,
+        new NodeStatus.Health(NodeStatus.State.FAILED, reason),
+        new NodeStatus.Check(false, reason),
+        new NodeStatus.Check(true, "the node does not run"),
+        0,
+        Configuration.NONE);
+  }
+
+  /**
+   * Describes the problems of the node, or else why it cannot serve requests.
+   *
+   * @return an empty string if the node works
+   */
+  public String problem() {
+    return health.problem().isEmpty() && !ready.ok() ? ready.reason() : health.problem();
   }
 }

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotDownload the snapshot that the node is receiving from another node, or null
  * @param followers the other members as the leader sees them, sorted by id; empty unless this node
  *     is the leader
- * @param unreachablePeers the other members to which this node cannot connect, sorted by id. If
- *     such a member has connected to this node, they still exchange messages
+ * @param unreachablePeers the other members with which this node exchanges no messages now, sorted
+ *     by id
  * @param pendingRequestBytes the memory of requests that wait for their results on this node, in
  *     bytes
  * @param applyQueueBytes the size of committed entries that wait for the state machine, in bytes
@@ -270,16 +270,23 @@ public record NodeStatus(
     /** In the last 15 s, the {@code Authorizer} was slow, threw an exception, or refused a peer. */
     AUTHORIZER,
     /** In the last 15 s, a connection found no file descriptor, or exceeded a limit of the node. */
-    CONNECTIONS;
+    CONNECTIONS,
+
+    /** A voter has taken no part for five election timeouts. Only the leader reports this. */
+    VOTER_MISSING,
+
+    /** A member of this cluster runs another cluster with the same name. */
+    TWO_CLUSTERS;
 
     /**
      * Returns whether this condition is only a warning, which does not fail {@code balsa status}.
      *
-     * @return true for {@link #RESULTS_DIFFER} and the conditions of the transport
+     * @return true for {@link #RESULTS_DIFFER}, {@link #VOTER_MISSING} and the conditions of the
+     *     transport
      */
     public boolean isWarning() {
       return switch (this) {
-        case RESULTS_DIFFER, CERTIFICATE, KEYS, AUTHORIZER, CONNECTIONS -> true;
+        case RESULTS_DIFFER, CERTIFICATE, KEYS, AUTHORIZER, CONNECTIONS, VOTER_MISSING -> true;
         default -> false;
       };
     }
@@ -317,7 +324,7 @@ public record NodeStatus(
     REMOVED,
     /**
      * The node has no log yet. A new node waits until the other members run, or until you add it to
-     * a cluster.
+     * a cluster. A group of a host also waits until a majority of its members has joined.
      */
     WAITING,
     /**

@@ -1,8 +1,11 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.host.GroupTransport;
+import io.balsa.raft.internal.Tuning;
+import io.balsa.raft.internal.host.GroupEndpoint;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.host.HostLink;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
@@ -10,43 +13,54 @@ import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs many groups in one process, for example one for each shard of a store. All groups share a
- * port, a storage, a fixed number of threads, and four connections to each other host.
+ * Runs many groups in one process (Multi-Raft), for example one for each shard of a store. All
+ * groups share a port, a storage, a fixed number of threads, and four connections to each other
+ * host.
  *
  * <pre>{@code
- * RaftHost host =
- *     RaftHost.builder("h1")
+ * RaftHost<Orders> host =
+ *     RaftHost.builder("h1", name -> new Orders())
  *         .storage(FileHostStorage.open(Path.of("data/h1")))
  *         .transport(NettyTransport.bind("h1:7001", tls))
  *         .start();
- * RaftNode<Orders> orders =
- *     host.group("orders-17", new Orders())
- *         .members("h1=h1:7001", "h2=h2:7001", "h3=h3:7001")
- *         .start();
+ * RaftNode<Orders> orders = host.createGroup("orders-17", "h1=h1:7001", "h2=h2:7001", "h3=h3:7001");
  * }</pre>
  *
- * <p>Each group is a cluster of its own, with its own members, leader and log. A failure of its
- * state machine, or too many requests, affect no other group. All members of a group must run it in
- * a {@code RaftHost}.
+ * <p>The service creates each group once, on one host. From then on, the hosts know their groups:
  *
- * <p>Thread-safe.
+ * <ul>
+ *   <li>A host opens its stored groups when it starts.
+ *   <li>A host joins each group whose leader has it as a member: a new group, a group that moves
+ *       here, or all its groups after the loss of its disk.
+ *   <li>A host deletes its replica when it is no longer a member, or when the group is deleted.
+ * </ul>
+ *
+ * <p>Each group is a cluster of its own, with its own members, leader and log. A failure of its
+ * state machine, or too many requests, affect no other group. Some members of a group can be single
+ * {@link RaftNode}s. Thread-safe.
+ *
+ * @param <M> the type of the state machines
  */
-public final class RaftHost implements AutoCloseable {
+public final class RaftHost<M extends StateMachine> implements AutoCloseable {
   /**
-   * The group of all hosts, for {@code RaftAdmin.groups}. An {@code Authorizer} must permit the
-   * hosts to be peers in this group.
+   * The name of all groups of a host, for an {@code Authorizer}. The other hosts must be permitted
+   * as peers in it, and operators that list the groups as administrators.
    */
   public static final String HOSTS = HostLink.HOSTS;
 
@@ -56,25 +70,29 @@ public final class RaftHost implements AutoCloseable {
   private final HostStorage storage;
   private final Transport transport;
   private final Duration electionTimeout;
-  private final HostEnvironment environment;
+  private final Tuning tuning;
+  private final GroupLifecycle<M> groups;
   private final HostLink link;
-  private final SortedMap<String, RaftNode<?>> nodes = new ConcurrentSkipListMap<>();
-  private final SortedMap<String, String> failures = new ConcurrentSkipListMap<>();
-  private volatile boolean closed;
+  private final HostEnvironment environment;
 
-  private RaftHost(NodeId id, HostStorage storage, Transport transport, Builder builder) {
-    this.id = id;
+  private RaftHost(Builder<M> builder, HostStorage storage, Transport transport)
+      throws IOException {
+    this.id = builder.id;
     this.storage = storage;
     this.transport = transport;
-    this.electionTimeout = builder.electionTimeout;
-    link = new HostLink(id, transport, builder.environment, this::summaries);
+    electionTimeout = builder.electionTimeout;
+    Environment machine = builder.environment;
+    tuning = Tuning.ofHost(machine.limits());
+    Service service =
+        new Service(builder.stateMachines, builder.configurer, builder.onOpen, builder.onDelete);
+    groups = new GroupLifecycle<>(id, storage, service, machine, electionTimeout);
+    link = new HostLink(id, transport, machine, electionTimeout, groups);
     environment =
-        new HostEnvironment(
-            builder.environment, id.value(), transport, electionTimeout, link, this::check);
+        new HostEnvironment(machine, id.value(), transport, electionTimeout, link, this::check);
   }
 
   private void check() {
-    nodes.values().forEach(RaftNode::watch);
+    groups.nodes().values().forEach(RaftNode::watch);
   }
 
   /**
@@ -82,11 +100,16 @@ public final class RaftHost implements AutoCloseable {
    *
    * @param id the id of the host, which is the id of its node in each group: 1 to 64 letters,
    *     digits, '.', '_' or '-'
+   * @param stateMachines gets the name of a group, and returns a new state machine in its initial
+   *     state, or null if this host must not run the group. Called before each start of a group, by
+   *     one thread at a time
+   * @param <M> the type of the state machines
    * @return a builder
    * @throws IllegalArgumentException if the id is invalid
    */
-  public static Builder builder(String id) {
-    return new Builder(new NodeId(id));
+  public static <M extends StateMachine> Builder<M> builder(
+      String id, Function<String, ? extends @Nullable M> stateMachines) {
+    return new Builder<>(new NodeId(id), Objects.requireNonNull(stateMachines, "stateMachines"));
   }
 
   /**
@@ -99,100 +122,106 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /**
-   * Returns a builder for the node of a group on this host. The host determines the storage, the
-   * transport, the environment and the election timeout. The members of the group, or {@link
-   * RaftNode.Builder#joinExistingCluster}, are required.
+   * Creates a group, or returns its node if this host has the group. Blocks until the storage of
+   * the group is open. This host begins alone, and adds the other members, which start the group by
+   * themselves. The group serves requests once a majority of the members has joined: see {@link
+   * RaftNode#ready}. The others join when they return.
    *
-   * @param name the name of the group: 1 to 64 letters, digits, '.', '_' or '-'
-   * @param stateMachine the state machine in its initial state
-   * @param <M> the type of the state machine
-   * @return the builder. Its node can be closed before the host.
-   * @throws IllegalArgumentException if the name is invalid
+   * <p>Call this method on one host only, which the service chooses. After a crash or an exception,
+   * repeat the call there: a creation on another host would be a second cluster. If the chosen host
+   * is lost before the group is ready, {@linkplain #deleteGroup delete} the group on the others.
+   *
+   * @param name 1 to 64 letters, digits, '.', '_' or '-'. The name of a deleted group gives a new
+   *     cluster, whose indexes and fencing tokens begin again
+   * @param members each {@code id=host:port}, with this host
+   * @return the node of the group on this host
+   * @throws IllegalArgumentException if the name or a member is invalid, this host is no member, or
+   *     the function returns no state machine
+   * @throws IllegalStateException if the group has moved away from this host, or the host is closed
    * @throws IOException if the storage fails
    */
-  public <M extends StateMachine> RaftNode.Builder<M> group(String name, M stateMachine)
-      throws IOException {
-    return RaftNode.builder(id.value(), stateMachine)
-        .group(name)
-        .storage(storage.group(name))
-        .transport(new GroupTransport(link, environment, () -> removeClosed(name)))
-        .electionTimeout(electionTimeout)
-        .environment(environment)
-        .host(this);
-  }
-
-  /** After a failure of the storage, the next node can start while the old one still closes. */
-  private void removeClosed(String group) {
-    nodes.computeIfPresent(group, (name, node) -> node.isClosing() ? null : node);
-  }
-
-  /** Closes a node that has started while the host was closed: it has no threads. */
-  void started(String group, RaftNode<?> node) {
-    nodes.put(group, node);
-    failures.remove(group);
-    if (closed) {
-      node.close();
-    }
-  }
-
-  /** Keeps the reason for operators, unless another node of the group runs. */
-  void failedToStart(String group, Throwable cause) {
-    if (!nodes.containsKey(group)) {
-      failures.put(
-          group,
-          "the group did not start: " + Objects.toString(cause.getMessage(), cause.toString()));
-    }
+  public RaftNode<M> createGroup(String name, String... members) throws IOException {
+    return createGroup(name, List.of(members));
   }
 
   /**
-   * Returns the nodes of the open groups.
+   * Creates a group, like {@link #createGroup(String, String...)}.
+   *
+   * @param name the name of the group
+   * @param members each {@code id=host:port}, with this host
+   * @return the node of the group on this host
+   * @throws IOException if the storage fails
+   */
+  public RaftNode<M> createGroup(String name, Collection<String> members) throws IOException {
+    Configuration voters = Configuration.of(members.stream().map(Member::parse).toList());
+    if (!voters.isVoter(id)) {
+      throw new IllegalArgumentException(
+          "host %s is not one of the members %s: create the group on a member"
+              .formatted(id, voters.voters()));
+    }
+    return groups.create(RaftNode.Builder.checkGroup(name), voters);
+  }
+
+  /**
+   * Returns the node of a group on this host. The host closes the node when the group leaves, so
+   * ask again for each request.
+   *
+   * @param name the name of the group
+   * @return the node, or null if this host does not run the group now
+   */
+  public @Nullable RaftNode<M> group(String name) {
+    return groups.nodes().get(name);
+  }
+
+  /**
+   * Returns the nodes of the groups that this host runs now.
    *
    * @return the nodes by the names of their groups, sorted
    */
-  public SortedMap<String, RaftNode<?>> groups() {
-    return copyOf(nodes);
+  public SortedMap<String, RaftNode<M>> groups() {
+    SortedMap<String, RaftNode<M>> copy = new TreeMap<>();
+    groups.nodes().forEach(copy::put); // the constructor fails if a sorted map shrinks meanwhile
+    return Collections.unmodifiableSortedMap(copy);
   }
 
   /**
-   * Returns the groups whose latest start has failed, for example because their data is corrupt. A
-   * successful start or {@link #delete} removes a group from the result.
+   * Returns the groups whose latest start has failed. The host tries again after five election
+   * timeouts, unless the data is corrupt: then call {@link #discardReplica}.
    *
    * @return the reasons by the names of the groups, sorted
    */
   public SortedMap<String, String> failedGroups() {
-    return copyOf(failures);
-  }
-
-  /** The constructor of {@link TreeMap} fails if a sorted map shrinks during the copy. */
-  private static <V> SortedMap<String, V> copyOf(Map<String, V> changing) {
-    SortedMap<String, V> copy = new TreeMap<>();
-    changing.forEach(copy::put);
-    return Collections.unmodifiableSortedMap(copy);
-  }
-
-  private List<GroupSummary> summaries() {
-    Map<String, GroupSummary> summaries = new LinkedHashMap<>();
-    failures.forEach((name, reason) -> summaries.put(name, GroupSummary.failed(name, id, reason)));
-    nodes.forEach(
-        (name, node) -> summaries.put(name, GroupSummary.of(name, node, link.missingNodes(name))));
-    return List.copyOf(summaries.values());
+    return Collections.unmodifiableSortedMap(groups.failures());
   }
 
   /**
-   * Closes a group on this host, and deletes its data. To end the whole group, delete it on all its
-   * hosts. To keep the group on the other hosts, first remove this host from its members.
+   * Deletes a group with its data, <b>on all its hosts</b>. Blocks until this host has done so. The
+   * others follow in the background, and an absent host when it reaches one of them.
    *
-   * @param group the name of the group; the call has no effect if the group does not exist
-   * @throws IOException if the storage fails, for example on a full disk. A part of the data can
-   *     remain until the next call
+   * <p>If this host runs no member of the group, the call only deletes what this host has of it.
+   *
+   * @param name the name of the group
+   * @throws IllegalStateException if the host is closed
+   * @throws IOException if the storage fails; repeat the call
    */
-  public void delete(String group) throws IOException {
-    RaftNode<?> node = nodes.get(group);
-    if (node != null) {
-      node.close();
-    }
-    storage.delete(group);
-    failures.remove(group);
+  public void deleteGroup(String name) throws IOException {
+    groups.deleteGroup(name);
+  }
+
+  /**
+   * Deletes the data of a group on this host only, for example because it is corrupt. If this host
+   * is a member, the leader gives it a new replica. Blocks. Has no effect without data.
+   *
+   * <p>Check first that the other members have a leader. A replica that does not run, or reaches no
+   * leader, cannot tell whether it is the last one.
+   *
+   * @param name the name of the group
+   * @throws IllegalStateException if the replica leads, the group needs it for a majority, or the
+   *     host is closed
+   * @throws IOException if the storage fails; repeat the call
+   */
+  public void discardReplica(String name) throws IOException {
+    groups.discardReplica(name);
   }
 
   /**
@@ -203,15 +232,14 @@ public final class RaftHost implements AutoCloseable {
    */
   @Override
   public void close() {
-    closed = true;
-    List<CompletableFuture<Void>> drained = nodes.values().stream().map(RaftNode::drain).toList();
+    groups.close();
+    List<RaftNode<M>> open = List.copyOf(groups.nodes().values());
+    List<CompletableFuture<Void>> drained = open.stream().map(RaftNode::drain).toList();
     environment.await(
         CompletableFuture.allOf(drained.toArray(new CompletableFuture<?>[0])), electionTimeout);
     drained.forEach(future -> future.complete(null)); // the groups have waited enough
-    List<RaftNode<?>> open = List.copyOf(nodes.values());
     open.forEach(RaftNode::endLoop); // so that no group waits for the listeners of another
     open.forEach(RaftNode::close);
-    link.close();
     environment.close();
     close(transport);
     environment.attempt(() -> close(storage)); // its disk may hang
@@ -225,25 +253,184 @@ public final class RaftHost implements AutoCloseable {
     }
   }
 
-  /** Collects the settings of a host. The storage and the transport are required. */
-  public static final class Builder {
+  /** Starts nodes with the state machines and the settings of the service. */
+  private final class Service implements GroupLifecycle.Nodes<M> {
+    private final Function<String, ? extends @Nullable M> stateMachines;
+    private final Consumer<GroupSettings<M>> configurer;
+    private final BiConsumer<String, RaftNode<M>> onOpen;
+    private final Consumer<String> onDelete;
+
+    Service(
+        Function<String, ? extends @Nullable M> stateMachines,
+        Consumer<GroupSettings<M>> configurer,
+        BiConsumer<String, RaftNode<M>> onOpen,
+        Consumer<String> onDelete) {
+      this.stateMachines = stateMachines;
+      this.configurer = configurer;
+      this.onOpen = onOpen;
+      this.onDelete = onDelete;
+    }
+
+    @Override
+    public @Nullable RaftNode<M> start(String group, @Nullable Configuration first, UUID invitedBy)
+        throws IOException {
+      M stateMachine = stateMachines.apply(RaftNode.Builder.checkGroup(group));
+      if (stateMachine == null) {
+        return null;
+      }
+      RaftNode.Builder<M> node = RaftNode.builder(id.value(), stateMachine).group(group);
+      configurer.accept(new GroupSettings<>(group, stateMachine, node));
+      return node.storage(storage.group(group))
+          .electionTimeout(electionTimeout)
+          .environment(environment)
+          .start(
+              first,
+              new GroupEndpoint(link, environment, invitedBy, () -> groups.onClosed(group)),
+              tuning);
+    }
+
+    @Override
+    public void opened(String group, RaftNode<M> node) {
+      onOpen.accept(group, node);
+    }
+
+    @Override
+    public void deleting(String group) {
+      onDelete.accept(group);
+    }
+  }
+
+  /**
+   * The settings of a group that is about to start on a host. Use them only in the function of
+   * {@link Builder#configure}.
+   *
+   * @param <M> the type of the state machine
+   */
+  public static final class GroupSettings<M extends StateMachine> {
+    private final String name;
+    private final M stateMachine;
+    private final RaftNode.Builder<M> node;
+
+    private GroupSettings(String name, M stateMachine, RaftNode.Builder<M> node) {
+      this.name = name;
+      this.stateMachine = stateMachine;
+      this.node = node;
+    }
+
+    /**
+     * Returns the name of the group.
+     *
+     * @return the name
+     */
+    public String name() {
+      return name;
+    }
+
+    /**
+     * Returns the state machine that the group starts with.
+     *
+     * @return the result of the function of the host
+     */
+    public M stateMachine() {
+      return stateMachine;
+    }
+
+    /**
+     * Sets the version of the state machine; see {@link RaftNode.Builder#version}.
+     *
+     * @param version a positive number, default 1
+     * @return this
+     */
+    public GroupSettings<M> version(int version) {
+      node.version(version);
+      return this;
+    }
+
+    /**
+     * Adds a module beside the state machine; see {@link RaftNode.Builder#decorate}.
+     *
+     * @param decorator returns a state machine that contains the given one
+     * @return this
+     */
+    public GroupSettings<M> decorate(UnaryOperator<StateMachine> decorator) {
+      node.decorate(decorator);
+      return this;
+    }
+
+    /**
+     * Sets the timeout of requests; see {@link RaftNode.Builder#requestTimeout}.
+     *
+     * @param timeout positive, at most 7 days; default ten election timeouts
+     * @return this
+     */
+    public GroupSettings<M> requestTimeout(Duration timeout) {
+      node.requestTimeout(timeout);
+      return this;
+    }
+
+    /**
+     * Sets the executor for callbacks; see {@link RaftNode.Builder#callbackExecutor}.
+     *
+     * @param executor runs one task for each request
+     * @return this
+     */
+    public GroupSettings<M> callbackExecutor(Executor executor) {
+      node.callbackExecutor(executor);
+      return this;
+    }
+
+    /**
+     * Adds a listener; see {@link RaftNode.Builder#listener}.
+     *
+     * @param listener receives all changes from the start of the node
+     * @return this
+     */
+    public GroupSettings<M> listener(RaftListener listener) {
+      node.listener(listener);
+      return this;
+    }
+
+    /**
+     * Names commands that the node rejects; see {@link RaftNode.Builder#skip}.
+     *
+     * @param commands items {@code group:index}, separated by commas
+     * @return this
+     */
+    public GroupSettings<M> skip(String commands) {
+      node.skip(commands);
+      return this;
+    }
+  }
+
+  /**
+   * Collects the settings of a host. The storage and the transport are required. The host calls the
+   * functions of the service one at a time, and starts no other group meanwhile.
+   *
+   * @param <M> the type of the state machines
+   */
+  public static final class Builder<M extends StateMachine> {
     private final NodeId id;
+    private final Function<String, ? extends @Nullable M> stateMachines;
+    private Consumer<GroupSettings<M>> configurer = group -> {};
+    private BiConsumer<String, RaftNode<M>> onOpen = (group, node) -> {};
+    private Consumer<String> onDelete = group -> {};
     private @Nullable HostStorage storage;
     private @Nullable Transport transport;
     private Duration electionTimeout = Duration.ofSeconds(1);
     private Environment environment = Environment.system();
 
-    private Builder(NodeId id) {
+    private Builder(NodeId id, Function<String, ? extends @Nullable M> stateMachines) {
       this.id = id;
+      this.stateMachines = stateMachines;
     }
 
     /**
      * Sets the storage of all groups. The host closes it.
      *
-     * @param storage for example a {@code FileHostStorage}
+     * @param storage for example a {@code FileHostStorage}, also on the directory of a single node
      * @return this
      */
-    public Builder storage(HostStorage storage) {
+    public Builder<M> storage(HostStorage storage) {
       this.storage = Objects.requireNonNull(storage, "storage");
       return this;
     }
@@ -254,8 +441,46 @@ public final class RaftHost implements AutoCloseable {
      * @param transport for example a {@code NettyTransport}
      * @return this
      */
-    public Builder transport(Transport transport) {
+    public Builder<M> transport(Transport transport) {
       this.transport = Objects.requireNonNull(transport, "transport");
+      return this;
+    }
+
+    /**
+     * Sets a function that adjusts each group before it starts, for example {@code group ->
+     * group.version(2)}. If the function throws, the start of the group fails.
+     *
+     * @param configurer gets the settings of one group
+     * @return this
+     */
+    public Builder<M> configure(Consumer<GroupSettings<M>> configurer) {
+      this.configurer = Objects.requireNonNull(configurer, "configurer");
+      return this;
+    }
+
+    /**
+     * Sets a function that gets each node after its start, for example to add a {@link LeaderTask}.
+     * The node may not be ready yet. For stored groups, the calls precede the end of {@link
+     * #start}.
+     *
+     * @param listener gets the name of the group and its node; it must not wait for requests
+     * @return this
+     */
+    public Builder<M> onOpen(BiConsumer<String, RaftNode<M>> listener) {
+      onOpen = Objects.requireNonNull(listener, "listener");
+      return this;
+    }
+
+    /**
+     * Sets a function that deletes what the service itself stores for a group, such as a state on
+     * disk. The host calls it when a replica leaves: after the node is closed, and before its log
+     * is deleted. If the function throws, the log stays.
+     *
+     * @param action gets the name of the group; it must be idempotent
+     * @return this
+     */
+    public Builder<M> onDelete(Consumer<String> action) {
+      onDelete = Objects.requireNonNull(action, "action");
       return this;
     }
 
@@ -266,7 +491,7 @@ public final class RaftHost implements AutoCloseable {
      * @return this
      * @throws IllegalArgumentException if the timeout is out of range
      */
-    public Builder electionTimeout(Duration timeout) {
+    public Builder<M> electionTimeout(Duration timeout) {
       electionTimeout = RaftNode.Builder.checkElectionTimeout(timeout);
       return this;
     }
@@ -277,27 +502,36 @@ public final class RaftHost implements AutoCloseable {
      * @param environment default {@link Environment#system()}
      * @return this
      */
-    public Builder environment(Environment environment) {
+    public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;
     }
 
     /**
-     * Starts the host, without a group.
+     * Starts the host and its stored groups. Blocks until their storage is open, and does not wait
+     * for leaders. A group that does not start is among the {@link RaftHost#failedGroups}. If the
+     * host does not start, it closes the storage and the transport.
      *
      * @return the running host
      * @throws IllegalStateException if the storage or the transport is missing
+     * @throws CorruptDataException if data that all groups need is corrupt
+     * @throws StorageException if the storage belongs to another host, is in use, or cannot be used
+     * @throws IOException if the storage or the network fails
      */
-    public RaftHost start() {
+    public RaftHost<M> start() throws IOException {
+      RaftHost<M> host = null;
       try {
         if (storage == null || transport == null) {
           throw new IllegalStateException(
               "host %s: %s(...) is missing"
                   .formatted(id, storage == null ? "storage" : "transport"));
         }
-        return new RaftHost(id, storage, transport, this);
+        host = new RaftHost<>(this, storage, transport);
+        host.link.start(HOSTS);
+        host.groups.start();
+        return host;
       } catch (Throwable e) {
-        RaftNode.Builder.closeAfter(e, storage);
+        RaftNode.Builder.closeAfter(e, host == null ? storage : host);
         RaftNode.Builder.closeAfter(e, transport);
         throw e;
       }

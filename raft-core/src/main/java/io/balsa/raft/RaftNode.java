@@ -5,6 +5,9 @@ import io.balsa.raft.internal.Decorators;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.NodeSettings;
 import io.balsa.raft.internal.ReadRequest;
+import io.balsa.raft.internal.Tuning;
+import io.balsa.raft.internal.host.Endpoint;
+import io.balsa.raft.internal.host.NodeEndpoint;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -495,7 +498,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    * @return a number of bytes
    */
   public int maxCommandBytes() {
-    return runtime.limits.largeCommandBytes();
+    return runtime.maxCommandBytes();
   }
 
   /**
@@ -581,6 +584,11 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     runtime.loop.addListener(listener);
   }
 
+  /** Returns null until a configuration in the log contains this node. */
+  @Nullable UUID clusterId() {
+    return runtime.loop.clusterId();
+  }
+
   boolean isClosing() {
     return runtime.isClosing();
   }
@@ -662,7 +670,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     private String skipped = System.getProperty(Call.SKIP_PROPERTY, "");
     private final List<RaftListener> listeners = new ArrayList<>();
     private Environment environment = Environment.system();
-    private @Nullable RaftHost host;
     private boolean started;
 
     private Builder(NodeId id, M stateMachine) {
@@ -779,7 +786,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @return this
      */
     public Builder<M> storage(Storage storage) {
-      checkNotHosted("storage");
       this.storage = Objects.requireNonNull(storage, "storage");
       return this;
     }
@@ -792,7 +798,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @return this
      */
     public Builder<M> transport(Transport transport) {
-      checkNotHosted("transport");
       this.transport = Objects.requireNonNull(transport, "transport");
       return this;
     }
@@ -808,7 +813,6 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is out of range
      */
     public Builder<M> electionTimeout(Duration timeout) {
-      checkNotHosted("electionTimeout");
       electionTimeout = checkElectionTimeout(timeout);
       return this;
     }
@@ -846,13 +850,16 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @throws IllegalArgumentException if the name is invalid
      */
     public Builder<M> group(String group) {
-      checkNotHosted("group");
+      this.group = checkGroup(group);
+      return this;
+    }
+
+    static String checkGroup(String name) {
       try {
-        this.group = new NodeId(group).value(); // the same rules as for a node id
+        return new NodeId(name).value(); // the same rules as for a node id
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(e.getMessage().replace("node id", "group name"));
       }
-      return this;
     }
 
     /**
@@ -894,22 +901,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * @return this
      */
     public Builder<M> environment(Environment environment) {
-      checkNotHosted("environment");
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;
-    }
-
-    /** Sets the host that has determined the settings of its groups. */
-    Builder<M> host(RaftHost host) {
-      this.host = host;
-      return this;
-    }
-
-    private void checkNotHosted(String setting) {
-      if (host != null) {
-        throw new IllegalStateException(
-            "group " + group + ": the RaftHost determines " + setting + "(...)");
-      }
     }
 
     /**
@@ -932,9 +925,25 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         throw new IllegalStateException(
             "node " + id + " has already been started; create another builder for another node");
       }
-      List<LeaderTask> taken = new ArrayList<>();
       try {
         checkComplete();
+      } catch (RuntimeException e) {
+        closeAfter(e, storage);
+        closeAfter(e, transport);
+        throw e;
+      }
+      address = members == null ? address : members.member(id).address();
+      return start(
+          members,
+          new NodeEndpoint(transport, environment, electionTimeout),
+          Tuning.ofNode(environment.limits()));
+    }
+
+    /** Starts a node that bootstraps a configuration, or joins without one. */
+    RaftNode<M> start(@Nullable Configuration first, Endpoint endpoint, Tuning tuning)
+        throws IOException {
+      List<LeaderTask> taken = new ArrayList<>();
+      try {
         for (RaftListener listener : listeners) {
           if (listener instanceof LeaderTask task) {
             task.take();
@@ -948,8 +957,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                 new NodeSettings(
                     id,
                     group,
-                    members,
-                    members == null ? address : members.member(id).address(),
+                    first,
+                    address,
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
                     environment.instrument(replicated),
@@ -958,24 +967,19 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     version,
                     Call.parse(skipped, group),
                     storage,
-                    transport,
+                    endpoint,
+                    tuning,
                     callbackExecutor,
                     environment));
         started = true;
         RaftNode<M> node = new RaftNode<>(stateMachine, modules, runtime, new Shutdown(), null);
         taken.clear();
         listeners.forEach(node::register);
-        if (host != null) {
-          host.started(group, node);
-        }
         return node;
       } catch (Throwable e) {
         taken.forEach(LeaderTask::giveBack);
         closeAfter(e, storage);
-        closeAfter(e, transport);
-        if (host != null) {
-          host.failedToStart(group, e);
-        }
+        closeAfter(e, endpoint);
         BackgroundLogger.flush(FLUSH_MILLIS); // the process may end now
         throw e;
       }

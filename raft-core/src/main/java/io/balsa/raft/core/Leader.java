@@ -262,11 +262,13 @@ final class Leader extends RoleState {
 
   /**
    * Returns whether the log no longer has the entries that a follower needs, or the follower may
-   * lack the initial state. Until the first change, only the founders are members.
+   * lack the initial state. Until the first change, the voters have the same state.
    */
   private boolean needsSnapshot(Progress p) {
     return p.nextIndex() <= raft.log.start().index()
-        || p.nextIndex() == 1 && raft.options.hasInitialState() && raft.configurationIndex() > 1;
+        || p.nextIndex() == 1
+            && raft.options.hasInitialState()
+            && (raft.configurationIndex() > 1 || raft.configuration().isFounding());
   }
 
   private void offerSnapshot(NodeId id) {

@@ -95,7 +95,7 @@ final class LeadershipTransfer {
 
   private NodeId preferredVoter() {
     Member own = raft.configuration().member(raft.self());
-    Member best = raft.options.isInHost() ? null : own;
+    Member best = raft.options.spreadsLeaders() ? null : own;
     for (Member m : raft.votersInTurn()) {
       boolean isBetter = best == null || m.priority() > best.priority();
       if (isBetter && (m.equals(own) || canTakeOver(m.id()))) {

@@ -39,7 +39,7 @@ final class PriorityPause {
   /** This node becomes the leader, or a voter connects to the leader. */
   void start() {
     pause = ticks < 2 * pause ? pause : shortest;
-    ticks = options.isInHost() ? -random.nextInt(shortest) : 0;
+    ticks = options.spreadsLeaders() ? -random.nextInt(shortest) : 0;
   }
 
   long ticksLeft() {

@@ -11,9 +11,9 @@ package io.balsa.raft.core;
  *     alone
  * @param maxInFlightMessages the limit of unacknowledged AppendEntries per follower
  * @param maxInFlightBytes the limit of unacknowledged entry bytes per follower
- * @param isInHost whether many clusters share the same processes. The leadership then returns to
- *     the voter that comes first in this cluster, so that the leaders spread, and a node needs less
- *     memory
+ * @param sizeWindow the number of entries whose sizes a node remembers, a power of two
+ * @param spreadsLeaders whether the leadership returns to the voter that comes first in this
+ *     cluster, so that the leaders of many clusters spread over their processes
  * @param hasInitialState whether the first members may have a state from before the log. Later
  *     members then begin with a snapshot, which the driver takes when a follower {@linkplain
  *     FollowerProgress#needsSnapshot needs} one
@@ -24,25 +24,9 @@ public record RaftOptions(
     long maxBatchBytes,
     int maxInFlightMessages,
     long maxInFlightBytes,
-    boolean isInHost,
+    int sizeWindow,
+    boolean spreadsLeaders,
     boolean hasInitialState) {
-
-  /** Returns these options for one of many clusters with the same hosts. */
-  public RaftOptions inHost() {
-    return new RaftOptions(
-        electionTicks,
-        heartbeatTicks,
-        maxBatchBytes,
-        maxInFlightMessages,
-        maxInFlightBytes,
-        true,
-        hasInitialState);
-  }
-
-  /** Returns the number of entries whose sizes a node remembers, a power of two. */
-  int sizeWindow() {
-    return isInHost ? 1 << 12 : 1 << 16;
-  }
 
   /**
    * Returns options that suit most clusters.
@@ -50,6 +34,6 @@ public record RaftOptions(
    * @return the defaults
    */
   public static RaftOptions defaults() {
-    return new RaftOptions(50, 5, 1 << 20, 64, 8L << 20, false, false);
+    return new RaftOptions(50, 5, 1 << 20, 64, 8L << 20, 1 << 16, false, false);
   }
 }

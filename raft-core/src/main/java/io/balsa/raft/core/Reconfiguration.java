@@ -32,6 +32,7 @@ import java.util.UUID;
  *   <li>A member with a new incarnation has lost its disk. It becomes a learner under that
  *       incarnation, and a voter again once it has caught up. The configuration marks it as
  *       rejoining, so every leader can continue.
+ *   <li>The creator of a group makes its founding members voters, once they form a majority.
  * </ul>
  */
 final class Reconfiguration {
@@ -205,6 +206,8 @@ final class Reconfiguration {
   void onProgress() {
     if (isCatchingUp()) {
       finishCatchUp();
+    } else if (raft.configuration().isFounding()) {
+      readmitMember();
     }
   }
 
@@ -352,6 +355,19 @@ final class Reconfiguration {
         begin(current.withVoter(m));
         return;
       }
+    }
+    if (current.isFounding()) {
+      endFounding(current);
+    }
+  }
+
+  /** Waits an election timeout for all members, because one change is faster than two. */
+  private void endFounding(Configuration current) {
+    Configuration complete = current.founded(id -> true);
+    Configuration target = current.founded(this::hasCaughtUp);
+    if (target.equals(complete)
+        || leader.now() >= raft.options.electionTicks() && complete.hasQuorum(target::isVoter)) {
+      begin(target);
     }
   }
 

@@ -12,6 +12,7 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.RequestClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -54,7 +55,11 @@ record ClientRequestExecutor(
           runtime.propose(EntryType.COMMAND, r.command(), context, runtime.clock.deadline());
       return proposed.thenApply(result -> new ClientResponse.Executed(proposed.index(), result));
     } else if (request instanceof ClientRequest.Groups) {
-      throw new NotExecutedException("only the group of the hosts knows all groups");
+      return now(new ClientResponse.Groups(List.of(runtime.summary())));
+    } else if (request instanceof ClientRequest.DeleteGroup
+        || request instanceof ClientRequest.DiscardReplica) {
+      throw new NotExecutedException(
+          "node " + runtime.id() + " runs in no RaftHost: stop it, and empty its data directory");
     }
     throw new AssertionError("unhandled " + request);
   }

@@ -2,7 +2,6 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Identity;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +14,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Bootstraps a cluster, once. It requires that all members run at the same time and that none of
+ * Bootstraps a cluster, once. It requires that all voters run at the same time and that none of
  * them has a log.
  *
  * <ul>
@@ -57,7 +56,7 @@ final class ClusterBootstrap {
   }
 
   void onPeerIdentified(NodeId node, UUID incarnation, boolean hasLog) {
-    if (members.member(node) == null || node.equals(self.nodeId())) {
+    if (!members.isVoter(node) || node.equals(self.nodeId())) {
       return;
     }
     if (hasLog) {
@@ -76,16 +75,12 @@ final class ClusterBootstrap {
   }
 
   boolean isReady() {
-    return existing.isEmpty() && present.size() == members.members().size();
+    return existing.isEmpty() && present.size() == members.voters().size();
   }
 
   /** Returns the first configuration of the cluster. */
   Configuration configuration() {
-    List<Member> pinned = new ArrayList<>();
-    for (Member member : members.voters()) {
-      pinned.add(member.withIncarnation(present.get(member.id())));
-    }
-    Configuration first = Configuration.of(pinned);
+    Configuration first = members.pinned(present);
     return first.withClusterId(named(self.clusterId() + "\n" + first));
   }
 
@@ -99,7 +94,7 @@ final class ClusterBootstrap {
           + " `balsa members add`. Only if no member has data, they start a new cluster";
     }
     List<NodeId> missing = new ArrayList<>();
-    members.members().forEach(m -> missing.add(m.id()));
+    members.voters().forEach(m -> missing.add(m.id()));
     missing.removeAll(present.keySet());
     if (missing.isEmpty()) {
       return "all members are running, the cluster starts";

@@ -3,11 +3,11 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,14 +31,13 @@ final class ForwardedRequests {
   /** The request is a {@link Proposal}, or the completion of an operation. */
   private record Sent(Completion request, NodeId leader, long deadline) {}
 
-  private final Transport.Link link;
+  private final Link link;
   private final long batchBytes;
   private final Measurements measurements;
   private final Map<Long, Sent> sent = new LinkedHashMap<>();
   private long lastId;
 
-  ForwardedRequests(
-      Transport.Link link, long batchBytes, RandomGenerator random, Measurements measurements) {
+  ForwardedRequests(Link link, long batchBytes, RandomGenerator random, Measurements measurements) {
     this.link = link;
     this.batchBytes = batchBytes;
     this.measurements = measurements;

@@ -80,7 +80,7 @@ final class GroupRest {
 
   /** Lets the group rest or wakes it. Called periodically, before the ticks of a poll. */
   void tick(LogState log, long now) {
-    if (!context.link().reportsSilence() || !(log instanceof OpenLog open)) {
+    if (!context.settings().tuning().canQuiesce() || !(log instanceof OpenLog open)) {
       return;
     }
     hasObjected = false;
@@ -165,7 +165,7 @@ final class GroupRest {
         context.link().send(from, new Packet.Rest(false));
       }
     } else if (m.begins() && !open.leads() && from.equals(open.leader())) {
-      if (context.link().reportsSilence() && isQuiet(open)) {
+      if (context.settings().tuning().canQuiesce() && isQuiet(open)) {
         begin(LONGEST_NANOS);
       } else {
         context.link().send(from, new Packet.Rest(false));

@@ -3,14 +3,15 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +39,10 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class Membership {
+  private static final String FOUNDING =
+      "the group is being created, and accepts no request until a majority of its members has joined."
+          + " If the host that created it is lost, delete the group, and create it again";
+
   static final String REMOVED =
       "this node was removed from the cluster: shut it down, or add it again";
 
@@ -53,12 +58,12 @@ final class Membership {
   /** A removed member, and the tick until which this node stays connected to it. */
   private record Former(Member member, long until) {}
 
-  private final Transport.Link link;
+  private final Link link;
   private final EventRecorder events;
   private final long retentionTicks;
   private final String invitation;
 
-  /** The address that the node got at its start. */
+  /** The address that the node got at its start, or null. */
   private final String address;
 
   private final Map<NodeId, Member> current = new TreeMap<>();
@@ -89,13 +94,13 @@ final class Membership {
    * @param store the log
    * @param link the connections to the peers
    */
-  Membership(NodeSettings settings, EventRecorder events, LogStore store, Transport.Link link) {
+  Membership(NodeSettings settings, EventRecorder events, LogStore store, Link link) {
     this.events = events;
     this.link = link;
     address = settings.address();
     retentionTicks = (long) FORMER_MEMBERS * settings.raftOptions().electionTicks();
     boolean joining = settings.joins();
-    startsAlone = !joining && settings.members().members().size() == 1;
+    startsAlone = !joining && settings.members().members().size() == 1 && address != null;
     self = identity(store, settings);
     hasClusterLog = hasClusterLog(store, joining);
     cluster = hasClusterLog ? self.clusterId() : null;
@@ -198,14 +203,14 @@ final class Membership {
   /** Returns the condition for which the node waits before it can take part, or an empty text. */
   String waitingFor() {
     if (hasClusterLog) {
-      return "";
+      return followed != null && followed.isFounding() ? FOUNDING : "";
     }
     return bootstrap == null ? invitation : bootstrap.waitingFor();
   }
 
   private void logCondition() {
     String condition = waitingFor();
-    if (!condition.isEmpty() && !condition.equals(loggedCondition)) {
+    if (!hasClusterLog && !condition.equals(loggedCondition)) {
       events.info(Kind.NODE, condition);
     }
     loggedCondition = condition;
@@ -216,9 +221,18 @@ final class Membership {
   /** Applies the configuration in force. The first one counts when it is durable. */
   void update(Raft raft, long now) {
     Configuration inForce = raft.configuration();
-    if (isSettled(inForce)) {
-      return;
+    boolean isFinal = inForce.isSimple() && raft.commitIndex() >= raft.configurationIndex();
+    if (!isSettled(inForce)) {
+      apply(raft, isFinal, now);
     }
+    if (hasClusterLog) {
+      long finalIndex = isFinal ? raft.configurationIndex() : 0;
+      link.setMembership(inForce, finalIndex, raft.role() == Role.LEADER);
+    }
+  }
+
+  private void apply(Raft raft, boolean isFinal, long now) {
+    Configuration inForce = raft.configuration();
     hasUnknownRoles = !inForce.isKnown();
     logCondition();
     if (inForce == Configuration.NONE || !hasClusterLog && raft.persistedIndex() == 0) {
@@ -233,7 +247,7 @@ final class Membership {
       }
       hasClusterLog = true;
     }
-    if (inForce.isSimple() && raft.commitIndex() >= raft.configurationIndex()) {
+    if (isFinal) {
       removed = !names(inForce, self);
       logChange(inForce, raft.configurationIndex());
     }
@@ -261,7 +275,7 @@ final class Membership {
 
   /** If all nodes start at new addresses, they never find each other. */
   private void checkAddress(Member own) {
-    if (own != null && !own.address().equals(address)) {
+    if (own != null && address != null && !own.address().equals(address)) {
       events.warn(
           Kind.MEMBERS,
           "the other nodes connect to this node at "
@@ -303,7 +317,7 @@ final class Membership {
     if (!named.equals(cluster)) {
       cluster = named;
       self = new Identity(cluster, self.nodeId(), self.incarnation());
-      link.introduce(self, true);
+      link.setCluster(cluster);
       events.info(Kind.MEMBERS, "this node belongs to cluster " + cluster);
     }
   }

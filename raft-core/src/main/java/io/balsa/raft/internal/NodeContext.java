@@ -1,11 +1,11 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.ProcessSessions;
-import io.balsa.raft.spi.Transport;
 
 /**
  * The parts of a node that its event loop uses.
@@ -30,7 +30,7 @@ record NodeContext(
     EventRecorder events,
     Measurements measurements,
     DiskMonitor disk,
-    Transport.Link link,
+    Link link,
     Mailbox<LogWriter.Task> writer,
     Mailbox<DiskReader.Task> reader,
     SnapshotRateLimiter snapshotRate,

@@ -77,7 +77,6 @@ public final class NodeLoop {
   final StatusPublisher status;
   private final GroupRest rest;
   private final ClosingNotice closing;
-  private final boolean isInHost;
   private final long tickNanos;
 
   /** The number of ticks that this node handles at once. In a host, many groups have ticks. */
@@ -117,8 +116,7 @@ public final class NodeLoop {
     events = context.events();
     measurements = context.measurements();
     tickNanos = settings.tickNanos();
-    isInHost = context.link().reportsSilence();
-    options = isInHost ? settings.raftOptions().inHost() : settings.raftOptions();
+    options = settings.raftOptions();
     environment = settings.environment();
     electionTimeouts = new SplittableRandom(environment.random().nextLong())::nextInt;
     clock =
@@ -147,7 +145,7 @@ public final class NodeLoop {
     leader = new LeaderTracker(events, measurements);
     status = new StatusPublisher(context, listeners, rest, mailbox);
     closing = new ClosingNotice(context);
-    ticksAtOnce = isInHost ? options.heartbeatTicks() - 1 : 1;
+    ticksAtOnce = settings.tuning().batchesTicks() ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
     String divergence = readDivergence(store); // reads the disk, so before the log says "started"
     open(store);
@@ -330,6 +328,7 @@ public final class NodeLoop {
     health.set(Condition.CALLBACKS_BLOCKED, callbackProblem);
     checkHealth(ticks);
     checkDeadlines(nanoTime);
+    settings.endpoint().tick(nanoTime);
     requests.retry(log);
     rest.tick(log, now); // after everything that can append entries, and before the next heartbeat
     for (long i = 0; i < ticks && !rest.isResting(); i++) {
@@ -453,7 +452,9 @@ public final class NodeLoop {
     if (!waitingFor.isEmpty()) {
       NodeStatus.Health own = health.current(); // for example, a new node cannot store a snapshot
       String next =
-          log.leader() == null ? waitingFor : "waiting for the data of leader " + log.leader();
+          log.leader() == null || log.configuration().isFounding()
+              ? waitingFor
+              : "waiting for the data of leader " + log.leader();
       String reason = HealthMonitor.both(own.reason(), next + requests.missingConnections());
       return new NodeStatus.Health(NodeStatus.State.WAITING, reason, own.problems());
     }
@@ -467,7 +468,11 @@ public final class NodeLoop {
     if (rest.isResting()) {
       mailbox.rest(rest.nanos());
     } else {
-      isRoutine = isInHost && drained == null && log instanceof OpenLog open && isStable(open);
+      isRoutine =
+          settings.tuning().batchesTicks()
+              && drained == null
+              && log instanceof OpenLog open
+              && isStable(open);
     }
   }
 

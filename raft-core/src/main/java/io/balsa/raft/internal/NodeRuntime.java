@@ -1,12 +1,14 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeResources;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
@@ -30,7 +32,6 @@ import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.spi.StorageUsage;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -73,7 +74,7 @@ public final class NodeRuntime {
   private final Runner applierRunner;
   private final Runner snapshotRunner;
   private final Mailbox<LoopEvent> mailbox;
-  private final Transport.Link link;
+  private final Link link;
   private final DiskMonitor disk;
   public final CallbackExecutor callbacks;
   private final LogWriter writer;
@@ -106,7 +107,7 @@ public final class NodeRuntime {
     budget = new ByteBudget(limits.proposedBytes());
     measurements = new Measurements(events, settings.electionTimeout(), environment::nanoTime);
     Duration tick = Duration.ofNanos(settings.tickNanos());
-    loopRunner = settings.transport().runner(environment, settings.threadName("loop"), tick);
+    loopRunner = settings.endpoint().runner(environment, settings.threadName("loop"), tick);
     writerRunner = environment.runner(settings.threadName("log"), 0);
     readerRunner = environment.serviceRunner(settings.threadName("read"), 0);
     applierRunner = environment.serviceRunner(settings.threadName("apply"), 0);
@@ -154,7 +155,7 @@ public final class NodeRuntime {
             "node " + settings.id(),
             (data, deadline) -> propose(EntryType.SESSION, data, ownRequests, deadline),
             clock,
-            limits,
+            settings.tuning().sessionCommands().share(),
             this::onSessionRequestFailed);
     sessions =
         new ProcessSessions(
@@ -210,15 +211,15 @@ public final class NodeRuntime {
     return settings.storage().open(settings.group(), fresh, settings.environment());
   }
 
-  private Transport.Link join(LogStore store) throws IOException {
+  private Link join(LogStore store) throws IOException {
     return settings
-        .transport()
+        .endpoint()
         .join(
             settings.group(),
             Membership.identity(store, settings),
             settings.address(),
             Membership.hasClusterLog(store, settings.joins()),
-            new TransportReceiver());
+            new LinkReceiver());
   }
 
   private void checkApplied(LogStore store) throws StorageException {
@@ -287,8 +288,8 @@ public final class NodeRuntime {
     }
   }
 
-  /** Converts calls of the transport to events. */
-  private final class TransportReceiver implements Transport.Receiver {
+  /** Converts calls of the link to events. */
+  private final class LinkReceiver implements Link.Receiver {
     @Override
     public void received(NodeId from, Packet packet) {
       mailbox.offer(new LoopEvent.PacketReceived(from, packet));
@@ -302,6 +303,11 @@ public final class NodeRuntime {
     @Override
     public void disconnected(NodeId peer) {
       mailbox.put(new LoopEvent.Disconnected(peer));
+    }
+
+    @Override
+    public void refused(String reason) {
+      events.warn(Kind.CONNECTION, reason);
     }
 
     @Override
@@ -453,6 +459,14 @@ public final class NodeRuntime {
     return applier.state.version();
   }
 
+  public int maxCommandBytes() {
+    return sessionRequests.ownCommands.maxCommandBytes();
+  }
+
+  GroupSummary summary() {
+    return new GroupSummary(settings.group(), status.current(), loop.isResting());
+  }
+
   public NodeId id() {
     return settings.id();
   }
@@ -524,7 +538,7 @@ public final class NodeRuntime {
 
   private void closeTransport() {
     try {
-      settings.transport().close();
+      settings.endpoint().close();
     } catch (IOException e) {
       events.warn(Kind.NODE, "could not close the transport: " + e, e);
     }

@@ -2,13 +2,13 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.RaftOptions;
+import io.balsa.raft.internal.host.Endpoint;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.StateModule;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
  * @param id the id of the node
  * @param group the name of the group
  * @param members the members that bootstrap the cluster, or null to join an existing cluster
- * @param address the address for connections of other nodes
+ * @param address the address for connections of other nodes, or null if only the members name it
  * @param electionTimeout the shortest election timeout
  * @param requestTimeout the timeout of requests without an individual timeout
  * @param stateMachine the state machine of the service
@@ -30,7 +30,8 @@ import java.util.concurrent.Executor;
  * @param version the version of the state machine
  * @param skipped the calls of the state machine that count as rejected
  * @param storage the log and the snapshots
- * @param transport the connections to other nodes and to clients
+ * @param endpoint the connections to other nodes and to clients
+ * @param tuning adapts the node to the number of nodes in its process
  * @param callbackExecutor completes the futures of callers, or null for threads of the node
  * @param environment the source of threads, time, randomness and limits
  */
@@ -47,7 +48,8 @@ public record NodeSettings(
     int version,
     Set<Call> skipped,
     Storage storage,
-    Transport transport,
+    Endpoint endpoint,
+    Tuning tuning,
     Executor callbackExecutor,
     Environment environment) {
   private static final RaftOptions DEFAULTS = RaftOptions.defaults();
@@ -93,7 +95,8 @@ public record NodeSettings(
         limits.batchBytes(),
         limits.messagesInFlight(),
         8 * limits.batchBytes(),
-        false,
+        tuning.sizeWindow(),
+        tuning.spreadsLeaders(),
         true);
   }
 }

@@ -46,7 +46,7 @@ final class OpenLog extends LogState {
   final Raft raft;
   private final LogStore store;
   private final NodeContext context;
-  private final boolean isInHost;
+  private final Tuning tuning;
   private final Applier applier;
   private final Limits limits;
   private final ReadDispatcher reads;
@@ -78,7 +78,7 @@ final class OpenLog extends LogState {
     this.raft = raft;
     this.store = store;
     this.context = context;
-    isInHost = context.link().reportsSilence();
+    tuning = context.settings().tuning();
     applier = context.applier();
     this.reads = reads;
     this.replicas = replicas;
@@ -125,7 +125,7 @@ final class OpenLog extends LogState {
 
   @Override
   long leadershipTerm() {
-    return raft.leadershipTerm();
+    return raft.configuration().isFounding() ? 0 : raft.leadershipTerm();
   }
 
   @Override
@@ -193,7 +193,7 @@ final class OpenLog extends LogState {
       if (from.equals(raft.leader())) {
         stopAdvisor.onAdvice(m, now);
       }
-    } else if (!(packet instanceof Packet.HostedGroups)) { // only hosts exchange these
+    } else {
       throw new AssertionError("unhandled " + packet);
     }
   }
@@ -285,14 +285,13 @@ final class OpenLog extends LogState {
    *   <li>A few proposals wait while the leader {@linkplain #gathers gathers}.
    *   <li>A quorum may commit without this node's disk. If that disk is slower, proposals would
    *       otherwise fill the memory. One large save would also look like a disk that hangs.
-   *   <li>In a host, the uncommitted entries fill at most one sync. So an overload waits here, and
-   *       not in the connections and the log of all groups.
+   *   <li>The uncommitted entries can have a limit: {@link Tuning#limitsUncommitted}.
    * </ul>
    */
   int countProposable(List<Proposal> waiting) {
     int count = 0;
     long bytes = 0;
-    long room = limits.syncBytes() - (isInHost ? raft.uncommittedBytes() : 0);
+    long room = limits.syncBytes() - (tuning.limitsUncommitted() ? raft.uncommittedBytes() : 0);
     while (!diskIsBehind && bytes < room && count < waiting.size()) {
       bytes += waiting.get(count++).command.length + Entry.OVERHEAD;
     }
@@ -373,7 +372,7 @@ final class OpenLog extends LogState {
       advanceSnapshots(now);
     }
     completeReads(effects);
-    if (isInHost && !leads()) {
+    if (tuning.trimsCache() && !leads()) {
       cache.removeUpTo(lastUnneededIndex());
     }
     diskIsBehind = cache.trim(raft.persistedIndex());
@@ -599,7 +598,7 @@ final class OpenLog extends LogState {
     followerMonitor.tick(raft);
     unreachablePeers = context.link().unreachablePeers();
     unreachablePeers.forEach(peer -> replicationTimes.forgetMessage(peer.id()));
-    if (isInHost) { // full caches of all groups would fill the heap
+    if (tuning.trimsCache()) {
       cache.removeUpTo(lastUnneededIndex());
     }
   }

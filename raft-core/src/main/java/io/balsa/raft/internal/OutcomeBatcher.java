@@ -1,10 +1,10 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,12 +17,12 @@ import java.util.Map;
  * <p>If a packet is lost, the other node reports an unknown outcome.
  */
 final class OutcomeBatcher {
-  private final Transport.Link link;
+  private final Link link;
   private final Limits limits;
   private Map<NodeId, Batch> byOrigin = new HashMap<>();
   private volatile boolean hasOutcomes;
 
-  OutcomeBatcher(Transport.Link link, Limits limits) {
+  OutcomeBatcher(Link link, Limits limits) {
     this.link = link;
     this.limits = limits;
   }

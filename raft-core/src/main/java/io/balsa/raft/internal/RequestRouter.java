@@ -84,7 +84,7 @@ final class RequestRouter {
    * send it back and forth.
    */
   void onForwarded(NodeId from, Packet.Proposal proposal, LogState log) {
-    if (!log.leads() || isRefused) {
+    if (!log.leads() || isRefused || log.configuration().isFounding()) {
       refuse(from, proposal.id(), Failure.NOT_EXECUTED, "");
     } else if (proposal.command().length > settings.limits().commandBytes()) {
       String reason = tooLarge(proposal);
@@ -175,6 +175,9 @@ final class RequestRouter {
 
   /** Sends each request to the node that can execute it, or lets it wait for a leader. */
   void route(LogState log) {
+    if (log.configuration().isFounding()) {
+      return; // another cluster with this name may exist
+    }
     boolean canPropose = log.leads() || log.hasEnded();
     if (!proposals.isEmpty() && !isRefused && !(canPropose && log.propose(proposals))) {
       proposals = Proposal.ofThisNode(proposals);
@@ -259,7 +262,9 @@ final class RequestRouter {
     }
     String waitingFor = membership.waitingFor();
     NodeId leader = log.leader();
-    if (log.leads()) {
+    if (log.configuration().isFounding()) {
+      return waitingFor + missingConnections();
+    } else if (log.leads()) {
       return isRefused
           ? "node " + settings.id() + " is transferring its leadership"
           : "the leader or its followers store earlier commands too slowly";

@@ -23,7 +23,6 @@ public final class SessionService implements ProcessSessions.Access {
   private final String node;
   private final Proposer proposer;
   private final RequestClock clock;
-  private final int maxCommandBytes;
   private final Consumer<Throwable> failures;
 
   /** Limits the commands of this node's service. */
@@ -35,26 +34,29 @@ public final class SessionService implements ProcessSessions.Access {
    * @param node the owner of the sessions of this node's service
    * @param proposer proposes the requests
    * @param clock the clock of the node
-   * @param limits limits the size of commands
+   * @param ownCommands limits the commands of the sessions of this node
    * @param failures receives each failure of a request, except those of the proposer
    */
   SessionService(
       String node,
       Proposer proposer,
       RequestClock clock,
-      Limits limits,
+      RequestLimits ownCommands,
       Consumer<Throwable> failures) {
     this.failures = failures;
     this.node = node;
     this.proposer = proposer;
     this.clock = clock;
-    maxCommandBytes = limits.largeCommandBytes();
-    ownCommands =
-        new RequestLimits(
-            maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
-            maxCommandBytes,
-            Math.min(
-                ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
+    this.ownCommands = ownCommands;
+  }
+
+  /** Returns the limits for the commands in the sessions of a process. */
+  static RequestLimits limits(Limits limits) {
+    int maxCommandBytes = limits.largeCommandBytes();
+    return new RequestLimits(
+        maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
+        maxCommandBytes,
+        Math.min(ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
   }
 
   @Override
@@ -87,7 +89,7 @@ public final class SessionService implements ProcessSessions.Access {
             ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
             : request;
     RequestFuture.OfCommand proposed =
-        proposer.propose(SessionEntry.of(owned, maxCommandBytes), deadline);
+        proposer.propose(SessionEntry.of(owned, ownCommands.maxCommandBytes()), deadline);
     proposed.whenComplete(
         (response, failure) -> {
           if (failure != null) {

@@ -65,6 +65,7 @@ public final class Configuration {
   private final VoterSet counted;
   private final VoterSet countedOutgoing;
   private final List<Member> members;
+  private final boolean isFounding;
 
   Configuration(
       @Nullable UUID clusterId,
@@ -82,6 +83,7 @@ public final class Configuration {
     counted = next == null ? VoterSet.of(this.voters) : VoterSet.of(this.voters, next);
     countedOutgoing = VoterSet.of(this.outgoing, this);
     members = allMembers();
+    isFounding = roles.containsValue(ConfigurationCodec.FOUNDING);
   }
 
   /**
@@ -277,7 +279,7 @@ public final class Configuration {
     if (member != null) {
       (role.equals(ConfigurationCodec.VOTER) ? newVoters : newLearners).add(member);
     }
-    if (role.equals(ConfigurationCodec.REJOINING)) {
+    if (!role.equals(ConfigurationCodec.VOTER) && !role.equals(ConfigurationCodec.LEARNER)) {
       newRoles.put(id, role);
     }
     return new Configuration(clusterId, newVoters, List.of(), newLearners, newRoles, null);
@@ -298,6 +300,34 @@ public final class Configuration {
   }
 
   // ---- changes by the leader
+
+  /**
+   * Returns the first configuration of a group that one of the voters of this configuration creates
+   * alone. The other voters are {@linkplain #isFounding founding} members.
+   */
+  public Configuration foundedBy(NodeId creator) {
+    Configuration first = this;
+    for (Member m : voters) {
+      first = m.id().equals(creator) ? first : first.with(m.id(), m, ConfigurationCodec.FOUNDING);
+    }
+    return first;
+  }
+
+  /**
+   * Returns the configuration that ends the founding. The founding members that have joined are its
+   * voters, and the others are {@linkplain #isRejoining rejoining}.
+   */
+  public Configuration founded(Predicate<NodeId> hasJoined) {
+    Configuration result = this;
+    for (Member m : learners) {
+      if (isFounding(m.id())) {
+        String role =
+            hasJoined.test(m.id()) ? ConfigurationCodec.VOTER : ConfigurationCodec.REJOINING;
+        result = result.with(m.id(), m, role);
+      }
+    }
+    return result;
+  }
 
   /**
    * Returns the joint configuration for the change from this configuration to the given one. A
@@ -351,7 +381,7 @@ public final class Configuration {
     return with(
         id,
         memberOfNewHalf(id).withIncarnation(incarnation),
-        votes ? ConfigurationCodec.REJOINING : ConfigurationCodec.LEARNER);
+        votes ? ConfigurationCodec.REJOINING : roles.getOrDefault(id, ConfigurationCodec.LEARNER));
   }
 
   private Configuration mapped(UnaryOperator<Member> change) {
@@ -403,14 +433,28 @@ public final class Configuration {
   }
 
   /**
-   * Returns whether a node is a learner only because it lost its disk. A learner that lost its disk
-   * becomes a voter again as soon as it has caught up.
+   * Returns whether a node is a learner only because it lost its disk, or missed the creation of
+   * its group. Such a learner becomes a voter as soon as it has caught up.
    *
    * @param id the node
    * @return true for such a learner
    */
   public boolean isRejoining(NodeId id) {
     return ConfigurationCodec.REJOINING.equals(roles.get(id));
+  }
+
+  /**
+   * Returns whether the group is being created. It accepts no request until a majority of its
+   * intended members can vote.
+   *
+   * @return true if some intended voters wait for that majority as learners
+   */
+  public boolean isFounding() {
+    return isFounding;
+  }
+
+  private boolean isFounding(NodeId id) {
+    return ConfigurationCodec.FOUNDING.equals(roles.get(id));
   }
 
   /** Returns the role of a learner, as in {@link #toString()}. */
@@ -425,7 +469,7 @@ public final class Configuration {
    * @return false if a member has an unknown role
    */
   public boolean isKnown() {
-    return roles.values().stream().allMatch(ConfigurationCodec.REJOINING::equals)
+    return roles.keySet().stream().allMatch(id -> isRejoining(id) || isFounding(id))
         && (next == null || next.isKnown());
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   outgoing n2=host2:7000             an outgoing voter of a joint configuration
  *   learner n3=host3:7000
  *   rejoining n4=host4:7000            a learner that lost its disk as a voter
+ *   founding n6=host6:7000             a future voter of a new group that serves nothing yet
  *   next-voter n5=host5:7000           a member of the next configuration, while prepared
  *   next-learner n3=host3:7000
  *   next-rejoining n4=host4:7000
@@ -30,6 +31,7 @@ final class ConfigurationCodec {
   private static final String OUTGOING = "outgoing";
   static final String LEARNER = "learner";
   static final String REJOINING = "rejoining";
+  static final String FOUNDING = "founding";
   private static final String NEXT = "next-";
 
   /** The cluster id, and the members before and after a change. */

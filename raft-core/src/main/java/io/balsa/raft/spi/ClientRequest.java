@@ -29,7 +29,9 @@ public sealed interface ClientRequest
         ClientRequest.EndSessions,
         ClientRequest.Metrics,
         ClientRequest.Groups,
-        ClientRequest.Command {
+        ClientRequest.Command,
+        ClientRequest.DeleteGroup,
+        ClientRequest.DiscardReplica {
 
   /** A request about sessions. It becomes an entry of the log, which every replica executes. */
   interface SessionRequest {}
@@ -232,7 +234,7 @@ public sealed interface ClientRequest
   /** Returns the counters and latencies of the node. */
   record Metrics() implements ClientRequest, Administrative {}
 
-  /** Reads a summary of all groups of a host. Only the group of the hosts responds. */
+  /** Reads a summary of all groups of a node or host, whichever group the client has named. */
   record Groups() implements ClientRequest, Administrative {}
 
   /**
@@ -242,4 +244,10 @@ public sealed interface ClientRequest
    * @param command the command
    */
   record Command(byte[] command) implements ClientRequest, Administrative {}
+
+  /** Deletes the group on the host that receives the request, and so on all its hosts. */
+  record DeleteGroup() implements ClientRequest, Administrative {}
+
+  /** Deletes the replica of the host that receives the request. A member gets a new one. */
+  record DiscardReplica() implements ClientRequest, Administrative {}
 }

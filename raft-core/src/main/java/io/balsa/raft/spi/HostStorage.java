@@ -1,7 +1,9 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.model.NodeId;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -9,6 +11,16 @@ import java.util.Set;
  * passes it to the builder of a {@code RaftHost}, which then owns it. Thread-safe.
  */
 public interface HostStorage extends AutoCloseable {
+  /**
+   * Takes the storage for a host, and recovers it after a crash. Called first, and blocks. An empty
+   * storage belongs to this host from now on.
+   *
+   * @param host the id of the host
+   * @throws io.balsa.raft.CorruptDataException if data that all groups need is corrupt
+   * @throws StorageException if the storage belongs to another host, is in use, or cannot be used
+   * @throws IOException if the file system fails
+   */
+  void claim(NodeId host) throws IOException;
 
   /**
    * Returns the storage of one group. The first {@link Storage#open} creates its data.
@@ -37,6 +49,22 @@ public interface HostStorage extends AutoCloseable {
    *     are removed when the host starts the next time
    */
   void delete(String name) throws IOException;
+
+  /**
+   * Stores the trace of a group, durably.
+   *
+   * @param departure the trace
+   * @throws IOException if the file system fails; the trace may be stored nevertheless
+   */
+  void addDeparture(Departure departure) throws IOException;
+
+  /**
+   * Returns the traces of the groups that have left.
+   *
+   * @return the arguments of {@link #addDeparture}, the oldest first
+   * @throws IOException if the file system fails
+   */
+  List<Departure> departures() throws IOException;
 
   /**
    * Releases the storage. The storages of the groups are closed before. Idempotent.

@@ -181,29 +181,50 @@ public sealed interface Packet
   }
 
   /**
-   * The identities that a host has in its groups. Hosts exchange them, because their groups share
-   * the connections.
+   * The identities that a process has in its groups, on channel 0. Each such packet is also a
+   * heartbeat.
    *
    * @param groups some groups of the sender, each at most once
+   * @param needsReply whether a receiver that sends no heartbeats of its own must reply with one
    */
-  record HostedGroups(List<HostedGroup> groups) implements Packet {}
+  record HostedGroups(List<HostedGroup> groups, boolean needsReply) implements Packet {}
 
   /**
-   * The identity that a host has in a group.
+   * The identity that a process has in a group, and its view of the receiver.
    *
    * @param name the name of the group
    * @param clusterId the cluster of the sender's node
-   * @param incarnation the incarnation of the sender's node, or null if the node is closed
+   * @param incarnation the incarnation of the sender's node, or null if the sender runs none
    * @param hasLog whether the sender's node has the log of a cluster
    * @param accepted the incarnation of the receiver's node whose packets the sender accepts, or
    *     null
+   * @param standing what the sender knows about the receiver's place in the cluster
+   * @param configurationIndex the index of the configuration behind {@link Standing#REMOVED}
    */
   record HostedGroup(
       String name,
       @Nullable UUID clusterId,
       @Nullable UUID incarnation,
       boolean hasLog,
-      @Nullable UUID accepted) {}
+      @Nullable UUID accepted,
+      Standing standing,
+      long configurationIndex) {}
+
+  /** The place of a process in a cluster. The order of the constants is part of the wire format. */
+  enum Standing {
+    /** The sender has nothing to report, or uses a value of a later release. */
+    UNKNOWN,
+    /** The sender leads the cluster, and has the receiver as a member. */
+    MEMBER,
+    /** The same, in a new cluster that has not accepted a command yet. */
+    FOUNDING_MEMBER,
+    /** A committed configuration does not contain the receiver. */
+    REMOVED,
+    /** The cluster was deleted. */
+    DELETED,
+    /** An older process uses the same data directory as the receiver, or a copy. */
+    DUPLICATE
+  }
 
   /**
    * Asks a follower of an idle group to rest, without heartbeats until the next event, or wakes

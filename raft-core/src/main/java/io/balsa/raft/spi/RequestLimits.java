@@ -52,6 +52,15 @@ public class RequestLimits {
   }
 
   /**
+   * Returns the maximum size of a command.
+   *
+   * @return the number of bytes
+   */
+  public int maxCommandBytes() {
+    return maxCommandBytes;
+  }
+
+  /**
    * Returns why a command is too large.
    *
    * @param bytes the size of the command

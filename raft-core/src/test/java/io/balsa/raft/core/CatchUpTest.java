@@ -16,7 +16,7 @@ class CatchUpTest {
   /** A host has too many groups to remember the sizes of more entries. */
   @Test
   void followerInAHostGetsEntriesWhoseSizesTheLeaderHasForgotten() {
-    Cluster cluster = new Cluster(Cluster.OPTIONS.inHost(), Cluster::fixedRandom, null);
+    Cluster cluster = new Cluster(Cluster.SPREADING, Cluster::fixedRandom, null);
     cluster.form(Cluster.configuration("n1", "n2", "n3"), "n1", "n2", "n3");
     cluster.elect("n1").propose("n1", Collections.nCopies(5000, "x").toArray(String[]::new));
     assertThat(cluster.raft("n1").log.sizes().knows(100)).isFalse();
@@ -141,7 +141,7 @@ class CatchUpTest {
    */
   @Test
   void cm11_newVoterNeedsAnotherRoundAfterLongOne() {
-    RaftOptions oneByOne = new RaftOptions(ET, HB, 1, 1, 1, false, false);
+    RaftOptions oneByOne = new RaftOptions(ET, HB, 1, 1, 1, 1 << 16, false, false);
     Cluster cluster = new Cluster(oneByOne, Cluster::fixedRandom, null);
     cluster.form(THREE, "n1", "n2", "n3", "n4").elect("n1").rounds(HB);
     cluster.partition("n4");
@@ -164,7 +164,8 @@ class CatchUpTest {
   @Test
   void cm11_changeFailsWhenNewVoterNeverCatchesUp() {
     Cluster cluster =
-        new Cluster(new RaftOptions(ET, HB, 1, 1, 1, false, false), Cluster::fixedRandom, null);
+        new Cluster(
+            new RaftOptions(ET, HB, 1, 1, 1, 1 << 16, false, false), Cluster::fixedRandom, null);
     cluster.form(configuration("n1"), "n1", "n2").elect("n1").rounds(HB);
     cluster.propose("n1", "a", "b", "c", "d", "e", "f", "g", "h");
     long id = cluster.change("n1", configuration("n1", "n2"));

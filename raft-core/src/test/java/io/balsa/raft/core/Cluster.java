@@ -44,7 +44,10 @@ public final class Cluster {
 
   private record Link(NodeId from, NodeId to) {}
 
-  static final RaftOptions OPTIONS = new RaftOptions(10, 3, 1 << 20, 64, 8 << 20, false, false);
+  static final RaftOptions OPTIONS =
+      new RaftOptions(10, 3, 1 << 20, 64, 8 << 20, 1 << 16, false, false);
+  static final RaftOptions SPREADING =
+      new RaftOptions(10, 3, 1 << 20, 64, 8 << 20, 1 << 12, true, false);
 
   private final Map<NodeId, TestNode> nodes = new TreeMap<>();
   private final Safety safety = new Safety(nodes);

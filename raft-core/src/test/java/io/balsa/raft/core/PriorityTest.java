@@ -173,7 +173,7 @@ class PriorityTest {
   /** After a restart of its host, a node leads its share of the clusters again. */
   @Test
   void leadershipReturnsToTheFirstVoterOfOneOfManyClusters() {
-    Cluster one = new Cluster(Cluster.OPTIONS.inHost(), Cluster::fixedRandom, null);
+    Cluster one = new Cluster(Cluster.SPREADING, Cluster::fixedRandom, null);
     one.form(configuration("n1", "n2", "n3"), "n1", "n2", "n3");
     String first = one.raft("n1").votersInTurn().get(0).id().value();
     String other = first.equals("n1") ? "n2" : "n1";
@@ -191,7 +191,7 @@ class PriorityTest {
     Set<Integer> times = new TreeSet<>();
     for (int seed = 0; seed < 20; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      Cluster one = new Cluster(Cluster.OPTIONS.inHost(), id -> random::nextInt, null);
+      Cluster one = new Cluster(Cluster.SPREADING, id -> random::nextInt, null);
       one.form(configuration("n1", "n2", "n3"), "n1", "n2", "n3");
       String first = one.raft("n1").votersInTurn().get(0).id().value();
       one.elect(first.equals("n1") ? "n2" : "n1");

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Flow control of one follower (FC), and its invariants under arbitrary responses (rp07). */
 class ProgressTest {
-  private static final RaftOptions OPTIONS = new RaftOptions(10, 3, 100, 3, 1000, false, false);
+  private static final RaftOptions OPTIONS =
+      new RaftOptions(10, 3, 100, 3, 1000, 1 << 16, false, false);
 
   @Test
   void sendsOneProbeAtATime() {
@@ -104,7 +105,7 @@ class ProgressTest {
   @ParameterizedTest
   @CsvSource({"5,true", "20,true", "30,true", "60,true", "100,true", "30,false", "100,false"})
   void rp12_doesNotFloodSlowLinkWithRepetitions(int ticksForMessage, boolean knowsSizes) {
-    Progress p = new Progress(new RaftOptions(50, 5, 100, 8, 1000, false, false), 1);
+    Progress p = new Progress(new RaftOptions(50, 5, 100, 8, 1000, 1 << 16, false, false), 1);
     p.matched(0, 0, 0);
     Deque<Long> link = new ArrayDeque<>();
     int sent = 0;

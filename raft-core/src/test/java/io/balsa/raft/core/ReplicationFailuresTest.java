@@ -287,7 +287,7 @@ class ReplicationFailuresTest {
 
   @Test
   void rp12_resendsLostWindow() {
-    RaftOptions narrow = new RaftOptions(10, 3, 1, 2, 1 << 20, false, false);
+    RaftOptions narrow = new RaftOptions(10, 3, 1, 2, 1 << 20, 1 << 16, false, false);
     Cluster cluster = new Cluster(narrow, Cluster::fixedRandom, null);
     cluster.form(Cluster.configuration("n1", "n2", "n3"), "n1", "n2", "n3").elect("n1");
     cluster.rounds(HB).partition("n3");
@@ -319,7 +319,7 @@ class ReplicationFailuresTest {
 
   @Test
   void rp12_repeatsNoEntryThatWasCompacted() {
-    RaftOptions narrow = new RaftOptions(10, 3, 1, 1, 1 << 20, false, false);
+    RaftOptions narrow = new RaftOptions(10, 3, 1, 1, 1 << 20, 1 << 16, false, false);
     Cluster cluster = new Cluster(narrow, Cluster::fixedRandom, null);
     cluster.form(Cluster.configuration("n1", "n2", "n3"), "n1", "n2", "n3").elect("n1");
     cluster.rounds(HB).propose("n1", "a");

@@ -148,7 +148,7 @@ final class Scope {
   }
 
   RaftOptions options() {
-    return new RaftOptions(3, 1, oneEntry ? 1 : 1 << 20, 4, 8 << 20, false, false);
+    return new RaftOptions(3, 1, oneEntry ? 1 : 1 << 20, 4, 8 << 20, 1 << 16, false, false);
   }
 
   @Override

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class StalledDiskTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
-  private static final RaftOptions OPTIONS = new RaftOptions(10, 2, 1000, 10, 1000, false, false);
+  private static final RaftOptions OPTIONS =
+      new RaftOptions(10, 2, 1000, 10, 1000, 1 << 16, false, false);
 
   private final Raft leader =
       new Raft(

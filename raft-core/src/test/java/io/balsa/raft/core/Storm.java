@@ -61,6 +61,7 @@ final class Storm {
             70 + random.nextInt(700),
             1 + random.nextInt(4),
             4000,
+            1 << 16,
             false,
             false);
     lossPercent = random.nextInt(4) * 8;

@@ -23,7 +23,7 @@ class TermFenceTest {
       new Raft(
           N1,
           null,
-          new RaftOptions(10, 2, 1000, 10, 1000, false, false),
+          new RaftOptions(10, 2, 1000, 10, 1000, 1 << 16, false, false),
           Configuration.of(
               List.of(Member.parse("n1=h:1"), Member.parse("n2=h:2"), Member.parse("n3=h:3"))),
           null,

@@ -56,7 +56,7 @@ class ClientRequestHandlerTest {
               "n1",
               this::propose,
               TestSettings.clock(() -> 0),
-              new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0),
+              SessionService.limits(new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0)),
               reason -> {}),
           (name, request) -> {
             if (error != null) {

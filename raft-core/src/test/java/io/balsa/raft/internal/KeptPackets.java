@@ -1,16 +1,20 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
+import io.balsa.raft.model.UnreachablePeer;
+import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.UUID;
 
 /** A link that records packets, up to a limit. */
-class KeptPackets implements Transport.Link {
+class KeptPackets implements Link {
   final List<Packet> packets = new ArrayList<>();
   int room = Integer.MAX_VALUE;
 
@@ -23,7 +27,10 @@ class KeptPackets implements Transport.Link {
   }
 
   @Override
-  public void introduce(Identity identity, boolean hasLog) {}
+  public void setCluster(UUID clusterId) {}
+
+  @Override
+  public void setMembership(Configuration inForce, long finalIndex, boolean leads) {}
 
   @Override
   public void setPeers(Collection<Member> peers) {}
@@ -34,5 +41,25 @@ class KeptPackets implements Transport.Link {
   }
 
   @Override
-  public void close() {}
+  public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
+    return send(to, request);
+  }
+
+  @Override
+  public List<UnreachablePeer> unreachablePeers() {
+    return List.of();
+  }
+
+  @Override
+  public List<NodeStatus.Problem> problems() {
+    return List.of();
+  }
+
+  @Override
+  public LinkUsage usage() {
+    return LinkUsage.UNKNOWN;
+  }
+
+  @Override
+  public void close(String reason) {}
 }

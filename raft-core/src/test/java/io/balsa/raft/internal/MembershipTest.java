@@ -16,7 +16,6 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.SnapshotStore;
-import io.balsa.raft.spi.Transport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,7 +64,7 @@ class MembershipTest {
   }
 
   private final Raft raft = raft(MEMBERS, LOG);
-  private final List<Identity> introduced = new ArrayList<>();
+  private final List<UUID> introduced = new ArrayList<>();
   private Collection<Member> peers;
   private Membership membership;
 
@@ -91,11 +90,11 @@ class MembershipTest {
 
   @BeforeEach
   void start() {
-    Transport.Link link =
+    KeptPackets link =
         new KeptPackets() {
           @Override
-          public void introduce(Identity identity, boolean hasLog) {
-            introduced.add(identity);
+          public void setCluster(UUID cluster) {
+            introduced.add(cluster);
           }
 
           @Override
@@ -161,7 +160,7 @@ class MembershipTest {
     Entry entry = new Entry(1, 1, EntryType.CONFIGURATION, recovered.toBytes());
     membership.update(raft(recovered, List.of(entry)), 1);
     assertThat(membership.clusterId()).isEqualTo(next);
-    assertThat(introduced).containsExactly(new Identity(next, SELF, new UUID(1, 1)));
+    assertThat(introduced).containsExactly(next);
   }
 
   @Test

@@ -25,15 +25,12 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Runner;
-import io.balsa.raft.spi.Transport;
 import java.io.InputStream;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -60,22 +57,7 @@ class OpenLogTest {
 
   private static final Runner IDLE = new IdleRunner();
 
-  private static final Transport.Link LINK =
-      new Transport.Link() {
-        @Override
-        public void introduce(Identity identity, boolean hasLog) {}
-
-        @Override
-        public void setPeers(Collection<Member> peers) {}
-
-        @Override
-        public boolean send(NodeId to, Packet packet) {
-          return true;
-        }
-
-        @Override
-        public void close() {}
-      };
+  private final KeptPackets link = new KeptPackets();
 
   private static final Configuration MEMBERS =
       Configuration.of(
@@ -106,7 +88,7 @@ class OpenLogTest {
             bound -> 0,
             (decision, view) -> observer.decided(decision, view));
     NodeSettings settings = TestSettings.of(new Echo(), limits);
-    OutcomeBatcher outcomes = new OutcomeBatcher(LINK, limits);
+    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
     applier =
         new Applier(
             settings,
@@ -120,7 +102,7 @@ class OpenLogTest {
             TestSettings.events(),
             TestSettings.measurements(),
             null,
-            LINK,
+            link,
             writer,
             reader,
             new SnapshotRateLimiter(reader, 1, System::nanoTime),

@@ -50,7 +50,9 @@ class SessionServiceTest {
   private final Session session = open(service);
 
   private ProcessSessions newService(Limits limits) {
-    SessionService requests = new SessionService("n1", this::propose, clock, limits, failures::add);
+    SessionService requests =
+        new SessionService(
+            "n1", this::propose, clock, SessionService.limits(limits), failures::add);
     return new ProcessSessions(
         requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }

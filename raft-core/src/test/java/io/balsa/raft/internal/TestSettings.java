@@ -75,7 +75,8 @@ final class TestSettings {
         other.version(),
         other.skipped(),
         other.storage(),
-        other.transport(),
+        other.endpoint(),
+        other.tuning(),
         executor,
         other.environment());
   }
@@ -110,6 +111,7 @@ final class TestSettings {
         Set.of(),
         storage,
         null,
+        Tuning.ofNode(Limits.forHeap(1 << 30)),
         null,
         environment);
   }

@@ -2,14 +2,27 @@ package io.balsa.raft.internal.host;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
+import java.time.Duration;
 
 /**
- * The node of a group on another host, as its local node knows it since the hosts are connected.
- * The volatile fields can be read by any thread. Everything else is guarded by the {@link
- * HostLink}.
+ * The node of a group in another process, as the local node knows it. The volatile fields can be
+ * read by any thread. Everything else is guarded by the {@link HostLink}.
  */
 final class RemoteNode {
+  /** A transport has ended the connections of a dead process by then. */
+  private static final long PROOF_NANOS = Duration.ofSeconds(6).toNanos();
+
+  /** The time for which a duplicate stays out after it was last seen beside the original. */
+  static final long EXCLUSION_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** The way of the packets to the other node. */
+  record Route(ProcessId process, long channel) {}
+
   final NodeId id;
+
+  /** The process that has {@link #presented} its node, or null. */
+  ProcessId process;
 
   /** The identity that the other node has presented, or null. */
   Packet.HostedGroup presented;
@@ -28,17 +41,26 @@ final class RemoteNode {
   /** The channel for the packets of the other node, or 0 if they are refused. */
   long inbound;
 
-  /** The channel for packets to the other node, or 0 if its packets are refused. */
-  volatile long outbound;
+  /** Null if the packets of the other node are refused. */
+  volatile Route route;
 
   /** Whether both nodes accept each other. */
   volatile boolean isOpen;
 
-  /** The reason why the packets of the other node are refused, or an empty string. */
-  volatile String refusal = "";
+  /** The reason why the other node is refused, or null. */
+  volatile Refusal refusal;
 
   /** The time since which the nodes have not accepted each other. */
   volatile long closedSince;
+
+  /** The latest time at which the other node has called the local one a duplicate, or null. */
+  Long calledDuplicateAt;
+
+  /** The latest process that has used the data directory of {@link #process} beside it. */
+  private ProcessId duplicate;
+
+  private long duplicateSince;
+  private long duplicateSeenAt;
 
   RemoteNode(NodeId id, long now) {
     this.id = id;
@@ -51,5 +73,22 @@ final class RemoteNode {
       closedSince = now;
     }
     isOpen = open;
+  }
+
+  /** A second process has presented the incarnation of the accepted one. */
+  void onDuplicate(ProcessId second, long now) {
+    duplicateSince = second.equals(duplicate) ? duplicateSince : now;
+    duplicate = second;
+    duplicateSeenAt = now;
+  }
+
+  /**
+   * Returns whether a process has just run beside the original, whose place it must not take during
+   * a short interruption. A restarted process only seems to, for a moment.
+   */
+  boolean excludes(ProcessId other, long now) {
+    return other.equals(duplicate)
+        && duplicateSeenAt - duplicateSince >= PROOF_NANOS
+        && now - duplicateSeenAt < EXCLUSION_NANOS;
   }
 }

@@ -1,15 +1,17 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.HandshakeResult;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.Packet.HostedGroup;
+import io.balsa.raft.spi.Packet.Standing;
+import io.balsa.raft.spi.ProcessId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,97 +21,96 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The link of one group on the connections that all groups of a host share.
+ * The link of one group on the connections of its process. It alone decides which nodes are
+ * accepted: see {@link #check}.
  *
  * <ul>
- *   <li>Two nodes accept each other under the same rules as on connections of their own: {@link
- *       HandshakeIdentity#check}.
  *   <li>The number of a channel depends on the incarnations of both nodes. A packet for an earlier
  *       node of the same group, or from one, therefore has no receiver.
+ *   <li>Of several processes with one node id, an accepted one keeps its place while it is
+ *       connected. Of two with one data directory, the older one stays, and the other one accepts
+ *       no node: it could vote a second time.
  *   <li>The methods without a modifier are called under the lock of the {@link HostLink}.
  * </ul>
  */
-final class SharedLink implements Transport.Link {
+final class SharedLink implements Link {
   /** The time after which the link forgets a former member that is gone. */
   static final Duration MEMORY = Duration.ofMinutes(10);
 
+  /** The absence of a voter that is a condition, in election timeouts. */
+  private static final int MISSING = 5;
+
+  /** See {@link Link#setMembership}. */
+  private record View(Configuration inForce, long finalIndex, boolean leads) {}
+
+  final String group;
+  final Link.Receiver receiver;
   private final HostLink host;
-  private final String group;
-  private final Transport.Receiver receiver;
+  private final NodeId id;
+  private final UUID incarnation;
 
-  /** Carries the requests of clients, and no packets. */
-  private final Transport.Link clients;
+  /** The only cluster that this node accepts while it has no log, or null for any. */
+  private final UUID invitedBy;
 
-  private HandshakeIdentity self;
-  private boolean closed;
+  private final List<Member> own;
+  private UUID clusterId;
+  private boolean hasLog;
+  private boolean isDuplicate;
+  private volatile View view = new View(Configuration.NONE, 0, false);
   private volatile Map<NodeId, Member> peers = Map.of();
 
   /** The peers, and other nodes that have presented themselves. */
   volatile Map<NodeId, RemoteNode> remotes = new TreeMap<>();
 
+  /** Null while the node takes part in its group. */
+  volatile String closedBecause;
+
+  /** Creates the link. {@code own} is the address of this node, or null. */
   SharedLink(
       HostLink host,
       String group,
-      HandshakeIdentity self,
-      Transport.Receiver receiver,
-      Transport.Link clients) {
+      Identity identity,
+      Member own,
+      boolean hasLog,
+      UUID invitedBy,
+      Link.Receiver receiver) {
     this.host = host;
     this.group = group;
-    this.self = self;
+    this.own = own == null ? List.of() : List.of(own);
+    this.hasLog = hasLog;
+    this.invitedBy = invitedBy;
     this.receiver = receiver;
-    this.clients = clients;
-  }
-
-  String group() {
-    return group;
-  }
-
-  Transport.Receiver receiver() {
-    return receiver;
-  }
-
-  private boolean has(NodeId peer) {
-    return peers.containsKey(peer);
-  }
-
-  /** Returns the member on another host, or null. */
-  Member peer(NodeId id) {
-    return peers.get(id);
-  }
-
-  Collection<Member> peers() {
-    return peers.values();
+    id = identity.nodeId();
+    incarnation = identity.incarnation();
+    clusterId = identity.clusterId();
+    host.countAddresses(this.own, 1); // the transport compares it with its port
   }
 
   // ---- called by the node
 
   @Override
-  public void introduce(Identity identity, boolean hasLog) {
-    clients.introduce(identity, hasLog);
+  public void setCluster(UUID cluster) {
     synchronized (host) {
-      self = new HandshakeIdentity(identity, hasLog);
+      clusterId = cluster;
+      hasLog = true;
     }
   }
 
   @Override
   public void setPeers(Collection<Member> members) {
     synchronized (host) {
-      if (closed) {
-        return;
+      if (closedBecause == null) {
+        Map<NodeId, Member> next = new TreeMap<>();
+        members.stream().filter(m -> !m.id().equals(id)).forEach(m -> next.put(m.id(), m));
+        next.keySet().forEach(this::remote);
+        host.countAddresses(next.values(), 1);
+        host.countAddresses(peers.values(), -1);
+        peers = next;
+        forgetFormerPeers();
+        decideAll();
       }
-      Map<NodeId, Member> next = new TreeMap<>();
-      members.stream().filter(m -> !m.id().equals(id())).forEach(m -> next.put(m.id(), m));
-      next.keySet().forEach(this::remote);
-      Map<NodeId, Member> before = peers;
-      peers = next;
-      forgetFormerPeers();
-      for (RemoteNode remote : remotes.values()) {
-        if (remote.presented != null) {
-          decide(remote);
-        }
-      }
-      host.onPeersChanged(this, before);
     }
+    host.flush();
   }
 
   private void forgetFormerPeers() {
@@ -119,26 +120,38 @@ final class SharedLink implements Transport.Link {
         .values()
         .removeIf(
             remote ->
-                !has(remote.id)
+                !peers.containsKey(remote.id)
                     && remote.presented == null
                     && now - remote.closedSince >= MEMORY.toNanos());
     remotes = known;
   }
 
   @Override
+  public void setMembership(Configuration inForce, long finalIndex, boolean leads) {
+    View before = view;
+    if (inForce != before.inForce || finalIndex != before.finalIndex || leads != before.leads) {
+      synchronized (host) {
+        view = new View(inForce, finalIndex, leads);
+        remotes.keySet().forEach(this::presentIfDue);
+      }
+      host.flush();
+    }
+  }
+
+  @Override
   public boolean send(NodeId to, Packet packet) {
     RemoteNode remote = remotes.get(to);
-    return remote != null
-        && remote.outbound != 0
+    RemoteNode.Route route = remote == null ? null : remote.route;
+    return route != null
         && (remote.isOpen || !packet.expectsOutcome())
-        && host.link.send(remote.outbound, to, packet);
+        && host.transport.send(route.process(), route.channel(), packet);
   }
 
   @Override
   public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
     RemoteNode remote = remotes.get(to);
     return remote != null
-        && remote.outbound != 0
+        && remote.route != null
         && host.downloads.tryBegin(group, bytes, host.nanoTime())
         && send(to, request);
   }
@@ -146,220 +159,325 @@ final class SharedLink implements Transport.Link {
   @Override
   public List<UnreachablePeer> unreachablePeers() {
     List<UnreachablePeer> unreachable = List.of();
-    for (NodeId peer : peers.keySet()) {
-      RemoteNode remote = remotes.get(peer);
-      if (!remote.isOpen) {
+    for (RemoteNode remote : remotes.values()) {
+      if (!remote.isOpen && peers.containsKey(remote.id)) {
         unreachable = unreachable.isEmpty() ? new ArrayList<>() : unreachable;
         Duration duration = Duration.ofNanos(host.nanoTime() - remote.closedSince);
-        unreachable.add(new UnreachablePeer(peer, host.whyUnreachable(remote, group), duration));
+        unreachable.add(new UnreachablePeer(remote.id, whyUnreachable(remote), duration));
       }
     }
     return unreachable;
   }
 
-  @Override
-  public boolean reportsSilence() {
-    return true;
+  private String whyUnreachable(RemoteNode remote) {
+    for (UnreachablePeer peer : host.transport.unreachablePeers()) {
+      if (peer.id().equals(remote.id)) {
+        return peer.reason();
+      }
+    }
+    Refusal refusal = remote.refusal;
+    if (refusal != null) {
+      return refusal.reason;
+    } else if (remote.route != null) {
+      return "node " + remote.id + " does not accept this node yet";
+    }
+    return remote.isLost
+        ? remote.id + " has not announced group " + group + " since the connection was lost"
+        : remote.id + " does not run group " + group;
   }
 
   @Override
-  public List<NodeStatus.Problem> problems() {
-    return clients.problems();
+  public List<Problem> problems() {
+    List<Problem> problems = host.transport.problems();
+    View now = view;
+    for (RemoteNode remote : remotes.values()) {
+      if (remote.isOpen || now.inForce.member(remote.id) == null) {
+        continue;
+      }
+      if (remote.refusal == Refusal.OTHER_CLUSTER) {
+        String detail =
+            "member %s runs another cluster with the name %s. Compare the two with `balsa status`, and delete the wrong one"
+                .formatted(remote.id, group);
+        problems = with(problems, Condition.TWO_CLUSTERS, detail);
+      }
+      if (now.leads && isMissingVoter(remote, now.inForce)) {
+        String detail =
+            "voter %s takes no part, so the group tolerates fewer failures. Start it, or replace it"
+                .formatted(remote.id);
+        problems = with(problems, Condition.VOTER_MISSING, detail);
+      }
+    }
+    return problems;
+  }
+
+  private boolean isMissingVoter(RemoteNode remote, Configuration members) {
+    return (members.isVoter(remote.id) || members.isRejoining(remote.id))
+        && host.nanoTime() - remote.closedSince >= MISSING * host.electionNanos;
+  }
+
+  private static List<Problem> with(List<Problem> problems, Condition condition, String detail) {
+    List<Problem> more = new ArrayList<>(problems);
+    if (problems.stream().noneMatch(problem -> problem.condition() == condition)) {
+      more.add(new Problem(condition, detail));
+    }
+    return more;
   }
 
   @Override
   public LinkUsage usage() {
-    LinkUsage own = clients.usage();
-    return new LinkUsage(host.link.usage().queuedBytes(), own.clients(), own.certificateExpiry());
+    LinkUsage all = host.transport.usage();
+    Map<NodeId, Long> queued = new TreeMap<>(all.queuedBytes());
+    queued.keySet().retainAll(peers.keySet());
+    return new LinkUsage(queued, all.clients(), all.certificateExpiry());
   }
 
   @Override
   public void close(String reason) {
-    leave();
-    clients.close(reason);
-  }
-
-  @Override
-  public void close() {
-    leave();
-    clients.close();
-  }
-
-  /** Can be repeated after an error in any step. */
-  private void leave() {
     synchronized (host) {
-      closed = true;
-      host.onClosed(this);
-      for (RemoteNode remote : remotes.values()) {
-        host.removeChannel(remote);
+      if (closedBecause == null) {
+        closedBecause = reason;
+        Standing standing = host.isDeleted(group, clusterId) ? Standing.DELETED : Standing.UNKNOWN;
+        for (RemoteNode remote : remotes.values()) {
+          host.removeChannel(remote);
+          host.present(remote.id, HostLink.absence(group, clusterId, standing));
+        }
+        host.countAddresses(peers.values(), -1);
+        host.countAddresses(own, -1);
+        peers = Map.of();
+        remotes = new TreeMap<>();
       }
-      peers = Map.of();
-      remotes = new TreeMap<>();
     }
-    host.reportClosedGroups();
+    host.flush();
   }
 
-  // ---- called by the host
+  // ---- presenting this node
 
-  private NodeId id() {
-    return self.identity().nodeId();
-  }
-
-  private UUID incarnation() {
-    return self.identity().incarnation();
-  }
-
-  private RemoteNode remote(NodeId id) {
-    RemoteNode known = remotes.get(id);
+  private RemoteNode remote(NodeId other) {
+    RemoteNode known = remotes.get(other);
     if (known == null) {
-      known = new RemoteNode(id, host.nanoTime());
+      known = new RemoteNode(other, host.nanoTime());
       Map<NodeId, RemoteNode> more = new TreeMap<>(remotes);
-      more.put(id, known);
+      more.put(other, known);
       remotes = more;
     }
     return known;
   }
 
   /**
-   * Returns the identity that this node must present to another host, or null if the other host
-   * knows it, or has nothing to do with this group.
+   * Presents this node, unless the other one knows it, or has nothing to do with this group. A
+   * removed node has no peers, but reports a lost connection: a leader may add it again.
    */
-  Packet.HostedGroup due(NodeId to) {
+  void presentIfDue(NodeId to) {
     RemoteNode remote = remotes.get(to);
-    if (remote == null
-        || remote.presented == null && !peers.containsKey(to) && !mustReconnect(remote)
-        || remote.isOpen && identity(remote).equals(remote.sent)) {
-      return null;
+    if (remote != null && (remote.presented != null || peers.containsKey(to) || remote.isLost)) {
+      HostedGroup identity = identity(remote);
+      if (!remote.isOpen || !identity.equals(remote.sent) || identity.configurationIndex() > 0) {
+        present(remote, identity);
+      }
     }
-    return send(remote, host.nanoTime());
   }
 
-  /**
-   * Returns whether this node tells another one about a lost connection. A removed node has no
-   * peers, but the leader that adds it again must reach it.
-   */
-  private boolean mustReconnect(RemoteNode remote) {
-    return remote.isLost && host.isConnected(remote.id);
+  /** The other node may have lost the connection, or missed an earlier response. */
+  private void respond(RemoteNode to) {
+    HostedGroup identity = identity(to);
+    if (!identity.equals(to.sent) || host.nanoTime() - to.sentAt >= host.repeatNanos / 2) {
+      present(to, identity);
+    }
   }
 
-  private Packet.HostedGroup send(RemoteNode to, long now) {
-    to.sent = identity(to);
-    to.sentAt = now;
-    return to.sent;
+  private void present(RemoteNode to, HostedGroup identity) {
+    to.sent = identity;
+    to.sentAt = host.nanoTime();
+    if (to.inbound == 0) {
+      host.present(to.id, identity);
+    } else {
+      host.present(to.process, identity);
+    }
   }
 
-  private Packet.HostedGroup identity(RemoteNode to) {
-    Identity own = self.identity();
+  private HostedGroup identity(RemoteNode to) {
     UUID accepted = to.inbound == 0 ? null : to.presented.incarnation();
-    return new Packet.HostedGroup(
-        group, own.clusterId(), own.incarnation(), self.hasLog(), accepted);
+    Standing standing = standing(to);
+    long index = standing == Standing.REMOVED ? view.finalIndex : 0;
+    return new HostedGroup(group, clusterId, incarnation, hasLog, accepted, standing, index);
   }
 
-  /** Returns the response to the identity of a node, or null if that node needs none. */
-  Packet.HostedGroup onPresented(NodeId from, Packet.HostedGroup identity) {
-    RemoteNode remote = remote(from);
-    Packet.HostedGroup before = remote.presented;
-    remote.isLost = false;
-    if (identity.incarnation() == null || identity.clusterId() == null) {
-      onDisconnected(from);
-      return null;
-    } else if (identity.accepted() != null && !identity.accepted().equals(incarnation())) {
-      return response(remote); // it was sent to an earlier node, perhaps by an earlier node
+  private Standing standing(RemoteNode other) {
+    boolean runsCluster = other.presented != null && clusterId.equals(other.presented.clusterId());
+    if (view.inForce.member(other.id) == null) {
+      return runsCluster && view.finalIndex > 0 ? Standing.REMOVED : Standing.UNKNOWN;
+    } else if (view.leads && other.inbound == 0 && !runsCluster) {
+      return view.inForce.isFounding() ? Standing.FOUNDING_MEMBER : Standing.MEMBER;
     }
+    return Standing.UNKNOWN;
+  }
+
+  // ---- accepting other nodes
+
+  void onPresented(ProcessId from, HostedGroup identity) {
+    if (closedBecause != null) {
+      return;
+    }
+    RemoteNode remote = remote(from.node());
+    if (identity.incarnation() == null || identity.clusterId() == null) {
+      if (from.equals(remote.process)) {
+        onDisconnected(remote);
+      }
+      remote.isLost = false;
+    } else if (identity.accepted() != null && !identity.accepted().equals(incarnation)) {
+      respond(remote); // it was sent to an earlier node, perhaps by an earlier node
+    } else if (givesPlace(remote, from, identity)) {
+      remote.isLost = false;
+      onIdentity(remote, from, identity);
+      respond(remote);
+    }
+  }
+
+  /** Chooses among the processes with one id. Returns whether the sender is the chosen one. */
+  private boolean givesPlace(RemoteNode remote, ProcessId from, HostedGroup identity) {
+    if (remote.inbound == 0 || from.equals(remote.process)) {
+      boolean isExcluded = remote.excludes(from, host.nanoTime());
+      if (isExcluded) {
+        reportDuplicate(from);
+      }
+      return !isExcluded;
+    } else if (!identity.incarnation().equals(remote.presented.incarnation())) {
+      return false;
+    }
+    boolean isOlder = from.compareTo(remote.process) < 0;
+    ProcessId younger = isOlder ? remote.process : from;
+    remote.onDuplicate(younger, host.nanoTime());
+    reportDuplicate(younger);
+    return isOlder;
+  }
+
+  private void reportDuplicate(ProcessId to) {
+    host.present(
+        to, new HostedGroup(group, clusterId, incarnation, hasLog, null, Standing.DUPLICATE, 0));
+  }
+
+  private void onIdentity(RemoteNode remote, ProcessId from, HostedGroup identity) {
+    HostedGroup before = remote.presented;
+    boolean isSame =
+        from.equals(remote.process) && identity.incarnation().equals(before.incarnation());
     boolean isNew =
-        before == null
-            || !before.incarnation().equals(identity.incarnation())
+        !isSame
             || !before.clusterId().equals(identity.clusterId())
             || before.hasLog() != identity.hasLog();
-    if (before != null && !before.incarnation().equals(identity.incarnation())) {
-      onDisconnected(from);
+    if (!isSame) {
+      onDisconnected(remote);
     }
+    remote.process = from;
     remote.presented = identity;
     boolean wasOpen = remote.isOpen;
-    HandshakeResult result = decide(remote);
-    if (wasOpen && !remote.isOpen && result == HandshakeResult.GRANTED) {
-      receiver.disconnected(from); // the other host has lost the connection, and dropped packets
+    checkDuplicate(remote);
+    decide(remote);
+    if (wasOpen && !remote.isOpen && remote.refusal == null) {
+      receiver.disconnected(remote.id); // the other side has lost the connection, and packets
     }
     // A node that is not accepted presents itself again and again, until a leader adds it. The
     // acceptance is an event, too: it wakes a leader at rest, which can now reach the other node.
-    if ((isNew || !wasOpen || !remote.isOpen) && result != HandshakeResult.OTHER_CLUSTER) {
-      receiver.peerIdentified(from, identity.incarnation(), identity.hasLog());
+    boolean isOfCluster =
+        remote.refusal == null
+            || remote.refusal == Refusal.OTHER_INCARNATION
+            || remote.refusal == Refusal.UNKNOWN_NODE;
+    if ((isNew || !wasOpen || !remote.isOpen) && isOfCluster) {
+      receiver.peerIdentified(remote.id, identity.incarnation(), identity.hasLog());
     }
-    return response(remote);
+  }
+
+  /** This node counts as a duplicate until each node that has said so accepts it, or is quiet. */
+  private void checkDuplicate(RemoteNode sender) {
+    long now = host.nanoTime();
+    if (sender.presented.standing() == Standing.DUPLICATE) {
+      sender.calledDuplicateAt = now;
+    } else if (sender.presented.accepted() != null) {
+      sender.calledDuplicateAt = null;
+    }
+    boolean wasDuplicate = isDuplicate;
+    isDuplicate =
+        remotes.values().stream()
+            .map(remote -> remote.calledDuplicateAt)
+            .anyMatch(time -> time != null && now - time < RemoteNode.EXCLUSION_NANOS);
+    if (isDuplicate != wasDuplicate) {
+      decideAll();
+    }
+  }
+
+  private void decideAll() {
+    for (RemoteNode remote : remotes.values()) {
+      if (remote.presented != null) {
+        decide(remote);
+      }
+      presentIfDue(remote.id);
+    }
+  }
+
+  /** Opens or closes the channels of a node that has presented itself. */
+  private void decide(RemoteNode remote) {
+    Refusal refusal = check(remote.presented, peers.get(remote.id));
+    if (refusal == null) {
+      host.addChannel(this, remote, incarnation);
+    } else {
+      if (remote.inbound != 0 && peers.containsKey(remote.id)) {
+        receiver.disconnected(remote.id);
+      }
+      host.removeChannel(remote);
+      if (refusal != remote.refusal && refusal != Refusal.UNKNOWN_NODE) {
+        receiver.refused("refused node " + remote.id + ": " + refusal.reason);
+      }
+    }
+    remote.refusal = refusal;
+    remote.setOpen(
+        refusal == null && incarnation.equals(remote.presented.accepted()), host.nanoTime());
   }
 
   /**
-   * Returns the identity of this node if the other node may not know it. That node may have lost
-   * the connection, or missed an earlier response.
+   * Returns why this node refuses another one, or null.
+   *
+   * <ul>
+   *   <li>A node with a log accepts its peers, and all nodes with a log of the same cluster. These
+   *       may have a later configuration (dissertation section 4.1).
+   *   <li>A node without a log accepts nodes with a log, which determines the cluster, and nodes
+   *       that would bootstrap the same cluster.
+   *   <li>A peer must have the incarnation that the configuration names.
+   * </ul>
    */
-  private Packet.HostedGroup response(RemoteNode to) {
-    long now = host.nanoTime();
-    boolean isRecent = now - to.sentAt < HostLink.REPEAT_NANOS / 2;
-    return isRecent && identity(to).equals(to.sent) ? null : send(to, now);
-  }
-
-  /** Decides whether this node accepts the packets of another one. */
-  private HandshakeResult decide(RemoteNode remote) {
-    Packet.HostedGroup other = remote.presented;
-    Identity identity = new Identity(other.clusterId(), remote.id, other.incarnation());
-    Member peer = peers.get(remote.id);
-    HandshakeResult result =
-        self.check(
-            new HandshakeIdentity(identity, other.hasLog()),
-            peer != null,
-            peer == null ? null : peer.incarnation(),
-            null);
-    boolean wasAccepted = remote.inbound != 0;
-    if (result == HandshakeResult.GRANTED) {
-      host.addChannel(this, remote, incarnation());
-      remote.refusal = "";
-    } else {
-      host.removeChannel(remote);
-      remote.refusal = describe(result, other);
-      if (wasAccepted && peer != null) {
-        receiver.disconnected(remote.id);
-      }
+  private Refusal check(HostedGroup other, Member peer) {
+    if (isDuplicate) {
+      return Refusal.DUPLICATE;
+    } else if (hasLog == other.hasLog() && !clusterId.equals(other.clusterId())) {
+      return hasLog
+          ? Refusal.OTHER_CLUSTER
+          : peer == null || invitedBy != null ? Refusal.UNKNOWN_NODE : Refusal.OTHER_FOUNDERS;
+    } else if (!hasLog && invitedBy != null && !invitedBy.equals(other.clusterId())) {
+      return Refusal.UNKNOWN_NODE;
+    } else if (peer == null) {
+      return hasLog && !other.hasLog() ? Refusal.UNKNOWN_NODE : null;
     }
-    remote.setOpen(
-        result == HandshakeResult.GRANTED && incarnation().equals(other.accepted()),
-        host.nanoTime());
-    return result;
+    boolean isExpected =
+        peer.incarnation() == null || peer.incarnation().equals(other.incarnation());
+    return isExpected ? null : Refusal.OTHER_INCARNATION;
   }
 
-  private String describe(HandshakeResult refusal, Packet.HostedGroup other) {
-    return switch (refusal) {
-      case OTHER_CLUSTER ->
-          self.hasLog()
-              ? "it belongs to cluster "
-                  + other.clusterId()
-                  + ", not "
-                  + self.identity().clusterId()
-              : "it was started with another list of members, or another digest() of its state";
-      case OTHER_INCARNATION ->
-          "it has lost its data, or uses another directory. Wait: the leader will add it again";
-      default -> "it is not among the members that this node knows";
-    };
-  }
-
-  /** The connection to a host is lost. */
-  void onLost(NodeId other) {
-    RemoteNode remote = remotes.get(other);
-    if (remote != null && remote.presented != null) {
+  /** The connection to a process is lost. */
+  void onLost(ProcessId process) {
+    RemoteNode remote = remotes.get(process.node());
+    if (remote != null && process.equals(remote.process)) {
       remote.isLost = true;
+      onDisconnected(remote);
     }
-    onDisconnected(other);
   }
 
-  private void onDisconnected(NodeId other) {
-    RemoteNode remote = remotes.get(other);
-    if (remote != null) {
-      host.removeChannel(remote);
-      remote.sent = null;
-      remote.setOpen(false, host.nanoTime());
-      if (remote.presented != null) {
-        receiver.disconnected(other);
-        remote.presented = null; // last, so that the call can be repeated after an error
-      }
+  private void onDisconnected(RemoteNode remote) {
+    host.removeChannel(remote);
+    remote.sent = null;
+    remote.refusal = null;
+    remote.setOpen(false, host.nanoTime());
+    if (remote.presented != null) {
+      remote.presented = null;
+      remote.process = null;
+      receiver.disconnected(remote.id);
     }
   }
 }

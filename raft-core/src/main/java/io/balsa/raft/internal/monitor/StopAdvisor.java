@@ -3,11 +3,11 @@ package io.balsa.raft.internal.monitor;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.host.Link;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ public final class StopAdvisor {
   private static final NodeStatus.Check UNKNOWN =
       new NodeStatus.Check(false, "the node has not heard from a leader");
 
-  private final Transport.Link link;
+  private final Link link;
   private final long period;
 
   /** The times at which members have disconnected, until they respond again. */
@@ -45,7 +45,7 @@ public final class StopAdvisor {
   private long committedBefore = Long.MAX_VALUE;
   private long committed = Long.MAX_VALUE;
 
-  public StopAdvisor(Transport.Link link, int electionTicks) {
+  public StopAdvisor(Link link, int electionTicks) {
     this.link = link;
     period = Math.max(1, electionTicks / ADVICES);
   }

@@ -1,0 +1,504 @@
+package io.balsa.raft;
+
+import io.balsa.raft.internal.host.Departures;
+import io.balsa.raft.internal.host.HostLink;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Departure;
+import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Failure;
+import io.balsa.raft.spi.HostStorage;
+import io.balsa.raft.spi.LogLimiter;
+import io.balsa.raft.spi.Packet.HostedGroup;
+import io.balsa.raft.spi.Runner;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * Opens, creates, joins and deletes the groups of a host. Thread-safe. One step at a time runs, on
+ * the thread of its caller, or on an own thread if another process has caused it.
+ *
+ * <ul>
+ *   <li>Only {@link #create} bootstraps a cluster. Every other start opens stored data or joins.
+ *   <li>A node that joins accepts only the cluster that has invited it. Until a configuration in
+ *       its log contains it, no quorum depends on it, and the host may drop it.
+ *   <li>A trace of a group is durable before its data is deleted, unless the disk is full.
+ * </ul>
+ */
+final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
+  private static final BackgroundLogger LOG = new BackgroundLogger(RaftHost.class);
+
+  /** A cluster id that no cluster has. */
+  private static final UUID NO_CLUSTER = new UUID(0, 0);
+
+  /** The time without a leader after which a node stops to join, in election timeouts. */
+  private static final int JOIN_TIMEOUT = 10;
+
+  /** The pause after a failed start, in election timeouts. */
+  private static final int RETRY = 5;
+
+  /** Starts nodes, and tells the service about them. */
+  interface Nodes<M extends StateMachine> {
+    /**
+     * Starts the node of a group, or returns null if the service does not accept the name.
+     *
+     * @param first the configuration to bootstrap, or null to open or join
+     * @param invitedBy the only cluster that a node without a log accepts
+     */
+    @Nullable RaftNode<M> start(String group, @Nullable Configuration first, UUID invitedBy)
+        throws IOException;
+
+    void opened(String group, RaftNode<M> node);
+
+    /** The node is closed, and its data is deleted next. */
+    void deleting(String group);
+  }
+
+  /** A start that has failed. Corrupt data gets no further attempt. */
+  private record FailedStart(String reason, long at, boolean isStored, boolean isFinal) {}
+
+  private record Removal(HostedGroup report, long at) {}
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private final NodeId id;
+  private final HostStorage storage;
+  private final Nodes<M> service;
+  private final Environment environment;
+  private final long electionNanos;
+  private final Departures departures;
+  private final Runner runner;
+  private final LogLimiter logLimiter;
+
+  private final SortedMap<String, RaftNode<M>> nodes = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, FailedStart> failures = new ConcurrentSkipListMap<>();
+
+  /** The nodes that join, with the latest time at which each has known a leader. */
+  private final Map<String, Long> joining = new TreeMap<>();
+
+  /** The latest reports of other hosts, by group, kind and cluster. They are repeated. */
+  private final ConcurrentSkipListMap<String, HostedGroup> reports = new ConcurrentSkipListMap<>();
+
+  /** These wait an election timeout, because the caller of the change may use the removed node. */
+  private final Map<String, Removal> removals = new TreeMap<>();
+
+  private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
+  private volatile boolean closed;
+
+  GroupLifecycle(
+      NodeId id,
+      HostStorage storage,
+      Nodes<M> service,
+      Environment environment,
+      Duration electionTimeout)
+      throws IOException {
+    this.id = id;
+    this.storage = storage;
+    this.service = service;
+    this.environment = environment;
+    electionNanos = electionTimeout.toNanos();
+    runner = environment.runner("balsa-" + id + "-groups", electionNanos);
+    logLimiter = new LogLimiter(20, Duration.ofMinutes(1), environment::nanoTime);
+    storage.claim(id);
+    departures = new Departures(storage.departures());
+  }
+
+  /** Opens the stored groups, and then acts on the reports of other hosts. */
+  synchronized void start() throws IOException {
+    for (String group : storage.groups()) {
+      attempt(group, () -> openStored(group));
+    }
+    runner.start(this::poll);
+  }
+
+  /** Starts and deletes no more groups. */
+  void close() {
+    closed = true;
+    runner.stop();
+  }
+
+  // ---- state
+
+  SortedMap<String, RaftNode<M>> nodes() {
+    return nodes;
+  }
+
+  SortedMap<String, String> failures() {
+    SortedMap<String, String> reasons = new TreeMap<>();
+    failures.forEach((group, failure) -> reasons.put(group, failure.reason));
+    return reasons;
+  }
+
+  private List<GroupSummary> summaries() {
+    Map<String, GroupSummary> all = new TreeMap<>();
+    failures().forEach((group, reason) -> all.put(group, GroupSummary.failed(group, id, reason)));
+    nodes.forEach(
+        (group, node) -> all.put(group, new GroupSummary(group, node.status(), node.isResting())));
+    return List.copyOf(all.values());
+  }
+
+  /** A node has closed its storage, perhaps because the service has closed the node. */
+  void onClosed(String group) {
+    nodes.computeIfPresent(group, (name, node) -> node.isClosing() ? null : node);
+  }
+
+  // ---- starting
+
+  synchronized RaftNode<M> create(String group, Configuration members) throws IOException {
+    checkOpen();
+    RaftNode<M> node = nodes.get(group);
+    if (node == null && storage.groups().contains(group)) {
+      node = openStored(group);
+    }
+    if (node == null && departures.movedCluster(group) != null) {
+      throw new IllegalStateException(
+          ("group %s has moved away from host %s, so another one with this name would split its"
+                  + " clients. To reuse the name, call deleteGroup on all its hosts and on this one")
+              .formatted(group, id));
+    }
+    return node == null ? start(group, members.foundedBy(id), NO_CLUSTER) : node;
+  }
+
+  /** Returns null if the data belongs to no cluster, and is now deleted. */
+  private @Nullable RaftNode<M> openStored(String group) throws IOException {
+    RaftNode<M> node = startNode(group, null, NO_CLUSTER, true);
+    UUID cluster = node.clusterId();
+    if (cluster == null) {
+      dropJoiner(group, node);
+      return null;
+    } else if (departures.isDeleted(group, cluster)) {
+      remove(group, null);
+      return null;
+    }
+    return announce(group, node);
+  }
+
+  private RaftNode<M> start(String group, @Nullable Configuration first, UUID invitedBy)
+      throws IOException {
+    return announce(group, startNode(group, first, invitedBy, false));
+  }
+
+  private RaftNode<M> startNode(
+      String group, @Nullable Configuration first, UUID invitedBy, boolean isStored)
+      throws IOException {
+    RaftNode<M> node;
+    try {
+      node = service.start(group, first, invitedBy);
+      if (node == null) {
+        throw new IllegalArgumentException(
+            "the function of host " + id + " returns no state machine for the name " + group);
+      }
+    } catch (Throwable e) {
+      if (first == null) { // the caller of a creation gets the exception
+        String reason =
+            "the group did not start: " + Objects.toString(e.getMessage(), e.toString());
+        boolean isFinal = e instanceof CorruptDataException;
+        failures.put(group, new FailedStart(reason, environment.nanoTime(), isStored, isFinal));
+      }
+      throw e;
+    }
+    nodes.put(group, node);
+    failures.remove(group);
+    if (closed) {
+      node.close(); // the host has not seen it
+      checkOpen();
+    }
+    return node;
+  }
+
+  private RaftNode<M> announce(String group, RaftNode<M> node) {
+    service.opened(group, node);
+    return node;
+  }
+
+  private void checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("host " + id + " is closed");
+    }
+  }
+
+  private void onInvited(String group, UUID cluster, boolean isFounding) throws IOException {
+    UUID moved = departures.movedCluster(group);
+    if (failures.containsKey(group)
+        || departures.isDeleted(group, cluster)
+        || isFounding && moved != null && !moved.equals(cluster)) {
+      return;
+    }
+    RaftNode<M> node = nodes.get(group);
+    if (node != null && !isFounding) {
+      giveUpCreation(group, node, cluster);
+    }
+    boolean isAbsent =
+        !nodes.containsKey(group)
+            && !(storage.groups().contains(group) && openStored(group) != null);
+    if (isAbsent) {
+      start(group, null, cluster);
+      joining.put(group, environment.nanoTime());
+    }
+  }
+
+  /** The service has repeated a creation after the loss of this host's disk. */
+  private void giveUpCreation(String group, RaftNode<M> node, UUID existing) throws IOException {
+    UUID own = node.clusterId();
+    if (own != null && !own.equals(existing) && isOnlyFounder(node)) {
+      closeAtOnce(node);
+      if (isOnlyFounder(node)) { // otherwise, the creation has just been completed
+        log(Level.WARN, group, "the group exists already, so this host joins it");
+        remove(group, new Departure(group, own, true));
+      }
+    }
+  }
+
+  private boolean isOnlyFounder(RaftNode<M> node) {
+    Configuration members = node.status().configuration();
+    return members.isFounding() && members.hasQuorum(id::equals);
+  }
+
+  // ---- deleting
+
+  synchronized void deleteGroup(String group) throws IOException {
+    checkOpen();
+    RaftNode<M> node = nodes.get(group);
+    boolean isMember =
+        node != null
+            && node.clusterId() != null
+            && node.status().configuration().member(id) != null;
+    if (node != null
+        || failures.containsKey(group)
+        || departures.movedCluster(group) != null
+        || storage.groups().contains(group)) {
+      remove(group, new Departure(group, isMember ? node.clusterId() : NO_CLUSTER, true));
+      log(Level.INFO, group, "deleted the group");
+    }
+  }
+
+  synchronized void discardReplica(String group) throws IOException {
+    checkOpen();
+    RaftNode<M> node = nodes.get(group);
+    if (node == null && !storage.groups().contains(group)) {
+      return;
+    }
+    NodeStatus status = node == null ? null : node.status();
+    if (status != null
+        && (status.configuration().hasQuorum(id::equals)
+            || status.role() == Role.LEADER
+            || status.leader() != null && !status.safeToStop().ok())) {
+      throw new IllegalStateException(
+          "group %s needs its replica on host %s: %s"
+              .formatted(
+                  group,
+                  id,
+                  status.safeToStop().ok()
+                      ? "it leads. Transfer the leadership first"
+                      : status.safeToStop().reason()));
+    }
+    UUID cluster = node == null ? null : node.clusterId();
+    remove(group, new Departure(group, cluster == null ? NO_CLUSTER : cluster, false));
+    log(Level.INFO, group, "deleted the replica of this host");
+  }
+
+  private void onDeleted(String group, UUID cluster) throws IOException {
+    RaftNode<M> node = nodes.get(group);
+    if (node != null && cluster.equals(node.clusterId())) {
+      remove(group, new Departure(group, cluster, true));
+      log(Level.INFO, group, "deleted the group, as another host has");
+    }
+  }
+
+  /** A later configuration in the log of this node may have added it again. */
+  private void onRemoved(HostedGroup report) throws IOException {
+    String group = report.name();
+    RaftNode<M> node = nodes.get(group);
+    if (node != null && report.clusterId().equals(node.clusterId()) && isRemoved(node, report)) {
+      node.close();
+      if (isRemoved(node, report)) { // otherwise, the leader invites this host again
+        remove(group, new Departure(group, report.clusterId(), false));
+        log(Level.INFO, group, "deleted the replica, because this host is no longer a member");
+      }
+    }
+  }
+
+  private static boolean isRemoved(RaftNode<?> node, HostedGroup report) {
+    return node.status().configurationIndex() <= report.configurationIndex();
+  }
+
+  /** No quorum depends on a node that no configuration in its log contains. */
+  private void dropJoiner(String group, RaftNode<M> node) throws IOException {
+    closeAtOnce(node);
+    if (node.clusterId() == null) {
+      UUID cluster = node.status().configuration().clusterId();
+      remove(group, cluster == null ? null : new Departure(group, cluster, false));
+    }
+  }
+
+  /** Closes the node of a group, and deletes its data. */
+  private void remove(String group, @Nullable Departure trace) throws IOException {
+    IOException failure = null;
+    if (trace != null) {
+      departures.add(trace); // first, so that the closing node tells the others of a tombstone
+      try {
+        storage.addDeparture(trace);
+      } catch (IOException e) {
+        failure = e; // on a full disk, the deletion makes room
+      }
+    }
+    RaftNode<M> node = nodes.get(group);
+    if (node != null) {
+      closeAtOnce(node);
+    }
+    service.deleting(group);
+    storage.delete(group);
+    failures.remove(group);
+    joining.remove(group);
+    if (failure != null) {
+      storage.addDeparture(trace);
+    }
+  }
+
+  private static void closeAtOnce(RaftNode<?> node) {
+    node.endLoop();
+    node.close();
+  }
+
+  // ---- the own thread
+
+  private void poll() {
+    for (Runnable request = requests.poll(); request != null; request = requests.poll()) {
+      request.run();
+    }
+    for (String key : new ArrayList<>(reports.keySet())) {
+      HostedGroup report = reports.remove(key);
+      attempt(report.name(), () -> handle(report));
+    }
+    checkDeadlines(environment.nanoTime());
+  }
+
+  private void handle(HostedGroup report) throws IOException {
+    switch (report.standing()) {
+      case MEMBER -> onInvited(report.name(), report.clusterId(), false);
+      case FOUNDING_MEMBER -> onInvited(report.name(), report.clusterId(), true);
+      case DELETED -> onDeleted(report.name(), report.clusterId());
+      case REMOVED ->
+          removals.putIfAbsent(key(report), new Removal(report, environment.nanoTime()));
+      default -> {}
+    }
+  }
+
+  private synchronized void checkDeadlines(long now) {
+    for (Removal removal : List.copyOf(removals.values())) {
+      if (now - removal.at >= electionNanos) {
+        removals.remove(key(removal.report));
+        attempt(removal.report.name(), () -> onRemoved(removal.report));
+      }
+    }
+    for (String group : List.copyOf(joining.keySet())) {
+      attempt(group, () -> checkJoin(group, now));
+    }
+    failures.forEach(
+        (group, failure) -> {
+          if (!failure.isFinal && now - failure.at >= RETRY * electionNanos) {
+            attempt(
+                group, failure.isStored ? () -> openStored(group) : () -> failures.remove(group));
+          }
+        });
+  }
+
+  /** The leader that has invited a node may have been replaced, or may have given up the change. */
+  private void checkJoin(String group, long now) throws IOException {
+    RaftNode<M> node = nodes.get(group);
+    if (node == null || node.clusterId() != null) {
+      joining.remove(group);
+    } else if (node.status().leader() != null
+        || node.status().health().state() != NodeStatus.State.WAITING) {
+      joining.put(group, now);
+    } else if (now - joining.get(group) >= JOIN_TIMEOUT * electionNanos) {
+      dropJoiner(group, node);
+    }
+  }
+
+  /** Runs a step without a caller. Its failure concerns one group, and its cause is repeated. */
+  private synchronized void attempt(String group, Step step) {
+    try {
+      if (!closed) {
+        step.run();
+      }
+    } catch (IOException | RuntimeException e) {
+      log(closed ? Level.DEBUG : Level.WARN, group, "could not start or delete the group: " + e);
+    }
+  }
+
+  private void log(Level level, String group, String text) {
+    String start = text.substring(0, Math.min(text.length(), 32));
+    LOG.log(logLimiter.permits(start) ? level : Level.DEBUG, "{}/{}: {}", group, id, text);
+  }
+
+  // ---- called by the link
+
+  @Override
+  public void onStanding(HostedGroup report) {
+    reports.put(key(report), report);
+    runner.wake();
+  }
+
+  private static String key(HostedGroup report) {
+    return report.name() + " " + report.standing() + " " + report.clusterId();
+  }
+
+  @Override
+  public boolean isDeleted(String group, UUID clusterId) {
+    return departures.isDeleted(group, clusterId);
+  }
+
+  @Override
+  public boolean serve(String group, ClientRequest request, Consumer<ClientResponse> reply) {
+    if (request instanceof ClientRequest.Groups) {
+      reply.accept(new ClientResponse.Groups(summaries()));
+    } else if (request instanceof ClientRequest.DeleteGroup) {
+      submit(() -> deleteGroup(group), reply);
+    } else if (request instanceof ClientRequest.DiscardReplica) {
+      submit(() -> discardReplica(group), reply);
+    } else {
+      FailedStart failure = failures.isEmpty() ? null : failures.get(group);
+      if (failure == null) {
+        return false;
+      }
+      reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, failure.reason));
+    }
+    return true;
+  }
+
+  private void submit(Step step, Consumer<ClientResponse> reply) {
+    requests.add(() -> reply.accept(execute(step)));
+    runner.wake();
+  }
+
+  private static ClientResponse execute(Step step) {
+    try {
+      step.run();
+      return new ClientResponse.Done();
+    } catch (IllegalStateException e) {
+      return new ClientResponse.Failed(Failure.REFUSED, String.valueOf(e.getMessage()));
+    } catch (IOException | RuntimeException e) {
+      return new ClientResponse.Failed(Failure.UNKNOWN, e + ". Repeat the request");
+    }
+  }
+}

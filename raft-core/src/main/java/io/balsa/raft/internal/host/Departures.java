@@ -1,0 +1,40 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.Departure;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The groups that have left a host. Thread-safe, and never blocks. */
+public final class Departures {
+  private final Set<Departure> tombstones = ConcurrentHashMap.newKeySet();
+  private final Map<String, UUID> moved = new ConcurrentHashMap<>();
+
+  /** Creates the set from the stored traces, the oldest first. */
+  public Departures(List<Departure> stored) {
+    stored.forEach(this::add);
+  }
+
+  /** Adds a trace. A tombstone frees the name for a new group. */
+  public void add(Departure departure) {
+    if (!departure.isTombstone()) {
+      moved.put(departure.group(), departure.clusterId());
+      return;
+    }
+    moved.remove(departure.group());
+    if (!departure.clusterId().equals(new UUID(0, 0))) { // the id of each node that joins
+      tombstones.add(departure);
+    }
+  }
+
+  public boolean isDeleted(String group, UUID clusterId) {
+    return tombstones.contains(new Departure(group, clusterId, true));
+  }
+
+  /** Returns the cluster with this name that has left, and may run elsewhere, or null. */
+  public UUID movedCluster(String group) {
+    return moved.get(group);
+  }
+}

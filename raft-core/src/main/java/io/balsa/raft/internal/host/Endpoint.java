@@ -1,0 +1,31 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.Runner;
+import io.balsa.raft.spi.Transport;
+import java.io.IOException;
+import java.time.Duration;
+
+/** The access of one node to the network: its own transport, or a share in that of its host. */
+public interface Endpoint extends AutoCloseable {
+  /**
+   * Joins the group.
+   *
+   * @param address the address of this node among the members, or null if it is not known
+   * @param hasLog whether the node has the log of a cluster
+   * @param receiver gets events, possibly before this method returns
+   */
+  Link join(String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
+      throws IOException;
+
+  /** Creates the runner for the event loop; see {@link Transport#runner}. */
+  Runner runner(Environment environment, String name, Duration period);
+
+  /** Called at each tick of the event loop. */
+  void tick(long nanoTime);
+
+  /** Called after the node has closed its storage, also after a failed start. */
+  @Override
+  void close() throws IOException;
+}

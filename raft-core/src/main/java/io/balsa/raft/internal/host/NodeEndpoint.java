@@ -1,0 +1,47 @@
+package io.balsa.raft.internal.host;
+
+import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.Runner;
+import io.balsa.raft.spi.Transport;
+import java.io.IOException;
+import java.time.Duration;
+
+/** The endpoint of a node with its own transport. Other processes see a host with one group. */
+public final class NodeEndpoint implements Endpoint {
+  private final Transport transport;
+  private final Environment environment;
+  private final Duration electionTimeout;
+  private HostLink host;
+
+  public NodeEndpoint(Transport transport, Environment environment, Duration electionTimeout) {
+    this.transport = transport;
+    this.environment = environment;
+    this.electionTimeout = electionTimeout;
+  }
+
+  @Override
+  public Link join(
+      String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
+      throws IOException {
+    host = new HostLink(identity.nodeId(), transport, environment, electionTimeout, null);
+    Link link = host.join(group, identity, address, hasLog, null, receiver);
+    host.start(group);
+    return link;
+  }
+
+  @Override
+  public Runner runner(Environment threads, String name, Duration period) {
+    return transport.runner(threads, name, period);
+  }
+
+  @Override
+  public void tick(long nanoTime) {
+    host.repeatIdentities(nanoTime);
+  }
+
+  @Override
+  public void close() throws IOException {
+    transport.close();
+  }
+}

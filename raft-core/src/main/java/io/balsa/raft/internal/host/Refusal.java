@@ -1,0 +1,20 @@
+package io.balsa.raft.internal.host;
+
+/** The reason why a node does not accept the packets of another node. */
+enum Refusal {
+  OTHER_CLUSTER("it belongs to another cluster with the same name"),
+  OTHER_FOUNDERS("it was started with another list of members, or another digest() of its state"),
+  OTHER_INCARNATION(
+      "it has lost its data, or uses another directory. A leader adds it again, but an election"
+          + " needs a majority of the former directories"),
+  UNKNOWN_NODE("it is not among the members that this node knows"),
+  DUPLICATE(
+      "an older process uses the data directory of this node, or a copy, so this node neither votes"
+          + " nor acknowledges entries. Stop one of the two processes");
+
+  final String reason;
+
+  Refusal(String reason) {
+    this.reason = reason;
+  }
+}
