@@ -4,6 +4,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Failure;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,11 +23,14 @@ import java.util.concurrent.CompletableFuture;
  */
 final class AdminConnection implements ResponseReceiver {
   private record Pending(
-      ClientRequest request, boolean isChange, CompletableFuture<ClientResponse> response) {}
+      String group,
+      ClientRequest request,
+      boolean isChange,
+      CompletableFuture<ClientResponse> response) {}
 
   private final String address;
   private final ClientThread thread;
-  private final LeaderConnection.Connector connector;
+  private final HostConnection.Connector connector;
 
   /** The requests without a response. They have been sent if the connection is open. */
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
@@ -38,7 +42,7 @@ final class AdminConnection implements ResponseReceiver {
   private boolean isConnected;
   private long lastId;
 
-  AdminConnection(String address, ClientThread thread, LeaderConnection.Connector connector) {
+  AdminConnection(String address, ClientThread thread, HostConnection.Connector connector) {
     this.address = address;
     this.thread = thread;
     this.connector = connector;
@@ -50,11 +54,12 @@ final class AdminConnection implements ResponseReceiver {
    * @param isChange whether the request may change something
    */
   void send(
+      String group,
       ClientRequest request,
       boolean isChange,
       Duration timeout,
       CompletableFuture<ClientResponse> response) {
-    Pending added = new Pending(request, isChange, response);
+    Pending added = new Pending(group, request, isChange, response);
     if (closedBy != null) {
       fail(added, closedBy);
       return;
@@ -63,10 +68,10 @@ final class AdminConnection implements ResponseReceiver {
     pending.put(id, added);
     thread.schedule(() -> onTimeout(id, timeout), timeout);
     if (isConnected) {
-      connector.send(id, request);
+      connector.send(id, request, group);
     } else if (!isOpening) {
-      connector.connect(address, this);
       isOpening = true;
+      connector.connect(address, this);
     }
   }
 
@@ -89,7 +94,7 @@ final class AdminConnection implements ResponseReceiver {
   @Override
   public void onConnected(Welcome welcome) {
     isConnected = true;
-    pending.forEach((id, p) -> connector.send(id, p.request));
+    pending.forEach((id, p) -> connector.send(id, p.request, p.group));
   }
 
   @Override
@@ -99,7 +104,10 @@ final class AdminConnection implements ResponseReceiver {
       return;
     }
     if (response instanceof ClientResponse.Failed failed) {
-      request.response.completeExceptionally(failed.exception());
+      request.response.completeExceptionally(
+          failed.failure() == Failure.UNAVAILABLE
+              ? new NotExecutedException(address + ": " + failed.reason())
+              : failed.exception());
     } else {
       request.response.complete(response);
     }

@@ -38,7 +38,7 @@ interface ClientThread {
   /** Returns the source of pauses and secrets. */
   RandomGenerator random();
 
-  /** Returns an object that opens the connections to the nodes of a group. */
+  /** Returns an object that connects a group to its nodes. */
   LeaderConnection.Connector connector(String group);
 
   /** Ends the thread within a few seconds. */

@@ -107,9 +107,8 @@ final class GroupClient implements ProcessSessions.Access {
     String outage = dispatcher.outage(); // watches and locks retry without telling their callers
     dispatcher.onTick();
     sessions.tick();
-    if (groups.size() > 1) { // the connections of a host are limited, and idle groups should rest
+    if (groups.size() > 1) { // idle groups should rest
       sessions.closeSharedIfIdle();
-      dispatcher.disconnectIfIdle();
     }
     if (outage != null) {
       thread.warn(outage);

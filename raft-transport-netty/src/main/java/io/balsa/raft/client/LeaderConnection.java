@@ -62,7 +62,16 @@ final class LeaderConnection {
 
     void send(long messageId, ClientRequest request);
 
-    /** Closes the connection or cancels the attempt. No event follows. */
+    /**
+     * Calls {@code onData} if data has arrived since the last call. A shared connection does not
+     * tell all its groups at each read.
+     */
+    default void reportData() {}
+
+    /**
+     * Leaves the connection or the attempt. No event follows, but the node may still execute the
+     * requests that were sent.
+     */
     void disconnect();
   }
 
@@ -87,6 +96,10 @@ final class LeaderConnection {
   private State state = State.DISCONNECTED;
   private long stateSince;
   private String lastError = "no node could be reached yet";
+
+  /** Why a node has refused a probe since the latest leader, or null. */
+  private String refusal;
+
   private String address;
   private NodeId leader;
   private long connectTimeout = CONNECT_TIMEOUT.toNanos();
@@ -117,8 +130,9 @@ final class LeaderConnection {
     return state == State.READY;
   }
 
-  boolean isDisconnected() {
-    return state == State.DISCONNECTED;
+  /** Returns whether no attempt or probe needs a time limit. */
+  boolean isAtRest() {
+    return state == State.DISCONNECTED || state == State.READY && probeId == 0;
   }
 
   boolean isWritable() {
@@ -127,7 +141,7 @@ final class LeaderConnection {
 
   /** Returns the latest reason why requests are not completed, for error messages. */
   String lastError() {
-    return lastError;
+    return refusal == null || refusal.equals(lastError) ? lastError : refusal + "; " + lastError;
   }
 
   void lastError(String reason) {
@@ -185,6 +199,9 @@ final class LeaderConnection {
     if (response instanceof ClientResponse.Status status) {
       dispatcher.onStatus(status);
       onStatus(status);
+    } else if (response instanceof ClientResponse.Failed failed) {
+      refusal = address + ": " + failed.reason();
+      disconnect(refusal);
     } else {
       disconnect(address + ": unexpected response: " + response);
     }
@@ -199,6 +216,8 @@ final class LeaderConnection {
     } else if (status.leader() != null) {
       if (state == State.PROBING) {
         beReady(status);
+      } else { // a host can replace the cluster of a group without closing the connection
+        dispatcher.onLeaderFound(status.configuration().clusterId());
       }
     } else if (state == State.READY
         || nanoTime.getAsLong() - stateSince >= ELECTION_WAIT.toNanos()) {
@@ -208,6 +227,7 @@ final class LeaderConnection {
 
   private void beReady(ClientResponse.Status status) {
     become(State.READY);
+    refusal = null;
     lastError = "no response from node " + status.node();
     if (!status.leader().equals(leader)) {
       leader = status.leader();
@@ -222,12 +242,6 @@ final class LeaderConnection {
   void disconnect(String reason) {
     connector.disconnect();
     onLeft(reason, true);
-  }
-
-  /** Leaves a node that works. The next connection goes to the same node. */
-  void disconnectIdle() {
-    disconnect("no node could be reached since the connection was idle");
-    leaderFinder.returnTo(address);
   }
 
   private void disconnectSilent(String reason) {
@@ -264,6 +278,7 @@ final class LeaderConnection {
         }
       }
       case READY -> {
+        connector.reportData();
         if (isProbing && now - dataAt >= maxSilence) {
           disconnectSilent("no data for " + maxSilence / 1_000_000 + " ms");
           maxSilence *= 2;

@@ -99,11 +99,6 @@ final class LeaderFinder {
     visits.put(address, new Visit(now, hadResponse));
   }
 
-  /** Makes an address that the client has left the first choice. */
-  void returnTo(String address) {
-    leader = address;
-  }
-
   /** Returns the address to connect to now. */
   String next() {
     String next = leader == null ? nextInTurn() : leader;

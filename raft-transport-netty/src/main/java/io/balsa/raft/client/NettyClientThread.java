@@ -2,22 +2,26 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.CallbackExecutor;
-import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.internal.NodeConnection;
+import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.internal.NettyNetwork;
 import io.balsa.raft.transport.netty.internal.Reactor;
+import io.balsa.raft.transport.netty.internal.TransportContext;
+import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a client on the thread of a reactor. */
-record NettyClientThread(Reactor reactor, CallbackExecutor callbacks, BackgroundLogger log)
-    implements ClientThread {
+final class NettyClientThread implements ClientThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(RaftClient.class);
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -27,13 +31,31 @@ record NettyClientThread(Reactor reactor, CallbackExecutor callbacks, Background
   /** The number of ticks after which the client logs a blocked callback: 10 s. */
   private static final int BLOCKED_TICKS = 40;
 
-  static NettyClientThread open(@Nullable Tls tls) throws IOException {
-    return new NettyClientThread(Reactor.ofClient(tls));
+  private final Reactor reactor;
+  private final TransportContext context;
+  private final CallbackExecutor callbacks;
+  private final Map<String, HostConnection> connections = new HashMap<>();
+
+  /**
+   * Starts the thread.
+   *
+   * @param tls the keys, or null for a client without TLS
+   * @throws IOException if the keys cannot be loaded
+   */
+  NettyClientThread(@Nullable Tls tls) throws IOException {
+    Security security = tls == null ? Security.none() : Security.tlsOfClient(tls, LOG);
+    reactor = new Reactor("client", TransportLimits.DEFAULT);
+    Network network = new NettyNetwork(reactor, security, InetAddress::getAllByName, null);
+    context =
+        new TransportContext(
+            reactor, network, security.rules(), LOG.limited("client", System::nanoTime));
+    callbacks = CallbackExecutor.ofClient(reactor::run);
+    reactor.repeat(this::tickCallbacks, TICK);
   }
 
-  NettyClientThread(Reactor reactor) {
-    this(reactor, CallbackExecutor.ofClient(reactor::run), LOG.limited("client", System::nanoTime));
-    reactor.repeat(this::tickCallbacks, TICK);
+  @Override
+  public Executor callbacks() {
+    return callbacks;
   }
 
   private void tickCallbacks() {
@@ -70,7 +92,7 @@ record NettyClientThread(Reactor reactor, CallbackExecutor callbacks, Background
 
   @Override
   public void warn(String problem) {
-    log.warn("{}", problem);
+    context.log().warn("{}", problem);
   }
 
   @Override
@@ -102,38 +124,11 @@ record NettyClientThread(Reactor reactor, CallbackExecutor callbacks, Background
   }
 
   /**
-   * Returns an object that opens the connections to the nodes of a group.
+   * Returns an object that connects a group to its nodes.
    *
    * @param role {@link Hello#CLIENT} or {@link Hello#ADMIN}
    */
-  LeaderConnection.Connector connector(int role, String group) {
-    return new LeaderConnection.Connector() {
-      private NodeConnection connection;
-
-      @Override
-      public void connect(String address, ResponseReceiver receiver) {
-        connection =
-            new NodeConnection(
-                receiver, () -> Hello.ofClient(role, group), HostPort.parse(address), reactor);
-        connection.open();
-      }
-
-      @Override
-      public boolean isWritable() {
-        return connection.isWritable();
-      }
-
-      @Override
-      public void send(long messageId, ClientRequest request) {
-        connection.send(new ClientFrame.Request(messageId, request));
-      }
-
-      @Override
-      public void disconnect() {
-        if (connection != null) {
-          connection.close();
-        }
-      }
-    };
+  HostConnection.Connector connector(int role, String group) {
+    return new HostConnection.Connector(context, connections, role, group);
   }
 }

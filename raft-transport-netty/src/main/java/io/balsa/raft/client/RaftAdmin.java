@@ -14,6 +14,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.Tls;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import java.io.IOException;
@@ -36,11 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Each future fails with:
  *
  * <ul>
- *   <li>{@link NotExecutedException}: the node cannot be reached, has refused the request, or knows
- *       no leader. Nothing was changed.
+ *   <li>{@link NotExecutedException}: the node cannot be reached, does not run the group, has
+ *       failed, has refused the request, or knows no leader. Nothing was changed.
  *   <li>{@link OutcomeUnknownException}: no response arrived in time, and the change may still
  *       happen. Read the status before you repeat the change.
- *   <li>{@link io.balsa.raft.ClosedException}: the node is closed or has failed. Use another node.
  * </ul>
  */
 public final class RaftAdmin implements AutoCloseable {
@@ -58,13 +58,22 @@ public final class RaftAdmin implements AutoCloseable {
 
   private final NettyClientThread thread;
   private final AdminConnection connection;
+  private final String group;
 
-  private RaftAdmin(String address, String group, @Nullable Tls tls) throws IOException {
+  private RaftAdmin(NettyClientThread thread, AdminConnection connection, String group) {
+    this.thread = thread;
+    this.connection = connection;
+    this.group = group;
+  }
+
+  private static RaftAdmin open(String address, String group, @Nullable Tls tls)
+      throws IOException {
     HostPort.parse(address); // throws if it is invalid
-    Hello.checkGroup(group);
-    thread = NettyClientThread.open(tls);
-    connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
+    ClientFrame.checkGroup(group);
+    NettyClientThread thread = new NettyClientThread(tls);
+    var connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
     thread.whenEnded(() -> connection.close("the connection is closed"));
+    return new RaftAdmin(thread, connection, group);
   }
 
   /**
@@ -79,7 +88,7 @@ public final class RaftAdmin implements AutoCloseable {
    * @throws IOException if the keys cannot be loaded
    */
   public static RaftAdmin connect(String address, String group, Tls tls) throws IOException {
-    return new RaftAdmin(address, group, Objects.requireNonNull(tls, "tls"));
+    return open(address, group, Objects.requireNonNull(tls, "tls"));
   }
 
   /**
@@ -93,7 +102,7 @@ public final class RaftAdmin implements AutoCloseable {
    * @throws IOException never, because no keys are loaded
    */
   public static RaftAdmin connectInsecure(String address, String group) throws IOException {
-    return new RaftAdmin(address, group, null);
+    return open(address, group, null);
   }
 
   /**
@@ -129,14 +138,51 @@ public final class RaftAdmin implements AutoCloseable {
   }
 
   /**
-   * Returns a summary of all groups of a host. Connect to the group {@link
-   * io.balsa.raft.RaftHost#HOSTS} for this request.
+   * Returns a summary of all groups of the host, or of the one group of a single node. The group of
+   * this object does not matter, and need not exist.
    *
    * @return a future with the groups, sorted by name
    */
   public CompletableFuture<List<GroupSummary>> groups() {
     return read(
         new ClientRequest.Groups(), STATUS_TIMEOUT, r -> ((ClientResponse.Groups) r).groups());
+  }
+
+  /**
+   * Returns an object for another group on the same host, which shares the connection and the
+   * thread. The call is cheap, and the new object needs no {@link #close}: to close it closes this
+   * object, too.
+   *
+   * @param name the name of the group, 1 to 255 bytes in UTF-8
+   * @return an object with all methods of this one
+   * @throws IllegalArgumentException if the name is empty or too long
+   */
+  public RaftAdmin group(String name) {
+    return new RaftAdmin(thread, connection, ClientFrame.checkGroup(name));
+  }
+
+  /**
+   * Deletes the group with its data, <b>on all its hosts</b>, like {@link
+   * io.balsa.raft.RaftHost#deleteGroup}. Idempotent.
+   *
+   * @return a future that completes when this host has deleted the group. The other hosts follow in
+   *     the background. A single node refuses the request.
+   */
+  public CompletableFuture<Void> deleteGroup() {
+    return change(new ClientRequest.DeleteGroup(), LONG_TIMEOUT, response -> null);
+  }
+
+  /**
+   * Deletes the data of the group on this host only, like {@link
+   * io.balsa.raft.RaftHost#discardReplica}. If the host is a member, the leader gives it a new
+   * replica. Check first that the other members have a leader.
+   *
+   * @return a future that completes when the data is deleted. The future also fails with {@link
+   *     NotExecutedException} if the replica leads, or the group needs it for a majority. A single
+   *     node refuses the request.
+   */
+  public CompletableFuture<Void> discardReplica() {
+    return change(new ClientRequest.DiscardReplica(), LONG_TIMEOUT, response -> null);
   }
 
   /**
@@ -302,7 +348,7 @@ public final class RaftAdmin implements AutoCloseable {
       Duration timeout,
       Function<ClientResponse, T> result) {
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    if (!thread.execute(() -> connection.send(request, isChange, timeout, response))) {
+    if (!thread.execute(() -> connection.send(group, request, isChange, timeout, response))) {
       response.completeExceptionally(new NotExecutedException("the connection is closed"));
     }
     return response.thenApplyAsync(result, thread.callbacks());

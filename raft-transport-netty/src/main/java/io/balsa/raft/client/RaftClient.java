@@ -17,7 +17,7 @@ import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -91,9 +91,9 @@ public final class RaftClient implements AutoCloseable {
    * client.group("orders-17").propose(command);
    * }</pre>
    *
-   * <p>The client finds the leader of each group. All groups share the thread and the limits of
-   * this client, but an overloaded group leaves a quarter of the memory to the others. The new
-   * object needs no {@link #close}: to close it closes this client. The client keeps a few
+   * <p>The client finds the leader of each group. All groups share the thread, the limits and one
+   * connection to each host, but an overloaded group leaves a quarter of the memory to the others.
+   * The new object needs no {@link #close}: to close it closes this client. The client keeps a few
    * kilobytes for each name until then.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
@@ -105,7 +105,7 @@ public final class RaftClient implements AutoCloseable {
     if (!isOpen() && !groups.groups().containsKey(name)) {
       throw new IllegalStateException(groups.thread().failure());
     }
-    return new RaftClient(groups, groups.group(Hello.checkGroup(name)), clock);
+    return new RaftClient(groups, groups.group(ClientFrame.checkGroup(name)), clock);
   }
 
   /**
@@ -436,7 +436,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty or too long
      */
     public Builder group(String name) {
-      group = Hello.checkGroup(name);
+      group = ClientFrame.checkGroup(name);
       return this;
     }
 
@@ -543,7 +543,7 @@ public final class RaftClient implements AutoCloseable {
               clock,
               new RequestLimits(
                   bytesInFlight, Limits.MAX_COMMAND_BYTES, ClientRequest.Propose.PART_BYTES),
-              NettyClientThread.open(tls),
+              new NettyClientThread(tls),
               new ConcurrentHashMap<>());
       return new RaftClient(groups, groups.group(group), clock);
     }

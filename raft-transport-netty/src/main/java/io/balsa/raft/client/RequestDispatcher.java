@@ -33,8 +33,6 @@ final class RequestDispatcher implements ResponseReceiver {
 
   private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final LongSupplier nanoTime;
   private final LeaderConnection leader;
   private final PendingRequests requests = new PendingRequests();
@@ -49,7 +47,6 @@ final class RequestDispatcher implements ResponseReceiver {
   /** The next warning of {@link #outage}, or null. */
   private String unreported;
 
-  private long submittedAt;
   private UUID clusterId;
 
   /** Covers the results that callers have seen. Read by any thread. */
@@ -85,16 +82,15 @@ final class RequestDispatcher implements ResponseReceiver {
       request.response.fail(closedBy);
       return;
     }
-    submittedAt = nanoTime.getAsLong();
-    quietAt = requests.isEmpty() ? submittedAt : quietAt;
+    quietAt = requests.isEmpty() ? nanoTime.getAsLong() : quietAt;
     requests.add(request);
 
     advance();
   }
 
-  /** Returns whether there is no request, no connection and no warning. */
+  /** Returns whether there is no request, no probe and no warning. */
   boolean isUnused() {
-    return requests.isEmpty() && leader.isDisconnected() && unreported == null;
+    return requests.isEmpty() && leader.isAtRest() && unreported == null;
   }
 
   /** Returns whether requests wait, other than keep-alives, which may wait for long. */
@@ -138,15 +134,6 @@ final class RequestDispatcher implements ResponseReceiver {
     }
     quietAt = now;
     return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
-  }
-
-  /** Closes the connection after 10 seconds without a request. The next request connects again. */
-  void disconnectIfIdle() {
-    if (leader.isReady()
-        && requests.isEmpty()
-        && nanoTime.getAsLong() - submittedAt >= IDLE_NANOS) {
-      leader.disconnectIdle();
-    }
   }
 
   ReadToken token() {

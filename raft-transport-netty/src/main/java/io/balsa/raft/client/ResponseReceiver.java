@@ -1,27 +1,21 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Welcome;
-import io.balsa.raft.transport.netty.internal.NodeConnection;
-import io.netty.buffer.ByteBuf;
 
 /** Receives the responses to the requests of a client, and the other events of its connection. */
-interface ResponseReceiver extends NodeConnection.User {
+interface ResponseReceiver {
+  /** The node has accepted the connection, so that requests can be sent. */
+  void onConnected(Welcome welcome);
+
   void onResponse(long messageId, ClientResponse response);
 
-  @Override
-  default String rejection(Welcome welcome) {
-    return welcome.isRefusal() ? "connection refused by the node: " + welcome.reason() : null;
-  }
+  /** The connection is closed, or was never opened. */
+  void onDisconnected(String reason);
 
-  @Override
-  default void onFrame(ByteBuf frame) throws MalformedFrameException {
-    if (frame.isReadable()) {
-      ClientFrame.Response received = RecordCodec.read(ClientFrame.Response.class, frame);
-      onResponse(received.id(), received.response());
-    }
-  }
+  /** Data has arrived, perhaps only a part of a response. */
+  default void onData() {}
+
+  /** The connection can send data without delay again. */
+  default void onWritable() {}
 }

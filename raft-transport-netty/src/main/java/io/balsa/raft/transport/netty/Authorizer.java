@@ -15,7 +15,7 @@ import java.util.Set;
 @FunctionalInterface
 public interface Authorizer {
   /**
-   * A kind of access. To connect, and to learn the leader and the members, each client needs {@link
+   * A kind of access. To learn the leader and the members of a group, a client needs {@link
    * #CLIENT_READ} or {@link #CLIENT_WRITE}.
    */
   enum Action {
@@ -38,7 +38,8 @@ public interface Authorizer {
     /**
      * Read the complete status of nodes, hold and activate versions of the state machine, limit the
      * rate of snapshots, end the sessions of other clients, and propose commands without a session,
-     * for example to revoke a lock.
+     * for example to revoke a lock. Delete a group or a replica. To list the groups, an operator
+     * needs this permission for the same group as a {@link #PEER}.
      */
     ADMIN
   }

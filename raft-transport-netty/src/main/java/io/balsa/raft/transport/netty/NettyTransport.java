@@ -1,85 +1,46 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.Runner;
-import io.balsa.raft.spi.Transport;
-import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.LinkUsage;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
-import io.balsa.raft.transport.netty.codec.Wire;
-import io.balsa.raft.transport.netty.internal.ConnectionLimiter;
-import io.balsa.raft.transport.netty.internal.GroupLink;
-import io.balsa.raft.transport.netty.internal.GroupRegistry;
 import io.balsa.raft.transport.netty.internal.NameLookup;
+import io.balsa.raft.transport.netty.internal.NettyNetwork;
 import io.balsa.raft.transport.netty.internal.Reactor;
-import io.balsa.raft.transport.netty.internal.ReactorRunner;
 import io.balsa.raft.transport.netty.tls.Security;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.random.RandomGenerator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import org.slf4j.event.Level;
 
 /**
- * Carries packets between nodes over TCP.
- *
- * <p>A transport has one port and one thread. The thread also runs the event loop of the node, so
- * that no packet needs a switch to another thread. Each node keeps connections to each of its
- * peers, and reconnects after the loss of a connection.
+ * Carries packets between processes over TCP, and serves clients on the same port. Thread-safe.
  *
  * <ul>
  *   <li>{@link #bind} uses TLS 1.3, and each node authenticates itself by a certificate.
  *   <li>{@link #insecure} uses plain TCP, without encryption or authentication.
  * </ul>
  *
- * <p>With and without TLS, a transport refuses connections that use another protocol, come from
- * another cluster or an unknown node, or are meant for another node. All methods of a transport are
- * thread-safe. The transport calls the receiver of a group with one packet at a time.
+ * <p>The thread of the transport reads the sockets and runs the event loop of the node, so that no
+ * packet needs a switch to another thread.
  */
-public final class NettyTransport implements Transport {
-  private static final BackgroundLogger LOG = new BackgroundLogger(NettyTransport.class);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+public final class NettyTransport extends NetworkTransport {
+  final NettyNetwork network;
+  private final Security security;
 
-  private final GroupRegistry groups;
-  private final Reactor reactor;
-  final Channel listener;
-  private final HostPort address;
-  private volatile boolean closed;
-  private volatile boolean hasStopped;
+  /** The addresses that the members have for this node, after their check. */
+  private volatile List<String> ownAddresses = List.of();
 
-  private NettyTransport(HostPort requested, Reactor reactor) throws IOException {
-    this.reactor = reactor;
-    this.groups =
-        new GroupRegistry(reactor, LOG.limited("transport " + requested, System::nanoTime));
-    ConnectionLimiter limiter = new ConnectionLimiter(groups, reactor);
-    InetSocketAddress at = new InetSocketAddress(resolve(requested), requested.port());
-    ChannelFuture bound = reactor.listen(at, limiter::accept).awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw bindFailure(requested, bound.cause());
-    }
-    this.listener = bound.channel();
-    listener.pipeline().addLast(limiter);
-    int port = ((InetSocketAddress) listener.localAddress()).getPort();
-    this.address = new HostPort(requested.host(), port);
-    reactor.repeat(
-        () -> groups.all().forEach(GroupLink::checkConnections), reactor.limits().lastRetry());
-    reactor.whenEnded(this::stopped);
-  }
-
-  /** Releases the port, so that clients try another node at once. */
-  private void stopped() {
-    hasStopped = true;
-    listener.unsafe().closeForcibly();
-    groups.all().forEach(GroupLink::stopped);
+  private NettyTransport(Reactor reactor, NettyNetwork network, Security security)
+      throws IOException {
+    super(reactor, network, security.rules());
+    this.network = network;
+    this.security = security;
   }
 
   /**
@@ -115,9 +76,9 @@ public final class NettyTransport implements Transport {
    */
   public static NettyTransport insecure(String hostPort) throws IOException {
     NettyTransport transport = open(hostPort, Security.none());
-    InetAddress bound = ((InetSocketAddress) transport.listener.localAddress()).getAddress();
+
     LOG.log(
-        bound.isLoopbackAddress() ? Level.INFO : Level.WARN,
+        transport.network.isLoopback() ? Level.INFO : Level.WARN,
         "listening on {} without TLS: traffic is not encrypted and peers are not authenticated;"
             + " restrict access to trusted hosts",
         transport.address());
@@ -125,44 +86,16 @@ public final class NettyTransport implements Transport {
   }
 
   private static NettyTransport open(String hostPort, Security security) throws IOException {
-    RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
-    return open(hostPort, TransportLimits.DEFAULT, security, InetAddress::getAllByName, random);
+    return open(hostPort, TransportLimits.DEFAULT, security, InetAddress::getAllByName);
   }
 
   static NettyTransport open(
-      String hostPort,
-      TransportLimits limits,
-      Security security,
-      NameLookup.Resolver resolver,
-      RandomGenerator random)
+      String hostPort, TransportLimits limits, Security security, NameLookup.Resolver resolver)
       throws IOException {
     HostPort requested = HostPort.parse(hostPort);
-    Reactor reactor = new Reactor(requested.toString(), limits, security, resolver, random);
-    try {
-      return new NettyTransport(requested, reactor);
-    } catch (Throwable e) {
-      reactor.close(CLOSE_TIMEOUT);
-      throw e;
-    }
-  }
-
-  private static InetAddress resolve(HostPort requested) throws IOException {
-    try {
-      return InetAddress.getByName(requested.host());
-    } catch (UnknownHostException e) {
-      throw new IOException("cannot listen on " + requested + ": " + Wire.describe(e), e);
-    }
-  }
-
-  private static IOException bindFailure(HostPort requested, Throwable cause) {
-    String message = Wire.describe(cause);
-    if (cause instanceof BindException && message.contains("in use")) {
-      return new IOException(
-          "port %d on %s is already in use by another process: %s"
-              .formatted(requested.port(), requested.host(), message),
-          cause);
-    }
-    return new IOException("cannot listen on " + requested + ": " + message, cause);
+    Reactor reactor = new Reactor(requested.toString(), limits);
+    return new NettyTransport(
+        reactor, new NettyNetwork(reactor, security, resolver, requested), security);
   }
 
   /**
@@ -171,64 +104,45 @@ public final class NettyTransport implements Transport {
    * @return {@code host:port} as given to {@link #bind}, with the actual port in place of 0
    */
   public String address() {
-    return address.toString();
+    return network.address().toString();
   }
 
   @Override
-  public Link join(
-      String group, Identity identity, String address, boolean hasLog, Receiver receiver) {
-    Hello.checkGroup(group);
-    Objects.requireNonNull(identity, "identity");
-    int port = HostPort.parse(address).port();
-    Objects.requireNonNull(receiver, "receiver");
-    reactor.security().checkOwn(identity.nodeId());
-    if (port != this.address.port()) {
-      LOG.warn(
-          "{}/{}: listening on port {}, but the other nodes connect to {}. Unless a proxy forwards"
-              + " these connections, use the same port in the transport and in the list of members",
-          group,
-          identity.nodeId(),
-          this.address.port(),
-          address);
-    }
-    GroupLink link = new GroupLink(group, identity, address, hasLog, receiver, groups, reactor);
-    if (!groups.add(link)) {
-      throw new IllegalStateException("this transport has already joined group " + group);
-    }
-    if (closed || hasStopped) {
-      link.close();
-      throw new IllegalStateException(
-          closed
-              ? "the transport is closed"
-              : "an error has ended the transport: " + reactor.failure());
-    }
-    return link;
+  public void start(ProcessId self, String scope, Receiver receiver) {
+    security.checkOwn(self.node());
+    super.start(self, scope, receiver);
   }
 
-  /** Returns a runner on the thread of this transport. */
   @Override
-  public Runner runner(Environment environment, String name, Duration period) {
-    return new ReactorRunner(reactor, period);
-  }
-
-  /**
-   * Closes all connections and releases the port. Idempotent.
-   *
-   * <p>The call returns within a few seconds, even if a node blocks the thread of the transport.
-   */
-  @Override
-  public void close() {
-    closed = true;
-    reactor.call(this::closeConnections, CLOSE_TIMEOUT);
-    if (!reactor.close(CLOSE_TIMEOUT)) {
-      LOG.warn(
-          "transport {}: closed all connections, but the thread of the transport is still busy",
-          address);
+  public void setPeers(Collection<Member> peers) {
+    NodeId self = started().id().node();
+    List<String> own =
+        peers.stream().filter(m -> m.id().equals(self)).map(Member::address).toList();
+    int port = network.address().port();
+    for (String address : own) {
+      if (HostPort.parse(address).port() != port && !ownAddresses.contains(address)) {
+        LOG.warn(
+            "{}: listening on port {}, but the other nodes connect to {}. Unless a proxy forwards"
+                + " these connections, use the same port in the transport and in the list of members",
+            started().name(),
+            port,
+            address);
+      }
     }
+    ownAddresses = own;
+    super.setPeers(peers);
   }
 
-  private void closeConnections() {
-    listener.close();
-    groups.all().forEach(GroupLink::onTransportClosed);
+  @Override
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>(security.problems());
+    problems.addAll(super.problems());
+    return List.copyOf(problems);
+  }
+
+  @Override
+  public LinkUsage usage() {
+    LinkUsage usage = super.usage();
+    return new LinkUsage(usage.queuedBytes(), usage.clients(), security.certificateExpiry());
   }
 }

@@ -3,26 +3,50 @@ package io.balsa.raft.transport.netty.codec;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
+import java.nio.charset.StandardCharsets;
 
-/** The frames between a client and a node. {@link RecordCodec} encodes them. */
+/** The messages between a client and a node. {@link RecordCodec} encodes them. */
 public final class ClientFrame {
+  private static final int MAX_GROUP_BYTES = 255;
+
   private ClientFrame() {}
+
+  /**
+   * Returns the name of a group.
+   *
+   * @throws IllegalArgumentException if the name is empty or too long
+   */
+  public static String checkGroup(String name) {
+    int length = name.getBytes(StandardCharsets.UTF_8).length;
+    if (length == 0 || length > MAX_GROUP_BYTES) {
+      throw new IllegalArgumentException(
+          "group name must have 1 to " + MAX_GROUP_BYTES + " bytes in UTF-8: " + length);
+    }
+    return name;
+  }
 
   /**
    * A request.
    *
-   * @param id the client's number for the request
+   * @param id the client's number for the request on its channel
    * @param request the request, or null if only later releases know it
+   * @param channel the client's number for a user of the connection
+   * @param group the group that executes the request
    */
-  public record Request(long id, ClientRequest request) {}
+  public record Request(long id, ClientRequest request, long channel, String group) {
+    public Request {
+      checkGroup(group);
+    }
+  }
 
   /**
    * A response.
    *
    * @param id the number of the request
    * @param response the response
+   * @param channel the channel of the request
    */
-  public record Response(long id, ClientResponse response) {
+  public record Response(long id, ClientResponse response, long channel) {
     public Response {
       if (response == null) { // a response that only later releases know
         response =

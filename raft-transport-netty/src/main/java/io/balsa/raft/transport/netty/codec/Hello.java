@@ -1,24 +1,21 @@
 package io.balsa.raft.transport.netty.codec;
 
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
-import java.nio.charset.StandardCharsets;
+import io.balsa.raft.spi.ProcessId;
 
 /**
- * The first frame of the side that opens a connection: its identity, the node that it wants to
- * reach, and its group.
- *
- * <p>The {@code Hello} of a client contains only its protocol versions, its role and the group.
+ * The first message of the side that opens a connection. The {@code Hello} of a client contains
+ * only its protocol versions and its role.
  *
  * @param minVersion the lowest supported protocol version
  * @param maxVersion the highest supported protocol version
  * @param role the code of the sender's role
  * @param lane the purpose of the connection, UNKNOWN for clients
  * @param target the node id that the sender wants to reach
- * @param process the number of the sender's process; a later process has a higher one
- * @param group the name of the group of the connection
- * @param sender the identity of the sender in the group, or null for clients
+ * @param address the address at which the sender looks for the target. A sender may know several
+ * @param node the node id of the sender
+ * @param process the number of the sender's process
  */
 public record Hello(
     int minVersion,
@@ -26,10 +23,9 @@ public record Hello(
     int role,
     Lane lane,
     NodeId target,
-    long process,
-    String group,
-    HandshakeIdentity sender) {
-
+    String address,
+    NodeId node,
+    long process) {
   /** The role code of nodes. */
   public static final int PEER = 1;
 
@@ -39,62 +35,46 @@ public record Hello(
   /** The role code of clients that only send administrative requests. */
   public static final int ADMIN = 3;
 
-  private static final int MAX_GROUP_BYTES = 255;
-
   public Hello {
-    sender = complete(sender);
-    boolean isComplete =
-        role == CLIENT || role == ADMIN || sender != null && target != null && process > 0;
+    boolean isComplete = role != PEER || node != null && target != null && process > 0;
     if (!isComplete || minVersion < 1 || maxVersion < minVersion) {
       throw new IllegalArgumentException("incomplete Hello message");
     }
-    checkGroup(group);
   }
 
-  /** Returns an identity, or null if one of its ids is missing. */
-  static HandshakeIdentity complete(HandshakeIdentity sender) {
-    Identity id = sender == null ? null : sender.identity();
-    boolean isComplete =
-        id != null && id.clusterId() != null && id.nodeId() != null && id.incarnation() != null;
-    return isComplete ? sender : null;
-  }
-
-  /**
-   * Returns the name of a group.
-   *
-   * @throws IllegalArgumentException if the name is empty or too long
-   */
-  public static String checkGroup(String name) {
-    int length = name.getBytes(StandardCharsets.UTF_8).length;
-    if (length == 0 || length > MAX_GROUP_BYTES) {
-      throw new IllegalArgumentException(
-          "group name must have 1 to " + MAX_GROUP_BYTES + " bytes in UTF-8: " + length);
-    }
-    return name;
+  public static Hello ofPeer(ProcessId sender, Member target, Lane lane) {
+    return new Hello(
+        Wire.MIN_VERSION,
+        Wire.MAX_VERSION,
+        PEER,
+        lane,
+        target.id(),
+        target.address(),
+        sender.node(),
+        sender.number());
   }
 
   /**
-   * Returns the {@code Hello} of a client that connects to a group.
+   * Returns the {@code Hello} of a client.
    *
    * @param role {@link #CLIENT} or {@link #ADMIN}
    */
-  public static Hello ofClient(int role, String group) {
-    return new Hello(Wire.MIN_VERSION, Wire.MAX_VERSION, role, Lane.UNKNOWN, null, 0, group, null);
+  public static Hello ofClient(int role) {
+    return new Hello(Wire.MIN_VERSION, Wire.MAX_VERSION, role, Lane.UNKNOWN, null, "", null, 0);
   }
 
-  /** Returns whether the sender is a client. */
   public boolean isOfClient() {
     return role == CLIENT || role == ADMIN;
   }
 
-  /** Returns the node id of the sender, or null for a client. */
-  public NodeId node() {
-    return sender == null ? null : sender.identity().nodeId();
+  /** Returns the process of a peer. */
+  public ProcessId sender() {
+    return new ProcessId(node, process);
   }
 
   /** Returns a description of the sender for log lines. */
   public String senderForLog() {
-    return sender == null ? "a client" : node().toString();
+    return role == PEER ? node.toString() : "a client";
   }
 
   /** Returns the highest protocol version that both sides support. */

@@ -5,6 +5,7 @@ import io.balsa.raft.model.Message;
 import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -109,12 +110,11 @@ public final class OutboundFrame {
     for (OutboundFrame frame : frames) {
       size = Math.toIntExact(size + frame.maxSize);
     }
-    ByteBuf buffer = allocator.ioBuffer(size, size);
-    MessageWriter out = new MessageWriter(buffer.nioBuffer(0, size));
+    MessageWriter out = new MessageWriter(ByteBuffer.allocate(size));
     for (int i = frames.size() - 1; i >= 0; i--) {
       frames.get(i).writeTo(out);
     }
-    return buffer.setIndex(size - out.size(), size);
+    return Unpooled.wrappedBuffer(out.written());
   }
 
   private void writeTo(MessageWriter out) {

@@ -42,11 +42,6 @@ public final class RecordCodec {
   private static final int MAX_TEXT_LENGTH = 4096;
   private static final int MAX_TEXT_BYTES = 3 * MAX_TEXT_LENGTH; // in UTF-8
   private static final int MAX_LIST_ITEMS = 1 << 16;
-  private static final int MAX_COPY = 128 << 10;
-
-  /** Protobuf 4 would copy each frame into a new array. Decoded values do not refer to this one. */
-  private static final ThreadLocal<byte[]> COPIES =
-      ThreadLocal.withInitial(() -> new byte[MAX_COPY]);
 
   /**
    * The type of a record or of a sealed interface.
@@ -204,7 +199,7 @@ public final class RecordCodec {
 
   /** Reads all bytes of a frame. Memory is allocated only for bytes that have arrived. */
   static <T> T decode(ByteBuf frame, Decoder<T> decoder) throws MalformedFrameException {
-    CodedInputStream in = open(frame);
+    CodedInputStream in = CodedInputStream.newInstance(frame.nioBuffer());
     try {
       in.pushLimit(frame.readableBytes());
       return decoder.decode(in);
@@ -213,16 +208,6 @@ public final class RecordCodec {
     } catch (IOException | IllegalArgumentException e) {
       throw new MalformedFrameException(Wire.printable(Wire.describe(e)));
     }
-  }
-
-  private static CodedInputStream open(ByteBuf frame) {
-    int length = frame.readableBytes();
-    if (length > MAX_COPY) {
-      return CodedInputStream.newInstance(frame.nioBuffer());
-    }
-    byte[] copy = COPIES.get();
-    frame.getBytes(frame.readerIndex(), copy, 0, length);
-    return CodedInputStream.newInstance(copy, 0, length);
   }
 
   /** Starts to read a nested message. {@code popLimit} ends it. */

@@ -76,12 +76,6 @@ public record TransportLimits(
   /** The maximum length of a handshake frame, in bytes. */
   public static final int HANDSHAKE_BYTES = 4096;
 
-  /** The number of unsent bytes above which a transport stops writing to a connection. */
-  public static final int HIGH_WATER = 512 << 10;
-
-  /** The number of unsent bytes below which a transport continues to write to a connection. */
-  public static final int LOW_WATER = 256 << 10;
-
   /**
    * Returns a quarter of the given memory, but at least the size of two frames with the maximum
    * length.

@@ -1,44 +1,36 @@
 package io.balsa.raft.transport.netty.codec;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HandshakeIdentity;
+import io.balsa.raft.spi.ProcessId;
 
 /**
- * The response of a node to the {@link Hello} of a new connection: the identity of the node, or the
- * reason for a refusal.
+ * The response of a node to the {@link Hello} of a new connection: its process, or a refusal.
  *
  * @param version the chosen protocol version, 0 with a refusal
  * @param refusal the refusal
  * @param reason the reason for log files, empty without a refusal
- * @param sender the identity of the sender in the group; may be null with a refusal
+ * @param node the node id of the sender, null with a refusal
+ * @param process the number of the sender's process, 0 with a refusal
  */
-public record Welcome(int version, Refusal refusal, String reason, HandshakeIdentity sender) {
-
+public record Welcome(int version, Refusal refusal, String reason, NodeId node, long process) {
   public Welcome {
     reason = Wire.printable(reason);
-    sender = Hello.complete(sender);
-    if (refusal == Refusal.NONE && (version < 1 || sender == null)) {
+    if (refusal == Refusal.NONE && (version < 1 || node == null || process <= 0)) {
       throw new IllegalArgumentException("incomplete Welcome message");
     }
   }
 
-  public static Welcome accepted(int version, HandshakeIdentity sender) {
-    return new Welcome(version, Refusal.NONE, "", sender);
+  public static Welcome accepted(int version, ProcessId sender) {
+    return new Welcome(version, Refusal.NONE, "", sender.node(), sender.number());
   }
 
-  /** Creates a refusal that does not contain the identity of the sender. */
   public static Welcome refused(Refusal refusal, String reason) {
-    return new Welcome(0, refusal, reason, null);
+    return new Welcome(0, refusal, reason, null, 0);
   }
 
-  /** Creates a refusal that contains the identity of the sender. */
-  public static Welcome refused(HandshakeIdentity sender, Refusal refusal, String reason) {
-    return new Welcome(0, refusal, reason, sender);
-  }
-
-  /** Returns the node id of the sender, or null if it is unknown. */
-  public NodeId node() {
-    return sender == null ? null : sender.identity().nodeId();
+  /** Returns the process that has accepted the connection. */
+  public ProcessId sender() {
+    return new ProcessId(node, process);
   }
 
   public boolean isRefusal() {

@@ -1,27 +1,15 @@
 package io.balsa.raft.transport.netty.codec;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/**
- * Shared functions for both ends of a connection: framing, keep-alives and descriptions of errors.
- */
+/** The protocol versions, and the descriptions of errors for both ends of a connection. */
 public final class Wire {
   /** The lowest supported protocol version. */
   public static final int MIN_VERSION = 1;
@@ -30,48 +18,8 @@ public final class Wire {
   public static final int MAX_VERSION = 1;
 
   private static final int MAX_REASON = 400;
-  private static final String FRAMES = "frames";
 
   private Wire() {}
-
-  /** Adds the handlers of a handshake to a new channel. */
-  public static void prepare(ChannelPipeline pipeline, ChannelHandler handshake) {
-    pipeline.addLast(new PreambleDecoder());
-    pipeline.addLast(FRAMES, frames(TransportLimits.HANDSHAKE_BYTES));
-    pipeline.addLast(handshake);
-  }
-
-  /**
-   * Ends the handshake on a channel: the frames can be longer, and the channel needs keep-alives.
-   *
-   * @param frames the decoder of the next frames
-   */
-  public static void open(ChannelPipeline pipeline, TransportLimits limits, ChannelHandler frames) {
-    pipeline.addFirst(
-        new IdleStateHandler(
-            limits.silence().toMillis(), limits.keepAlive().toMillis(), 0, TimeUnit.MILLISECONDS));
-    pipeline.replace(FRAMES, FRAMES, frames);
-  }
-
-  /** Returns a decoder for frames with a maximum length. */
-  public static ChannelHandler frames(int maxBytes) {
-    return new LengthFieldBasedFrameDecoder(
-        maxBytes, 0, OutboundFrame.LENGTH_BYTES, 0, OutboundFrame.LENGTH_BYTES);
-  }
-
-  /** Starts a handshake: sends the magic bytes and the first frame. */
-  public static ChannelFuture sendHandshake(Channel channel, Record frame) {
-    return channel.writeAndFlush(
-        Unpooled.wrappedBuffer(PreambleDecoder.magic(), RecordCodec.toFrame(frame)));
-  }
-
-  /** Sends a keep-alive: an empty frame. */
-  public static void sendKeepAlive(ChannelHandlerContext ctx) {
-    if (ctx.channel().isWritable()) {
-      ByteBuf keepAlive = ctx.alloc().buffer(OutboundFrame.LENGTH_BYTES);
-      ctx.writeAndFlush(keepAlive.writeZero(OutboundFrame.LENGTH_BYTES));
-    }
-  }
 
   /** Returns whether the other side has closed the connection or has disappeared. */
   public static boolean isDisconnect(Throwable failure) {

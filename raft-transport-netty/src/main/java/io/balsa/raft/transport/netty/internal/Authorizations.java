@@ -7,7 +7,7 @@ import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
-import io.balsa.raft.transport.netty.tls.Security;
+import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -34,10 +34,17 @@ final class Authorizations {
   /** The reason that a client gets. An exception or a timeout is a refusal, too. */
   static final String REFUSAL = "the Authorizer of the node refuses it or has failed; see its log";
 
+  static final String LATE = "the Authorizer has not returned yet";
+
   static final Duration SLOW = Duration.ofSeconds(2);
 
   static final int MAX_THREADS = 64;
   private static final int THREADS_OF_PRINCIPAL = 8;
+
+  /** Limits the waiting questions of a principal, and all decisions: clients choose the groups. */
+  static final int MAX_QUESTIONS = 1 << 14;
+
+  private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
 
   private record Question(Principal principal, Action action, String group) {}
@@ -46,10 +53,12 @@ final class Authorizations {
   private static final class Permission extends CompletableFuture<Boolean> {
     private long decidedAt;
     private volatile Thread caller;
+    private Future<?> timer;
 
     /** Returns false if there is a result already. */
     boolean decide(boolean permitted) {
       decidedAt = isDone() ? decidedAt : System.nanoTime();
+      timer.cancel(false);
       return complete(permitted);
     }
 
@@ -59,20 +68,22 @@ final class Authorizations {
   }
 
   private final Reactor reactor;
-  private final Security security;
+  private final AccessRules rules;
   private final Duration limit;
   private final BlockingCalls threads;
   private final Map<Question, Permission> decisions = new HashMap<>();
   private final Map<Principal, Calls> calls = new HashMap<>();
   private final BackgroundLogger log = LOG.limited("transport", System::nanoTime);
 
-  Authorizations(Reactor reactor, Security security, Duration limit, String threadName) {
+  Authorizations(Reactor reactor, AccessRules rules) {
     this.reactor = reactor;
-    this.security = security;
-    this.limit = limit;
-    this.threads = new BlockingCalls(DaemonThreads.named(threadName), MAX_THREADS);
-    if (security.isTls()) {
+    this.rules = rules;
+    this.limit = reactor.limits().authorizerTimeout();
+    this.threads =
+        new BlockingCalls(DaemonThreads.named("balsa-authorizer-" + reactor.name()), MAX_THREADS);
+    if (rules.authenticates()) {
       reactor.repeat(this::removeObsolete, VALIDITY);
+      reactor.whenEnded(this::close);
     }
   }
 
@@ -83,48 +94,49 @@ final class Authorizations {
 
   /** Returns the decision, in a future that completes on the loop's thread. */
   CompletableFuture<Boolean> permits(Principal principal, Action action, String group) {
-    if (!security.isTls()) {
-      return CompletableFuture.completedFuture(security.permits(principal, action, group));
+    if (!rules.authenticates()) {
+      return YES;
     }
-    return decisions.compute(
-        new Question(principal, action, group),
-        (question, known) -> known == null || known.isObsolete() ? ask(question) : known);
+    Question question = new Question(principal, action, group);
+    Permission known = decisions.get(question);
+    return known == null || known.isObsolete() ? ask(question) : known;
   }
 
   /** Returns whether a client may read or write. Otherwise, it learns nothing about the group. */
   CompletableFuture<Boolean> permitsClient(Principal principal, String group) {
     return permits(principal, Action.CLIENT_READ, group)
-        .thenCompose(
-            mayRead ->
-                mayRead
-                    ? CompletableFuture.completedFuture(true)
-                    : permits(principal, Action.CLIENT_WRITE, group));
+        .thenCompose(mayRead -> mayRead ? YES : permits(principal, Action.CLIENT_WRITE, group));
   }
 
-  /** Returns the reason for a client that {@link #permitsClient} refuses. */
-  static String clientRefusal(Principal principal, String group) {
-    return "%s may neither read nor write in group %s: %s".formatted(principal, group, REFUSAL);
-  }
-
-  private Permission ask(Question q) {
+  private CompletableFuture<Boolean> ask(Question q) {
     Permission decision = new Permission();
     FutureTask<Void> call =
         new FutureTask<>(
             () -> {
               decision.caller = Thread.currentThread();
               boolean permitted = call(q);
-              reactor.execute(() -> decision.decide(permitted));
+              reactor.execute(() -> decide(q, decision, permitted));
             },
             null);
-    calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call);
-    reactor.schedule(() -> refuse(q, decision, call), limit);
-    reactor.schedule(() -> reportIfSlow(decision), SLOW);
+    if (!calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call)) {
+      onLate();
+      return CompletableFuture.completedFuture(false);
+    }
+    decisions.put(q, decision);
+    watch(q, decision, call, limit);
     return decision;
+  }
+
+  private void decide(Question q, Permission decision, boolean permitted) {
+    if (decisions.size() > MAX_QUESTIONS) {
+      decisions.remove(q, decision);
+    }
+    decision.decide(permitted);
   }
 
   private boolean call(Question q) {
     try {
-      return security.permits(q.principal, q.action, q.group);
+      return rules.authorizer().permits(q.principal, q.action, q.group);
     } catch (Throwable e) { // a stranger chooses the input, and must not end the transport
       reactor.problems.report(
           Condition.AUTHORIZER, "the Authorizer threw an exception; see the log");
@@ -137,10 +149,18 @@ final class Authorizations {
     }
   }
 
-  private void reportIfSlow(Permission decision) {
-    if (!decision.isDone()) {
-      onLate();
-      reactor.schedule(() -> reportIfSlow(decision), SLOW);
+  /** Reports a slow call again and again, and refuses when no time is left. */
+  private void watch(Question q, Permission decision, Future<?> call, Duration left) {
+    if (left.compareTo(SLOW) <= 0) {
+      decision.timer = reactor.schedule(() -> refuse(q, decision, call), left);
+    } else {
+      decision.timer =
+          reactor.schedule(
+              () -> {
+                onLate();
+                watch(q, decision, call, left.minus(SLOW));
+              },
+              SLOW);
     }
   }
 
@@ -163,7 +183,7 @@ final class Authorizations {
     log.warn(problem);
   }
 
-  void close() {
+  private void close() {
     threads.shutdown();
     if (!threads.isTerminated()) {
       Interrupts.sendElsewhere(threads::shutdownNow);
@@ -175,12 +195,17 @@ final class Authorizations {
     private final Queue<FutureTask<Void>> waiting = new ArrayDeque<>();
     private int running;
 
-    synchronized void add(FutureTask<Void> call) {
+    /** Returns false if too many calls wait. */
+    synchronized boolean add(FutureTask<Void> call) {
+      if (waiting.size() >= MAX_QUESTIONS) {
+        return false;
+      }
       waiting.add(call);
       if (running < THREADS_OF_PRINCIPAL) {
         threads.execute(this);
         running++;
       }
+      return true;
     }
 
     @Override

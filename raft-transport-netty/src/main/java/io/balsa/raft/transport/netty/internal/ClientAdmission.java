@@ -2,16 +2,11 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.spi.Shares;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.Refusal;
-import io.balsa.raft.transport.netty.codec.Welcome;
-import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
-import io.netty.channel.Channel;
-import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Admits authorized clients to the groups of a transport.
+ * Limits the clients of a transport.
  *
  * <ul>
  *   <li>The number of clients is limited, so that nodes always find a free connection. Clients for
@@ -23,10 +18,11 @@ final class ClientAdmission {
   static final int MAX_CLIENTS = 1024;
   static final int MAX_ADMINS = 64;
 
+  final ClientMemoryBudget memory;
   private final Reactor reactor;
-  private final ClientMemoryBudget memory;
   private final Shares clients = new Shares(MAX_CLIENTS, "connections");
   private final Shares admins = new Shares(MAX_ADMINS, "connections");
+  private final AtomicInteger count = new AtomicInteger();
 
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
@@ -39,27 +35,27 @@ final class ClientAdmission {
                     "this node disconnects clients that use too much memory; the log names them"));
   }
 
-  Decision admit(Hello hello, Principal principal, Channel channel, GroupLink link) {
-    String client = name(principal, channel);
-    Shares places = hello.role() == Hello.ADMIN ? admins : clients;
+  /** Takes a place until the end of the stream. Returns the reason for a refusal, or null. */
+  String takePlace(MessageStream stream, int role, String client) {
+    Shares places = role == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
       reactor.problems.report(
           Condition.CONNECTIONS,
           "this node refuses clients that have too many connections; the log names them");
-      return Decision.refuse(Refusal.FULL, full + ": close unused ones");
+      return full;
     }
-    channel.closeFuture().addListener(closed -> places.release(client, 1));
-    return new Decision(
-        Welcome.accepted(hello.commonVersion(), link.identity()),
-        new ClientConnection(channel, link, principal, client, reactor, memory));
+    count.incrementAndGet();
+    stream.whenClosed(
+        () -> {
+          places.release(client, 1);
+          count.decrementAndGet();
+        });
+    return null;
   }
 
-  /** Returns the authenticated identity of a client, or its address without the port. */
-  private static String name(Principal principal, Channel channel) {
-    return principal instanceof Principal.Anonymous
-        ? "the client at "
-            + ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress()
-        : principal.toString();
+  /** Returns the number of connected clients. Thread-safe. */
+  int count() {
+    return count.get();
   }
 }

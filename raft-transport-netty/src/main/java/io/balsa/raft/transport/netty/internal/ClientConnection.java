@@ -9,139 +9,150 @@ import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.MalformedFrameException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
-import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
- * The node's side of an open connection with a client.
+ * The node's side of an open connection with a client. Any thread responds. Everything else runs on
+ * the loop's thread.
  *
  * <ul>
- *   <li>Each request gets one response with its number, in any order.
- *   <li>The node stops reading from a client that does not read its responses. It closes the
- *       connection when too many bytes are unsent for all clients together.
- *   <li>Keep-alives of such a client are not read either. Then {@code receiving} shows that it is
- *       alive.
+ *   <li>Each request is authorized for its group, and gets one response, in any order.
+ *   <li>Requests wait in their order while the authorizer decides, or while the client does not
+ *       read its responses. The client then gets no acknowledgements, and stops sending.
+ *   <li>Waiting requests and unread responses count towards the {@link ClientMemoryBudget}.
  * </ul>
  */
-final class ClientConnection extends AcceptedConnection {
+final class ClientConnection implements MessageStream.Handler {
   /** A command of 4 MiB and the fields around it. */
-  private static final int MAX_FRAME_BYTES = (4 << 20) + 1024;
+  private static final int MAX_REQUEST_BYTES = (4 << 20) + 1024;
 
-  /** Responses are written in chunks, because only a finished write shows that the client reads. */
-  private static final int CHUNK_BYTES = 64 << 10;
+  /** The estimated memory of the objects around a waiting request, in bytes. */
+  private static final int OVERHEAD = 256;
 
-  /** A request, and the reason why it is denied or null. */
-  private record Unauthorized(ClientFrame.Request asked, CompletableFuture<String> refusal) {}
+  private record Waiting(
+      ClientFrame.Request asked, CompletableFuture<Boolean> permission, int bytes) {}
 
+  private final LocalProcess local;
+  private final Reactor reactor;
+  private final MessageStream stream;
   private final Principal principal;
   private final String client;
   private final ClientMemoryBudget.Share memory;
-  private final Queue<Unauthorized> unauthorized = new ArrayDeque<>();
-  private final Queue<ByteBuf> responses = new ConcurrentLinkedQueue<>();
-  private final LoopTask drain;
-  private boolean receiving;
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private final Queue<ClientFrame.Response> responses = new ConcurrentLinkedQueue<>();
 
-  ClientConnection(
-      Channel channel,
-      GroupLink link,
-      Principal principal,
-      String client,
-      Reactor reactor,
-      ClientMemoryBudget memory) {
-    super(channel, link, reactor);
+  /** Ends the connection unless a request is permitted before; null afterwards. */
+  private Future<?> probation;
+
+  private boolean awaitsDecision;
+  private long waitingBytes;
+  private long countedBytes;
+
+  /** Creates the connection. {@code client} is the identity or the address of the client. */
+  ClientConnection(LocalProcess local, MessageStream stream, Principal principal, String client) {
+    this.local = local;
+    this.reactor = local.context.reactor();
+    this.stream = stream;
     this.principal = principal;
     this.client = client;
-    this.memory = memory.share(this::fail);
-    channel.closeFuture().addListener(end -> this.memory.release()); // it may be closed already
-    this.drain = new LoopTask(reactor::execute, this::drain);
+    this.memory = local.clients().memory.share(reason -> stream.close(reason, true));
   }
 
-  @Override
-  ClientFrameDecoder decoder() {
-    int most = Math.min(MAX_FRAME_BYTES, reactor.limits().frameBytes());
-    return new ClientFrameDecoder(most, memory);
+  void start() {
+    probation = reactor.schedule(this::endProbation, reactor.limits().handshakeTimeout());
+    stream.establish(this, Math.min(MAX_REQUEST_BYTES, reactor.limits().frameBytes()));
   }
 
-  @Override
-  void onOpen() {
-    link.addClient(this);
-  }
-
-  @Override
-  String name() {
-    return "the client at " + channel.remoteAddress();
-  }
-
-  @Override
-  void onFrame(ByteBuf frame) throws MalformedFrameException {
-    receiving = false;
-    if (!closed && frame.isReadable()) {
-      onRequest(RecordCodec.read(ClientFrame.Request.class, frame));
+  /** A principal without permissions must not hold a place. */
+  private void endProbation() {
+    while (!waiting.isEmpty()) {
+      respond(
+          waiting.remove().asked,
+          new ClientResponse.Failed(Failure.UNAVAILABLE, Authorizations.LATE));
     }
+    stream.finish("no permitted request");
   }
 
   /** Asks at once, because slow calls one after the other would outlast their decisions. */
-  private void onRequest(ClientFrame.Request asked) {
-    unauthorized.add(new Unauthorized(asked, refusalReason(asked.request())));
-    if (unauthorized.size() == 1) {
-      authorizeNext();
-    }
-  }
-
-  /** Handles requests in order, as long as the authorizer has decided. Reads no more meanwhile. */
-  private void authorizeNext() {
-    while (!closed && !unauthorized.isEmpty()) {
-      CompletableFuture<String> refusal = unauthorized.peek().refusal;
-      if (!refusal.isDone()) {
-        refusal.thenRun(this::authorizeNext).exceptionally(this::failAfterDecision);
-        break;
-      }
-      handle(unauthorized.remove().asked, refusal.join());
-    }
-    updateReading();
-  }
-
-  private void handle(ClientFrame.Request asked, String refusalReason) {
-    if (refusalReason == null) {
-      link.onRequest(client, asked.request(), response -> respond(asked.id(), response));
-    } else {
-      link.rateLimitedLog().warn("refused a request of a client: {}", refusalReason);
-      respond(asked.id(), new ClientResponse.Failed(Failure.REFUSED, refusalReason));
-    }
-  }
-
-  /** Returns why a request is denied, or null. The future completes on the loop's thread. */
-  private CompletableFuture<String> refusalReason(ClientRequest request) {
-    if (request instanceof ClientRequest.Status) {
-      return reactor
-          .authorizations()
-          .permitsClient(principal, link.group())
-          .thenApply(
-              permitted ->
-                  permitted ? null : Authorizations.clientRefusal(principal, link.group()));
-    } else if (request == null
+  @Override
+  public void onMessage(ByteBuf message) throws MalformedFrameException {
+    int bytes = message.readableBytes() + OVERHEAD;
+    ClientFrame.Request asked = RecordCodec.read(ClientFrame.Request.class, message);
+    ClientRequest request = asked.request();
+    if (request == null
         || request instanceof ClientRequest.Execute e && e.operation() == null
         || request instanceof ClientRequest.Read read && read.consistency() == null) {
-      return CompletableFuture.completedFuture(
+      refuse(
+          asked,
           "node %s does not support this request, which belongs to a later release: upgrade the node"
-              .formatted(link.self()));
+              .formatted(local.id().node()));
+      return;
     }
-    Authorizer.Action action = action(request);
-    return reactor
-        .authorizations()
-        .permits(principal, action, link.group())
-        .thenApply(permitted -> permitted ? null : deny(action));
+    String group = request instanceof ClientRequest.Groups ? local.scope() : asked.group();
+    CompletableFuture<Boolean> permission =
+        request instanceof ClientRequest.Status
+            ? local.authorizations().permitsClient(principal, group)
+            : local.authorizations().permits(principal, action(request), group);
+    waiting.add(new Waiting(asked, permission, bytes));
+    waitingBytes += bytes;
+    handleWaiting();
   }
 
-  private String deny(Authorizer.Action action) {
-    return "%s has no permission for %s in group %s: %s"
-        .formatted(principal, action, link.group(), Authorizations.REFUSAL);
+  private void handleWaiting() {
+    while (!waiting.isEmpty() && !awaitsDecision && stream.isWritable()) {
+      CompletableFuture<Boolean> permission = waiting.peek().permission;
+      if (permission.isDone()) {
+        Waiting next = waiting.remove();
+        waitingBytes -= next.bytes;
+        handle(next.asked, permission.join());
+      } else {
+        awaitsDecision = true;
+        reactor.after(permission, this::onDecision);
+      }
+    }
+  }
+
+  private void onDecision(boolean isPermitted) {
+    awaitsDecision = false;
+    stream.requestSending();
+  }
+
+  private void handle(ClientFrame.Request asked, boolean isPermitted) {
+    if (!isPermitted) {
+      refuse(asked, "%s %s: %s".formatted(principal, denial(asked), Authorizations.REFUSAL));
+      return;
+    } else if (probation != null) {
+      probation.cancel(false);
+      probation = null;
+    }
+    Consumer<ClientResponse> reply = response -> respond(asked, response);
+    if (!local.tell(node -> node.clientRequested(client, asked.group(), asked.request(), reply))) {
+      reply.accept(
+          new ClientResponse.Failed(
+              Failure.UNKNOWN, "internal error on node " + local.id().node()));
+    }
+  }
+
+  /** Reveals no group that the client has not named. */
+  private static String denial(ClientFrame.Request asked) {
+    if (asked.request() instanceof ClientRequest.Status) {
+      return "may neither read nor write in group " + asked.group();
+    }
+    boolean isList = asked.request() instanceof ClientRequest.Groups;
+    return "has no permission for "
+        + action(asked.request())
+        + (isList ? " to list the groups" : " in group " + asked.group());
+  }
+
+  private void refuse(ClientFrame.Request asked, String reason) {
+    local.context.log().warn("refused a request of a client: {}", reason);
+    respond(asked, new ClientResponse.Failed(Failure.REFUSED, reason));
   }
 
   private static Authorizer.Action action(ClientRequest request) {
@@ -162,90 +173,65 @@ final class ClientConnection extends AcceptedConnection {
         : Authorizer.Action.CLIENT_WRITE;
   }
 
-  /** Sends a response. Any thread calls this. */
-  private void respond(long id, ClientResponse response) {
-    ByteBuf frame = RecordCodec.toFrame(new ClientFrame.Response(id, response));
-    if (frame.readableBytes() > reactor.limits().frameBytes()) {
-      String reason =
-          "the response is larger than the limit of " + reactor.limits().frameBytes() + " bytes";
-      link.rateLimitedLog().warn("a request of {} failed: {}", name(), reason);
-      Failure problem =
-          response instanceof ClientResponse.Executed ? Failure.RESPONSE_LOST : Failure.REFUSED;
-      frame =
-          RecordCodec.toFrame(
-              new ClientFrame.Response(id, new ClientResponse.Failed(problem, reason)));
+  private void respond(ClientFrame.Request asked, ClientResponse response) {
+    if (!stream.isClosed()) {
+      responses.add(new ClientFrame.Response(asked.id(), response, asked.channel()));
+      stream.requestSending();
     }
-    responses.add(frame);
-    drain.request();
   }
 
-  private void drain() {
-    boolean written = false;
-    for (ByteBuf frame = responses.poll(); frame != null; frame = responses.poll()) {
-      if (!closed) {
-        write(frame);
-        written = true;
+  @Override
+  public void onSending() {
+    handleWaiting();
+    for (ClientFrame.Response next; !stream.isClosed() && (next = responses.poll()) != null; ) {
+      ByteBuf message = encode(next);
+      stream.write(message);
+      if (!stream.isWritable()) { // many large responses must not be encoded before the check
+        count(countedBytes + message.readableBytes());
       }
     }
-    if (written) {
-      channel.flush();
-    }
   }
 
-  /** After a lost chunk, the client would take bytes of the next response for those of this one. */
-  private void write(ByteBuf bytes) {
-    long size = bytes.readableBytes();
-    memory.add(size);
-    boolean isWhole = false;
-    try {
-      boolean isIntact = true;
-      while (isIntact && bytes.readableBytes() > CHUNK_BYTES) {
-        isIntact = writeChunk(bytes.readRetainedSlice(CHUNK_BYTES), 0);
-      }
-      isWhole = isIntact && writeChunk(bytes, size);
-    } finally {
-      closed |= !isWhole; // needs no memory
+  private ByteBuf encode(ClientFrame.Response response) {
+    ByteBuf message = RecordCodec.toFrame(response);
+    int limit = reactor.limits().frameBytes();
+    if (message.readableBytes() <= limit) {
+      return message;
     }
-  }
-
-  /** Returns false and closes the connection if Netty has no memory for the chunk, for example. */
-  private boolean writeChunk(ByteBuf chunk, long freedBytes) {
-    Throwable failure =
-        channel.write(chunk).addListener(sent -> onSent(freedBytes, sent.cause())).cause();
-    if (failure != null) {
-      fail(failure);
-    }
-    return failure == null;
-  }
-
-  private void onSent(long bytes, Throwable failure) {
-    receiving |= !channel.config().isAutoRead();
-    memory.add(-bytes);
-    if (failure != null && !Wire.isDisconnect(failure)) { // no warning: the client may have ended
-      link.rateLimitedLog()
-          .info("could not send a response to {}: {}", name(), Wire.describe(failure));
-    }
+    String reason = "the response is larger than the limit of " + limit + " bytes";
+    local.context.log().warn("a request of {} failed: {}", client, reason);
+    boolean isExecuted = response.response() instanceof ClientResponse.Executed;
+    var failed =
+        new ClientResponse.Failed(isExecuted ? Failure.RESPONSE_LOST : Failure.REFUSED, reason);
+    return RecordCodec.toFrame(new ClientFrame.Response(response.id(), failed, response.channel()));
   }
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    updateReading();
-  }
-
-  private void updateReading() {
-    channel.config().setAutoRead(channel.isWritable() && unauthorized.isEmpty());
+  public boolean isCongested() {
+    return !waiting.isEmpty();
   }
 
   @Override
-  void onSilence() {
-    if (!receiving) {
-      super.onSilence();
+  public void onMemory(long bytes) {
+    count(bytes + waitingBytes);
+  }
+
+  private void count(long bytes) {
+    long more = bytes - countedBytes;
+    countedBytes = bytes;
+    memory.add(more);
+  }
+
+  @Override
+  public void onClosed(String reason, boolean isFault) {
+    memory.release();
+    waiting.clear();
+    responses.clear();
+    if (probation != null) {
+      probation.cancel(false);
     }
-    receiving = false;
-  }
-
-  @Override
-  void onEnd() {
-    link.removeClient(this);
+    if (isFault) {
+      local.context.log().warn("closed the connection from {}: {}", client, reason);
+    }
   }
 }

@@ -1,88 +1,84 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /**
- * Limits the accepted connections, in total and for each remote address. Also the last handler of
- * the listening channel.
+ * Limits the accepted connections, in total and for each remote address.
  *
  * <ul>
  *   <li>The transport closes a connection beyond a limit at once.
- *   <li>{@code connections} is the sum of {@code connectionsPerAddress}, whose values are all
- *       positive.
+ *   <li>The values of {@code connectionsPerAddress} are positive.
  *   <li>{@code unauthenticated} has the connections without a complete TLS handshake, or without a
  *       complete handshake if there is no TLS. Beyond a limit, a new connection replaces the oldest
  *       unauthenticated connection, preferably one that has sent no data. Unauthenticated
  *       connections therefore cannot block nodes and clients.
  * </ul>
  */
-public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
-  private final GroupRegistry groups;
-  private final Reactor reactor;
-  private final Map<InboundHandshake, InetAddress> unauthenticated = new LinkedHashMap<>();
-  private final Map<InetAddress, Integer> connectionsPerAddress = new HashMap<>();
-  private int connections;
+public final class ConnectionLimiter {
+  private final TransportContext context;
+  private final TransportLimits limits;
+  private final Supplier<LocalProcess> process;
+  private final Set<MessageStream> connections = new LinkedHashSet<>();
+  private final Map<MessageStream, String> unauthenticated = new LinkedHashMap<>();
+  private final Map<String, Integer> connectionsPerAddress = new HashMap<>();
+  private boolean isClosed;
 
-  public ConnectionLimiter(GroupRegistry groups, Reactor reactor) {
-    this.groups = groups;
-    this.reactor = reactor;
+  /** Creates the limiter. {@code process} returns null before the transport is started. */
+  public ConnectionLimiter(TransportContext context, Supplier<LocalProcess> process) {
+    this.context = context;
+    this.limits = context.reactor().limits();
+    this.process = process;
   }
 
-  /** Starts the handshake on a new connection, or closes the connection. */
-  public void accept(Channel channel) {
-    InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
-    if (!hasRoom(address)) {
-      groups
-          .rateLimitedLog()
+  /** Starts the handshake on a new connection, or closes the connection. Thread-safe. */
+  public Network.Listener accept(Network.Connection connection) {
+    Reactor reactor = context.reactor();
+    MessageStream stream = new MessageStream(reactor);
+    String address = connection.remoteHost();
+    if (!reactor.execute(() -> admit(stream, connection, address))) {
+      connection.close();
+    }
+    return stream;
+  }
+
+  private void admit(MessageStream stream, Network.Connection connection, String address) {
+    stream.accept(connection);
+    if (isClosed || !context.reactor().isRunning()) {
+      stream.close("the transport is closed", false);
+    } else if (connections.size() >= limits.connections()
+        || connectionsPerAddress.getOrDefault(address, 0) >= limits.connectionsPerAddress()) {
+      context
+          .log()
           .warn(
               "closed a connection from {}: the limit is {} connections, and {} from one address",
               address,
-              reactor.limits().connections(),
-              reactor.limits().connectionsPerAddress());
-      reactor.problems.report(
-          Condition.CONNECTIONS, "this node has too many connections; the log has their addresses");
-      channel.close();
-      return;
+              limits.connections(),
+              limits.connectionsPerAddress());
+      context
+          .reactor()
+          .problems
+          .report(
+              Condition.CONNECTIONS,
+              "this node has too many connections; the log has their addresses");
+      stream.close("too many connections", false);
+    } else {
+      makeRoomForHandshake(address);
+      countUntilClosed(stream, address);
+      new InboundHandshake(context, stream, address, process, () -> unauthenticated.remove(stream));
     }
-    makeRoomForHandshake(address);
-    countUntilClosed(channel, address);
-    InboundHandshake handshake =
-        new InboundHandshake(channel, groups, reactor, unauthenticated::remove);
-    unauthenticated.put(handshake, address);
-    handshake.start();
   }
 
-  /**
-   * Called after a failure to accept a connection, usually because the process has no file
-   * descriptors left (TR-12). Netty pauses for a second and tries again.
-   */
-  @Override
-  public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-    reactor.endIfFatal(failure);
-    String problem = "cannot accept connections: " + failure;
-    reactor.problems.report(Condition.CONNECTIONS, problem);
-    groups.rateLimitedLog().warn("{}; trying again in a second", problem);
-  }
-
-  private boolean hasRoom(InetAddress address) {
-    TransportLimits limits = reactor.limits();
-    return connections < limits.connections()
-        && connectionsPerAddress.getOrDefault(address, 0) < limits.connectionsPerAddress();
-  }
-
-  private void makeRoomForHandshake(InetAddress address) {
-    TransportLimits limits = reactor.limits();
-    List<InboundHandshake> sameAddress =
+  private void makeRoomForHandshake(String address) {
+    List<MessageStream> sameAddress =
         unauthenticated.entrySet().stream()
             .filter(entry -> entry.getValue().equals(address))
             .map(Map.Entry::getKey)
@@ -95,24 +91,30 @@ public final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
   }
 
   /** Prefers connections without data, because nodes and clients send at once. */
-  private static void evictOldest(List<InboundHandshake> candidates) {
-    candidates.stream()
-        .filter(handshake -> !handshake.hasData())
-        .findFirst()
-        .orElse(candidates.get(0))
-        .evict();
+  private static void evictOldest(List<MessageStream> candidates) {
+    MessageStream oldest =
+        candidates.stream()
+            .filter(stream -> !stream.hasData())
+            .findFirst()
+            .orElse(candidates.get(0));
+    oldest.close("too many unfinished handshakes, and this one is the oldest", oldest.hasData());
   }
 
-  private void countUntilClosed(Channel channel, InetAddress address) {
-    connections++;
+  private void countUntilClosed(MessageStream stream, String address) {
+    connections.add(stream);
+    unauthenticated.put(stream, address);
     connectionsPerAddress.merge(address, 1, Integer::sum);
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              connections--;
-              connectionsPerAddress.computeIfPresent(
-                  address, (a, count) -> count == 1 ? null : count - 1);
-            });
+    stream.whenClosed(
+        () -> {
+          connections.remove(stream);
+          unauthenticated.remove(stream);
+          connectionsPerAddress.computeIfPresent(address, (a, n) -> n == 1 ? null : n - 1);
+        });
+  }
+
+  /** Closes all connections after their queued messages, and accepts no further ones. */
+  public void close() {
+    isClosed = true;
+    List.copyOf(connections).forEach(stream -> stream.finish("the transport is closed"));
   }
 }

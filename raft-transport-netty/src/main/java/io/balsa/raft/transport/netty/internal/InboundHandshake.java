@@ -1,198 +1,154 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.MalformedFrameException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.Welcome;
-import io.balsa.raft.transport.netty.codec.Wire;
-import io.balsa.raft.transport.netty.internal.GroupRegistry.Decision;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.security.cert.CertificateException;
-import java.util.concurrent.Future;
-import java.util.function.Consumer;
+import java.security.GeneralSecurityException;
+import java.util.function.Supplier;
 
 /**
- * An accepted connection whose handshake is not complete.
+ * Decides on an accepted connection, within a time limit. Confined to the loop's thread.
  *
- * <ul>
- *   <li>Ends within the time limit, with the handler of an open connection in its place or a closed
- *       channel.
- *   <li>{@code onProgress} runs once the other side is authenticated, and again at the end.
- *   <li>Other protocols get no reply and cost one log line. A connection without any data costs
- *       none: load balancers probe the port in this way.
- * </ul>
+ * <p>Other protocols get no reply and cost one log line. A connection without any data costs none:
+ * load balancers probe the port in this way.
  */
-final class InboundHandshake extends FrameHandler {
-  private final Channel channel;
-  private final GroupRegistry groups;
-  private final Consumer<InboundHandshake> onProgress;
-  private Future<?> timeout;
-  private boolean hasData;
-  private boolean deciding;
-  private boolean done;
+final class InboundHandshake implements MessageStream.Handler {
+  private final TransportContext context;
+  private final MessageStream stream;
+  private final String host;
+  private final Supplier<LocalProcess> process;
+  private final Runnable onAuthenticated;
 
-  InboundHandshake(
-      Channel channel,
-      GroupRegistry groups,
-      Reactor reactor,
-      Consumer<InboundHandshake> onProgress) {
-    super(reactor);
-    this.channel = channel;
-    this.groups = groups;
-    this.onProgress = onProgress;
-  }
+  /** The message of the other side, or null before it arrives. */
+  private Hello hello;
 
   /**
-   * Starts with a handler that only waits for data. The others, and TLS, are added at the first
-   * byte: connections without data cost little.
+   * Starts the time limit.
+   *
+   * @param process returns null before the transport is started
+   * @param onAuthenticated called once the other side is authenticated or accepted
    */
-  void start() {
-    timeout = reactor.schedule(this::timeOut, reactor.limits().handshakeTimeout());
-    channel.closeFuture().addListener(closed -> end());
-    channel.pipeline().addLast(new FirstData());
-  }
-
-  private final class FirstData extends ChannelInboundHandlerAdapter {
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
-      hasData = true;
-      reactor.security().protect(channel, false);
-      Wire.prepare(ctx.pipeline(), InboundHandshake.this);
-      ctx.fireChannelRead(message);
-      ctx.pipeline().remove(this);
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-      hasData |= !Wire.isDisconnect(failure); // this process could not read the data
-      fail(failure);
-    }
+  InboundHandshake(
+      TransportContext context,
+      MessageStream stream,
+      String host,
+      Supplier<LocalProcess> process,
+      Runnable onAuthenticated) {
+    this.context = context;
+    this.stream = stream;
+    this.host = host;
+    this.process = process;
+    this.onAuthenticated = onAuthenticated;
+    stream.begin(this, context.reactor().limits().handshakeTimeout(), this::onTimeout);
   }
 
   /** No warning: a starting process can be this slow, and a peer warns if it stays unconnected. */
-  private void timeOut() {
+  private void onTimeout() {
     String reason = "the handshake was not complete in time";
-    if (hasData && !done) {
-      groups
-          .rateLimitedLog()
-          .info("closed a connection from {}: {}", channel.remoteAddress(), reason);
+    if (hello != null) {
+      process.get().authorizations().onLate();
+      refuse(Refusal.NOT_PERMITTED, Authorizations.LATE);
+    } else if (stream.hasData()) {
+      context.log().info("closed a connection from {}: {}", host, reason);
     }
-    close(reason, false);
-  }
-
-  private void end() {
-    done = true;
-    timeout.cancel(false);
-    onProgress.accept(this);
+    stream.close(reason, false);
   }
 
   @Override
-  void onFrame(ByteBuf frame) throws MalformedFrameException {
-    if (deciding) {
+  public void onOpened() {
+    if (context.rules().authenticates()) {
+      onAuthenticated.run();
+    }
+  }
+
+  @Override
+  public void onMessage(ByteBuf message) throws MalformedFrameException {
+    if (hello != null) {
       throw new MalformedFrameException("the other side has not waited for the response");
-    } else if (!done) {
-      onHello(RecordCodec.read(Hello.class, frame));
     }
-  }
-
-  private void onHello(Hello hello) {
-    Principal principal;
-    try {
-      principal = reactor.security().principal(channel);
-    } catch (CertificateException e) {
-      reply(hello, Decision.refuse(Refusal.CERTIFICATE, e.getMessage()));
-      return;
-    }
-    groups
-        .decide(hello, principal, channel)
-        .thenAccept(decision -> reply(hello, decision))
-        .exceptionally(this::failAfterDecision);
-    if (!done) {
-      deciding = true;
-      channel.config().setAutoRead(false);
-      reactor.schedule(() -> refuseAsLate(hello), reactor.limits().handshakeTimeout().dividedBy(2));
-    }
-  }
-
-  private void refuseAsLate(Hello hello) {
-    if (!done) {
-      reactor.authorizations().onLate();
-      reply(hello, Decision.refuse(Refusal.NOT_PERMITTED, "the Authorizer has not returned yet"));
-    }
-  }
-
-  private void reply(Hello hello, Decision decision) {
-    if (done) {
-      return;
-    }
-    Welcome welcome = decision.welcome();
-    if (welcome.isRefusal()) {
-      done = true;
-      // Clients search for their group, and report the refusal themselves.
-      boolean isSearch = hello.isOfClient() && welcome.refusal() == Refusal.UNKNOWN_GROUP;
-      if (welcome.refusal().needsWarning() && !isSearch) {
-        groups
-            .rateLimitedLog()
-            .warn(
-                "refused {} at {}: {}",
-                hello.senderForLog(),
-                channel.remoteAddress(),
-                welcome.reason());
+    hello = RecordCodec.read(Hello.class, message);
+    if (!hello.isOfClient() && (hello.role() != Hello.PEER || hello.lane() == Lane.UNKNOWN)) {
+      refuse(Refusal.ROLE, "this node does not support the role or the lane of this connection");
+    } else if (hello.versionMismatch() != null) {
+      refuse(Refusal.VERSION, hello.versionMismatch());
+    } else {
+      try {
+        admit(context.rules().check(stream.connection(), hello.isOfClient() ? null : hello.node()));
+      } catch (GeneralSecurityException e) {
+        refuse(Refusal.CERTIFICATE, String.valueOf(e.getMessage()));
       }
-      Wire.sendHandshake(channel, welcome).addListener(ChannelFutureListener.CLOSE);
-      return;
     }
-    Wire.sendHandshake(channel, welcome);
-    AcceptedConnection connection = decision.connection();
-    channel.pipeline().replace(this, null, connection);
-    end();
-    channel.config().setAutoRead(true);
-    Wire.open(channel.pipeline(), reactor.limits(), connection.decoder());
-    connection.onOpen();
   }
 
-  private void warn(String reason) {
-    groups
-        .rateLimitedLog()
-        .warn("closed a connection from {}: {}", channel.remoteAddress(), reason);
+  private void admit(Principal principal) {
+    LocalProcess local = process.get();
+    if (local == null) {
+      refuse(Refusal.STARTING, "this node is still starting");
+    } else if (hello.isOfClient()) {
+      admitClient(local, principal);
+    } else {
+      context
+          .reactor()
+          .after(
+              local.authorizations().permits(principal, Authorizer.Action.PEER, local.scope()),
+              isPermitted -> admitPeer(local, principal, isPermitted));
+    }
+  }
+
+  private void admitClient(LocalProcess local, Principal principal) {
+    String client =
+        principal instanceof Principal.Anonymous ? "the client at " + host : principal.toString();
+    String full = local.clients().takePlace(stream, hello.role(), client);
+    if (full != null) {
+      refuse(Refusal.FULL, full + ": close unused ones");
+    } else {
+      accept(local);
+      new ClientConnection(local, stream, principal, client).start();
+    }
+  }
+
+  private void admitPeer(LocalProcess local, Principal principal, boolean isPermitted) {
+    NodeId self = local.id().node();
+    if (stream.isClosed()) {
+      return;
+    } else if (!isPermitted) {
+      refuse(Refusal.NOT_PERMITTED, principal + " may not be a peer of this node");
+    } else if (!hello.target().equals(self)) {
+      refuse(
+          Refusal.OTHER_NODE,
+          "this address belongs to node " + self + ", not to node " + hello.target());
+    } else if (hello.node().equals(self)) {
+      refuse(Refusal.OTHER_NODE, "node id " + self + " is used twice; give each node a unique id");
+    } else {
+      accept(local);
+      local.peers().accept(stream, hello);
+    }
+  }
+
+  private void accept(LocalProcess local) {
+    onAuthenticated.run();
+    stream.send(Welcome.accepted(hello.commonVersion(), local.id()));
+  }
+
+  private void refuse(Refusal refusal, String reason) {
+    if (refusal != Refusal.STARTING) {
+      context.log().warn("refused {} at {}: {}", hello.senderForLog(), host, reason);
+    }
+    stream.send(Welcome.refused(refusal, reason));
+    stream.finish(reason);
   }
 
   @Override
-  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof SslHandshakeCompletionEvent end) {
-      if (end.isSuccess()) {
-        onProgress.accept(this);
-      } else {
-        fail(end.cause());
-      }
-    }
-  }
-
-  boolean hasData() {
-    return hasData;
-  }
-
-  /** Closes the connection to make room for another connection. */
-  void evict() {
-    onProgress.accept(this);
-    fail("too many unfinished handshakes, and this one is the oldest");
-  }
-
-  @Override
-  void close(String reason, boolean isFault) {
-    if (!done) {
-      done = true;
-      if (hasData && isFault) {
-        warn(reason);
-      }
-      channel.close();
+  public void onClosed(String reason, boolean isFault) {
+    if (isFault) {
+      context.log().warn("closed a connection from {}: {}", host, reason);
     }
   }
 }

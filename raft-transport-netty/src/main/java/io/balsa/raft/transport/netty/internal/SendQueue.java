@@ -8,8 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The queue of the frames that wait for one connection to one peer. Any thread may add frames, and
- * only the thread of the event loop removes frames.
+ * The queue of the frames that wait for one connection to one peer. Thread-safe.
  *
  * <ul>
  *   <li>The total weight of all frames in a queue does not exceed the limit of the queue.

@@ -3,7 +3,6 @@ package io.balsa.raft.transport.netty.tls;
 import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.netty.channel.Channel;
@@ -14,8 +13,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Encrypts, authenticates and authorizes the connections of a transport. Only methods for the key
- * files have a default, which belongs to a transport without keys.
+ * Encrypts and authenticates the sockets of a transport. The defaults belong to one without TLS.
  */
 public interface Security {
   /** Returns the security of a node. The call fails if the node cannot use its keys. */
@@ -29,10 +27,10 @@ public interface Security {
   }
 
   static Security none() {
-    return new NoSecurity();
+    return () -> AccessRules.NONE;
   }
 
-  boolean isTls();
+  AccessRules rules();
 
   /**
    * Starts to check the key files for changes.
@@ -43,35 +41,18 @@ public interface Security {
   default void start(Executor loop, Executor periodically) {}
 
   /** Adds the TLS handler to a new channel, before all other handlers. */
-  void protect(Channel channel, boolean outbound);
+  default void protect(Channel channel, boolean outbound) {}
 
   /**
    * Returns the identity at the other end of a connection, or throws an exception with the reason
    * why its certificate is invalid.
    */
-  Principal principal(Channel channel) throws CertificateException;
-
-  /** Returns the identity that a node of this cluster must have. */
-  Principal principal(NodeId node);
-
-  /** Returns the reason why a principal is not the given node, or null if it is that node. */
-  default String nodeMismatch(Principal principal, NodeId claimed) {
-    Principal expected = principal(claimed);
-    return expected.equals(principal)
-        ? null
-        : "expected a certificate for %s, got one for %s".formatted(expected, principal);
+  default Principal principal(Channel channel) throws CertificateException {
+    return new Principal.Anonymous();
   }
 
-  /**
-   * Returns the reason why a principal belongs to another cluster, or null if it belongs to this
-   * one. The authorizer decides whether the principal may act as a client.
-   */
-  String clientMismatch(Principal principal);
-
-  boolean permits(Principal principal, Authorizer.Action action, String group);
-
   /** Checks that the certificate of this node contains the id of this node. */
-  void checkOwn(NodeId id);
+  default void checkOwn(NodeId id) {}
 
   /** Returns the time at which the own certificate expires, or null without one. Thread-safe. */
   default Instant certificateExpiry() {

@@ -3,7 +3,6 @@ package io.balsa.raft.transport.netty.tls;
 import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Wire;
@@ -72,8 +71,8 @@ final class TlsSecurity implements Security {
   }
 
   @Override
-  public boolean isTls() {
-    return true;
+  public AccessRules rules() {
+    return new AccessRules(tls.clusterName(), tls.authorizer());
   }
 
   @Override
@@ -95,7 +94,7 @@ final class TlsSecurity implements Security {
     // One timeout, set elsewhere, covers the handshake of TLS and that of the protocol.
     handler.setHandshakeTimeoutMillis(0);
     handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_TIMEOUT.toMillis());
-    channel.pipeline().addLast(handler);
+    channel.pipeline().addFirst(handler);
     channels.add(channel);
     channel.closeFuture().addListener(closed -> channels.remove(channel));
   }
@@ -121,28 +120,10 @@ final class TlsSecurity implements Security {
   }
 
   @Override
-  public Principal principal(NodeId node) {
-    return new Principal.Node(tls.clusterName(), node);
-  }
-
-  @Override
-  public String clientMismatch(Principal principal) {
-    String cluster = "raft://" + tls.clusterName() + "/";
-    return principal.toString().startsWith(cluster)
-        ? null
-        : "expected a certificate for %s, got one for %s".formatted(cluster, principal);
-  }
-
-  @Override
-  public boolean permits(Principal principal, Authorizer.Action action, String group) {
-    return tls.authorizer().permits(principal, action, group);
-  }
-
-  @Override
   public void checkOwn(NodeId id) {
     Principal self = keys.current().self();
-    if (!self.equals(principal(id))) {
-      throw new IllegalStateException(
+    if (!self.equals(rules().principalOf(id))) {
+      throw new IllegalArgumentException(
           "node %s cannot use the certificate in %s, which is for %s"
               .formatted(id, tls.certificateChain(), self));
     }

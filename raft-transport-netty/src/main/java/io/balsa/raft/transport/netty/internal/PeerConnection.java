@@ -1,0 +1,99 @@
+package io.balsa.raft.transport.netty.internal;
+
+import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.transport.netty.codec.FrameDecoder;
+import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * An open connection with another process, whichever side has opened it. Any thread offers packets.
+ * Everything else runs on the loop's thread.
+ */
+final class PeerConnection implements MessageStream.Handler {
+  final MessageStream stream;
+  final ProcessId peer;
+  final Hello hello;
+  private final LocalProcess local;
+  private final Consumer<String> onLost;
+  private final SendQueue queue;
+
+  /**
+   * Creates the connection.
+   *
+   * @param onLost gets the reason of the end of an outbound connection; null for an inbound one
+   */
+  PeerConnection(
+      LocalProcess local,
+      MessageStream stream,
+      ProcessId peer,
+      Hello hello,
+      Consumer<String> onLost) {
+    this.local = local;
+    this.stream = stream;
+    this.peer = peer;
+    this.hello = hello;
+    this.onLost = onLost;
+    Reactor reactor = local.context.reactor();
+    TransportLimits limits = reactor.limits();
+    queue =
+        new SendQueue(
+            limits.queueBytes(hello.lane()),
+            limits.consensusQueueBytes(),
+            reactor.queuedBytes,
+            limits.totalQueueBytes());
+  }
+
+  boolean isInbound() {
+    return onLost == null;
+  }
+
+  long queuedBytes() {
+    return queue.weight();
+  }
+
+  /** Queues a packet. Returns false if the packet is dropped. */
+  boolean offer(OutboundFrame frame) {
+    if (stream.isClosed() || !queue.offer(frame)) {
+      return false;
+    }
+    stream.requestSending();
+    if (stream.isClosed()) {
+      queue.clear(); // the packet may have been sent, or else would hold memory for ever
+    }
+    return true;
+  }
+
+  @Override
+  public void onSending() {
+    if (stream.isWritable()) {
+      List<OutboundFrame> batch = queue.poll(MessageStream.BATCH_BYTES);
+      if (!batch.isEmpty()) {
+        stream.write(OutboundFrame.encode(batch, null));
+      }
+    }
+  }
+
+  @Override
+  public void onMessage(ByteBuf message) throws MalformedFrameException {
+    FrameDecoder.Frame frame = FrameDecoder.decode(message);
+    if (frame.packet() != null) {
+      local.peers().onPacket(peer, frame.channel(), frame.packet());
+    }
+  }
+
+  @Override
+  public void onClosed(String reason, boolean isFault) {
+    queue.clear();
+    if (!isInbound()) {
+      onLost.accept(reason);
+    } else if (isFault) {
+      local.context.log().warn("closed the connection from {}: {}", peer.node(), reason);
+    }
+    local.peers().remove(this);
+  }
+}
