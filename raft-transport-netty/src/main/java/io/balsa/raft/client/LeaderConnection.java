@@ -39,6 +39,9 @@ final class LeaderConnection {
   /** Time between two probes while the client waits for responses. */
   static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
+  /** The age of the latest probe from which a query or a new session needs another one. */
+  static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
   /**
    * The initial limit for the time without any data while a probe has no response. Nodes send data
    * at least once a second, also while they receive a large command. The limit doubles each time it
@@ -178,6 +181,16 @@ final class LeaderConnection {
       probedAt = nanoTime.getAsLong();
       dataAt = probedAt;
       connector.send(probeId, new ClientRequest.Status());
+    }
+  }
+
+  /**
+   * Probes unless the latest probe is recent. The connection outlives the deletion of a group, and
+   * the client must notice a new cluster of the same name before it uses the results.
+   */
+  void checkCluster(long now) {
+    if (now - probedAt >= CHECK_INTERVAL.toNanos()) {
+      probe();
     }
   }
 

@@ -318,6 +318,10 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void send(PendingRequest request, long now) {
+    if (request.request instanceof ClientRequest.Read
+        || request.request instanceof ClientRequest.OpenSession) {
+      leader.checkCluster(now); // the secret of a session protects the other requests
+    }
     requests.sent(request, leader.nextMessageId()); // first: it may be executed from now on
     leader.send(request.messageId, request.message(now));
   }

@@ -3,18 +3,10 @@ package io.balsa.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Member;
-import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.Authorizer;
+import io.balsa.raft.transport.netty.EchoService;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.LogLines;
-import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.SecureNodes;
 import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.Tls;
@@ -23,11 +15,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Authentication and authorization of clients, and their isolation from other traffic. */
@@ -36,56 +26,19 @@ class RaftClientAccessTest {
   private static final Duration SHORT = Duration.ofMillis(500);
   private static final byte[] COMMAND = {1, 2, 3};
 
-  /** A one-node cluster that returns each command or query as its result. */
-  private record Echo(NettyTransport transport, List<Transport.Link> links)
-      implements Transport.Receiver, AutoCloseable {
-    static Echo on(NettyTransport transport) {
-      Echo echo = new Echo(transport, new ArrayList<>());
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), new UUID(1, 1));
-      echo.links.add(transport.join(TestNode.GROUP, identity, transport.address(), true, echo));
-      return echo;
-    }
-
-    @Override
-    public void clientRequested(
-        String client, ClientRequest request, Consumer<ClientResponse> reply) {
-      if (request instanceof ClientRequest.Propose p) {
-        reply.accept(new ClientResponse.Executed(p.sequence(), p.command()));
-      } else if (request instanceof ClientRequest.Read read) {
-        reply.accept(new ClientResponse.Value(read.query(), 1));
-      } else if (request instanceof ClientRequest.OpenSession) {
-        reply.accept(new ClientResponse.Opened(1));
-      } else {
-        Member self = new Member(new NodeId("n1"), transport.address());
-        reply.accept(
-            new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self))));
-      }
-    }
-
-    @Override
-    public void received(NodeId from, Packet packet) {}
-
-    @Override
-    public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
-
-    @Override
-    public void disconnected(NodeId peer) {}
-
-    @Override
-    public void close() {
-      transport.close();
-    }
-  }
-
-  private static Echo secured(Authorizer authorizer) throws IOException {
+  private static TestNode secured(Authorizer authorizer) throws IOException {
     KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
     Tls tls = keys.settings().authorizer(authorizer).build();
-    return Echo.on(
-        TestNode.bind(
-            "127.0.0.1:0", SecureNodes.LIMITS, Security.tls(tls, new LogLines().logger())));
+    return serving(
+        TestNode.with("n1", SecureNodes.LIMITS, Security.tls(tls, new LogLines().logger())));
   }
 
-  private static RaftClient.Builder builder(Echo node) {
+  private static TestNode serving(TestNode node) {
+    new EchoService(node);
+    return node;
+  }
+
+  private static RaftClient.Builder builder(TestNode node) {
     return RaftClient.builder(node.transport.address()).group(TestNode.GROUP);
   }
 
@@ -104,7 +57,7 @@ class RaftClientAccessTest {
 
   @Test
   void se02_acceptsClientCertificate() throws Exception {
-    try (Echo node = secured(Authorizer.DEFAULT);
+    try (TestNode node = secured(Authorizer.DEFAULT);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
@@ -113,7 +66,7 @@ class RaftClientAccessTest {
 
   @Test
   void se02_acceptsNodeCertificate() throws Exception {
-    try (Echo node = secured(Authorizer.DEFAULT);
+    try (TestNode node = secured(Authorizer.DEFAULT);
         RaftClient client = builder(node).tls(keys(KeyDirectory.node("n2"))).open()) {
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
     }
@@ -121,7 +74,7 @@ class RaftClientAccessTest {
 
   @Test
   void se02_rejectsPlaintextClient() throws Exception {
-    try (Echo node = secured(Authorizer.DEFAULT);
+    try (TestNode node = secured(Authorizer.DEFAULT);
         RaftClient plain = builder(node).insecure().open()) {
       assertThat(failure(plain.withTimeout(SHORT).propose(COMMAND)))
           .isInstanceOf(NotExecutedException.class);
@@ -131,7 +84,7 @@ class RaftClientAccessTest {
   @Test
   void se02_rejectsProposalOfReadOnlyClient() throws Exception {
     Authorizer readers = (principal, action, group) -> action == Authorizer.Action.CLIENT_READ;
-    try (Echo node = secured(readers);
+    try (TestNode node = secured(readers);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
       assertThat(failure(client.withTimeout(LONG).propose(COMMAND)))
@@ -143,14 +96,14 @@ class RaftClientAccessTest {
   @Test
   void se02_rejectsClientWithoutPermissions() throws Exception {
     Authorizer peersOnly = (principal, action, group) -> action == Authorizer.Action.PEER;
-    try (Echo node = secured(peersOnly);
+    try (TestNode node = secured(peersOnly);
         RaftClient client = builder(node).tls(keys(KeyDirectory.client("shop"))).open()) {
       TestNode.until( // the request may end before the handshake
           () ->
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
-      assertThat(node.links.get(0).problems()).as("the node itself works").isEmpty();
+      assertThat(node.transport.problems()).as("the node itself works").isEmpty();
     }
   }
 
@@ -163,15 +116,14 @@ class RaftClientAccessTest {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), new UUID(1, 1));
-      b.transport.join("served", identity, b.address(), true, new Echo(b.transport, List.of()));
+      serving(b);
       try (RaftClient client = RaftClient.builder(b.address()).group("served").insecure().open()) {
         AtomicInteger responses = new AtomicInteger();
         for (int i = 0; i < 20; i++) {
           proposeAgainAndAgain(client, responses);
         }
         for (int heartbeats = 0; heartbeats < 100 || responses.get() < 100; heartbeats++) {
-          TestNode.until(() -> a.link.send(b.id(), TestNode.heartbeat(1)));
+          TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(1)));
           b.inbox.next();
         }
       }
@@ -192,7 +144,7 @@ class RaftClientAccessTest {
 
   @Test
   void servesConcurrentClients() throws Exception {
-    try (Echo node = Echo.on(TestNode.bind("127.0.0.1:0", TestNode.LIMITS))) {
+    try (TestNode node = serving(TestNode.named("n1"))) {
       List<RaftClient> clients = new ArrayList<>();
       List<CompletableFuture<byte[]>> responses = new ArrayList<>();
       for (int i = 0; i < 5; i++) {

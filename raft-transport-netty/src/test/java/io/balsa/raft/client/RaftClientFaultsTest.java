@@ -14,10 +14,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.NettyTransport;
+import io.balsa.raft.transport.netty.RecordingReceiver;
 import io.balsa.raft.transport.netty.TestNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +23,6 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,20 +48,20 @@ class RaftClientFaultsTest {
   }
 
   /** A node whose responses the test scripts, except those about the leader and the session. */
-  private final class FakeNode implements Transport.Receiver {
+  private final class FakeNode implements RecordingReceiver.Service {
     final NettyTransport transport;
     final NodeId id;
     final List<ClientRequest> asked = new CopyOnWriteArrayList<>();
-    final Transport.Link link;
+    volatile String absentGroup = "";
     volatile Member leader;
     volatile Script script = (request, reply) -> {};
 
     FakeNode(String name) throws IOException {
       id = new NodeId(name);
-      transport = TestNode.bind("127.0.0.1:0", TestNode.LIMITS);
-      toClose.add(transport);
-      Identity identity = new Identity(TestNode.CLUSTER, id, UUID.randomUUID());
-      link = transport.join(TestNode.GROUP, identity, transport.address(), true, this);
+      TestNode node = TestNode.named(name);
+      toClose.add(node);
+      transport = node.transport;
+      node.inbox.service = this;
       leader = member();
     }
 
@@ -73,10 +70,12 @@ class RaftClientFaultsTest {
     }
 
     @Override
-    public void clientRequested(
-        String client, ClientRequest request, Consumer<ClientResponse> reply) {
+    public void serve(
+        String client, String group, ClientRequest request, Consumer<ClientResponse> reply) {
       asked.add(request);
-      if (request instanceof ClientRequest.Status) {
+      if (group.equals(absentGroup)) {
+        reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, id + " lacks " + group));
+      } else if (request instanceof ClientRequest.Status) {
         reply.accept(status());
       } else if (request instanceof ClientRequest.OpenSession) {
         reply.accept(new ClientResponse.Opened(1));
@@ -95,15 +94,6 @@ class RaftClientFaultsTest {
     long proposals() {
       return asked.stream().filter(r -> r instanceof ClientRequest.Propose).count();
     }
-
-    @Override
-    public void received(NodeId from, Packet packet) {}
-
-    @Override
-    public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
-
-    @Override
-    public void disconnected(NodeId peer) {}
   }
 
   private interface Script {
@@ -340,24 +330,70 @@ class RaftClientFaultsTest {
         .isInstanceOf(NotExecutedException.class);
   }
 
-  /** For example after an OutOfMemoryError. The operator must see why the node does nothing. */
   @Test
-  void reportsWhyNodeHasFailed() throws Exception {
+  void searchesTheOtherHostsForItsGroup() throws Exception {
+    FakeNode without = new FakeNode("n1");
+    without.absentGroup = TestNode.GROUP;
+    FakeNode with = new FakeNode("n2");
+    with.script = RaftClientFaultsTest::echo;
+    RaftClient client = client(without.transport.address(), with.transport.address());
+    assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
+  }
+
+  /** The failure of another address must not hide the reason. */
+  @Test
+  void reportsWhyAHostDoesNotServeTheGroup() throws Exception {
     FakeNode node = new FakeNode("n1");
-    node.link.close("node n1 has failed: Java heap space");
-    RaftClient client = client(node.transport.address());
-    awaitReason(client, "node n1 has failed: Java heap space");
-    node.link.close(); // a host can close many groups, so it forgets their reasons
-    awaitReason(client, "this node is not in group");
+    node.absentGroup = TestNode.GROUP;
+    RaftClient client = client(node.transport.address(), "127.0.0.1:1");
+    awaitReason(client, "127.0.0.1:1");
+    awaitReason(client, "n1 lacks main");
+    assertThat(failure(client.withTimeout(SHORT).read(COMMAND)))
+        .hasMessageContaining("n1 lacks main");
   }
 
   @Test
-  void reportsUnknownGroup() throws Exception {
+  void groupsShareOneConnection() throws Exception {
     FakeNode node = new FakeNode("n1");
-    try (RaftClient client =
-        RaftClient.builder(node.transport.address()).group("other").insecure().open()) {
-      awaitReason(client, "group other");
+    node.script = RaftClientFaultsTest::echo;
+    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    List<CompletableFuture<byte[]>> results = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) { // together more than the window of the connection
+      results.add(client.group("g" + i).propose(new byte[10_000 + i]));
     }
+    for (int i = 0; i < 1000; i++) {
+      assertThat(results.get(i).join()).hasSize(10_000 + i);
+    }
+    assertThat(node.transport.usage().clients()).isOne();
+  }
+
+  /** The connection stays open for another group, so the node may still execute the command. */
+  @Test
+  void outcomeIsUnknownWhenAGroupLeavesASharedConnection() throws Exception {
+    FakeNode node = new FakeNode("n1");
+    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    client.group("stays").status().join();
+    CompletableFuture<byte[]> proposal = client.propose(COMMAND);
+    TestNode.until(() -> node.proposals() == 1);
+
+    node.absentGroup = TestNode.GROUP;
+    awaitReason(client, "n1 lacks main");
+    assertThat(node.transport.usage().clients()).isOne();
+    node.script =
+        (request, reply) -> reply.accept(new ClientResponse.Failed(Failure.REFUSED, "no"));
+    node.absentGroup = "";
+
+    assertThat(failure(proposal)).isInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
+  void closesTheConnectionThatItsLastGroupHasLeft() throws Exception {
+    FakeNode follower = new FakeNode("n1");
+    FakeNode leader = new FakeNode("n2");
+    follower.leader = leader.member();
+    leader.script = RaftClientFaultsTest::echo;
+    client(follower.transport.address()).withTimeout(LONG).read(COMMAND).join();
+    TestNode.until(() -> follower.transport.usage().clients() == 0);
   }
 
   @Test

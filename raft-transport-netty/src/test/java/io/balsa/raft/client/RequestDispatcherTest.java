@@ -380,9 +380,9 @@ class RequestDispatcherTest {
     return ((ClientRequest.Awaited) read.consistency()).waitMillis();
   }
 
-  /** A gateway would otherwise reach the limit of the connections of a host after some days. */
+  /** The keep-alives would otherwise keep the group from resting. */
   @Test
-  void clientOfSeveralGroupsReleasesTheSessionAndTheConnectionOfAnIdleGroup() {
+  void clientOfSeveralGroupsReleasesTheSessionOfAnIdleGroup() {
     RaftClient other = client.group("other");
     add(other.propose(new byte[] {1}));
     connect("a");
@@ -390,23 +390,27 @@ class RequestDispatcherTest {
     respond(new ClientResponse.Executed(5, new byte[0]));
     assertThat(idleForSeconds(55)).noneMatch(ClientRequest.CloseSession.class::isInstance);
     assertThat(idleForSeconds(25)).last().isInstanceOf(ClientRequest.CloseSession.class);
-    assertThat(connector.disconnects).isEqualTo(connector.connects.size());
 
-    add(other.propose(new byte[] {1}));
-    connect("a");
     assertThat(warnings).isEmpty();
   }
 
-  /** Another address may be silent, and would cost a second. */
+  /** A host can delete a group and create it again, while the connection stays open. */
   @Test
-  void clientReturnsToTheLeaderOfAnIdleGroup() {
-    RaftClient other = client.group("other");
-    add(other.read(new byte[] {1}));
+  void noticesAnotherClusterOnTheSameConnection() {
+    read(TIMEOUT);
     connect("a");
-    idleForSeconds(12);
-    assertThat(connector.disconnects).isOne();
-    add(other.read(new byte[] {1}));
-    assertThat(connector.connects).containsExactly("a:1", "a:1");
+    respond(new ClientResponse.Value(new byte[0], 100));
+    advance(LeaderConnection.CHECK_INTERVAL);
+
+    read(TIMEOUT);
+    ClientResponse.Status old = status("a", "a");
+    UUID other = new UUID(9, 9);
+    respond(
+        new ClientResponse.Status(
+            old.node(), old.leader(), 1, 1, old.configuration().withClusterId(other)));
+    respond(new ClientResponse.Value(new byte[0], 3));
+
+    assertThat(client.token()).isEqualTo(new ReadToken(other, 3));
   }
 
   @Test

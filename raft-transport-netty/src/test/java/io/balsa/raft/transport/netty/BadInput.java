@@ -1,8 +1,6 @@
 package io.balsa.raft.transport.netty;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
@@ -10,7 +8,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
@@ -36,27 +33,25 @@ public final class BadInput {
         Arguments.of(
             "length over the limit", join(magic, length(TransportLimits.HANDSHAKE_BYTES + 1))),
         Arguments.of("length 0", join(magic, hex("00000000"))),
-        Arguments.of("no protobuf", join(magic, RawConnection.framed(ascii("hello there")))),
         Arguments.of(
-            "a packet first", join(magic, PacketBytes.withLength(0, TestNode.heartbeat(1)))),
-        Arguments.of("nested groups", join(magic, RawConnection.framed(hex("0b".repeat(4000))))));
+            "no protobuf", RawConnection.greeting(RawConnection.framed(ascii("hello there")))),
+        Arguments.of("no checksum", join(magic, RawConnection.framed(new byte[40]))),
+        Arguments.of(
+            "message over the limit",
+            RawConnection.greeting(length(TransportLimits.HANDSHAKE_BYTES + 1))),
+        Arguments.of(
+            "a packet first",
+            RawConnection.greeting(PacketBytes.withLength(0, TestNode.heartbeat(1)))),
+        Arguments.of(
+            "nested groups", RawConnection.greeting(RawConnection.framed(hex("0b".repeat(4000))))));
   }
 
   public static Hello hello(String from, String to) {
-    UUID incarnation = new UUID(7, 7);
-    return hello(1, 1, TestNode.CLUSTER, incarnation, from, to, TestNode.GROUP);
+    return hello(1, Hello.PEER, Lane.CONSENSUS, from, to);
   }
 
-  public static Hello hello(
-      int version, int role, UUID cluster, UUID inc, String from, String to, String group) {
-    Identity identity = new Identity(cluster, new NodeId(from), inc);
-    return hello(version, role, to, 1, group, new HandshakeIdentity(identity, true));
-  }
-
-  static Hello hello(
-      int version, int role, String to, long process, String group, HandshakeIdentity sender) {
-    NodeId target = new NodeId(to);
-    return new Hello(version, version, role, Lane.CONSENSUS, target, process, group, sender);
+  static Hello hello(int version, int role, Lane lane, String from, String to) {
+    return new Hello(version, version, role, lane, new NodeId(to), "h:1", new NodeId(from), 1);
   }
 
   static byte[] ascii(String text) {

@@ -2,11 +2,9 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import java.io.IOException;
@@ -14,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -32,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BadInputTest {
+  private final List<RawConnection> toClose = new ArrayList<>();
   private TestNode n1;
   private TestNode n2;
 
@@ -46,15 +43,16 @@ class BadInputTest {
   void stop() {
     n1.close();
     n2.close();
+    toClose.forEach(RawConnection::close);
   }
 
   @AfterEach
   void assertOthersUnaffected() {
     n1.inbox.packets.removeIf(r -> !r.from().equals(n2.id()));
-    assertThat(n1.link.send(n2.id(), TestNode.heartbeat(1))).isTrue();
-    assertThat(n1.link.send(n2.id(), TestNode.proposal(1, 100))).isTrue();
-    assertThat(n2.link.send(n1.id(), TestNode.heartbeat(2))).isTrue();
-    assertThat(n2.link.send(n1.id(), TestNode.proposal(2, 100))).isTrue();
+    assertThat(n1.send(n2.id(), TestNode.heartbeat(1))).isTrue();
+    assertThat(n1.send(n2.id(), TestNode.proposal(1, 100))).isTrue();
+    assertThat(n2.send(n1.id(), TestNode.heartbeat(2))).isTrue();
+    assertThat(n2.send(n1.id(), TestNode.proposal(2, 100))).isTrue();
     for (int i = 0; i < 2; i++) {
       assertThat(n1.inbox.next().from()).isEqualTo(n2.id());
       assertThat(n2.inbox.next().from()).isEqualTo(n1.id());
@@ -78,8 +76,7 @@ class BadInputTest {
     for (int i = 0; i < 100; i++) {
       byte[] bytes = new byte[1 + random.nextInt(200)];
       random.nextBytes(bytes);
-      byte[] said =
-          i % 2 == 0 ? bytes : BadInput.join(RawConnection.MAGIC, RawConnection.framed(bytes));
+      byte[] said = i % 2 == 0 ? bytes : RawConnection.greeting(RawConnection.framed(bytes));
       try (RawConnection stranger = RawConnection.with(n1)) {
         stranger.say(said);
         assertThat(stranger.bytesUntilTheEnd()).isZero();
@@ -103,7 +100,9 @@ class BadInputTest {
       for (int length : new int[] {1, 7, 8, 11, 12, 40}) {
         RawConnection stranger = RawConnection.with(quick);
         strangers.add(stranger);
-        stranger.say(Arrays.copyOf(RawConnection.greeting(BadInput.hello("n2", "n1")), length));
+        stranger.say(
+            Arrays.copyOf(
+                RawConnection.greeting(RawConnection.bytes(BadInput.hello("n2", "n1"))), length));
       }
       for (RawConnection stranger : strangers) {
         assertThat(stranger.bytesUntilTheEnd()).isZero();
@@ -129,70 +128,49 @@ class BadInputTest {
       flood.forEach(RawConnection::close);
     }
     try (RawConnection next = RawConnection.with(n1)) {
-      next.say(RawConnection.greeting(BadInput.hello("nobody", "n1")));
+      next.send(BadInput.hello("nobody", "n1"));
       assertThat(next.answer().refusal()).isEqualTo(Refusal.NONE);
     }
   }
 
+  static Stream<Arguments> refusals() {
+    return Stream.of(
+        Arguments.of(Refusal.VERSION, BadInput.hello(2, Hello.PEER, Lane.BULK, "n2", "n1")),
+        Arguments.of(Refusal.ROLE, BadInput.hello(1, 4, Lane.BULK, "n2", "n1")),
+        Arguments.of(Refusal.ROLE, BadInput.hello(1, Hello.PEER, Lane.UNKNOWN, "n2", "n1")),
+        Arguments.of(Refusal.OTHER_NODE, BadInput.hello("n2", "n3")),
+        Arguments.of(Refusal.OTHER_NODE, BadInput.hello("n1", "n1")));
+  }
+
   /** CM-18, TR-10, TR-15. */
   @ParameterizedTest
-  @EnumSource(
-      value = Refusal.class,
-      names = {"NONE", "UNKNOWN", "CERTIFICATE", "NOT_PERMITTED", "FULL"},
-      mode = EnumSource.Mode.EXCLUDE)
-  void cm18_refusesWithReason(Refusal refusal) throws IOException {
-    UUID inc = n2.identity.incarnation();
-    UUID other = new UUID(9, 9);
-    Hello hello =
-        switch (refusal) {
-          case NONE, UNKNOWN, CERTIFICATE, NOT_PERMITTED, FULL -> throw new AssertionError();
-          case VERSION -> BadInput.hello(2, 1, TestNode.CLUSTER, inc, "n2", "n1", TestNode.GROUP);
-          case ROLE -> BadInput.hello(1, 4, TestNode.CLUSTER, inc, "n2", "n1", TestNode.GROUP);
-          case UNKNOWN_GROUP ->
-              BadInput.hello(1, 1, TestNode.CLUSTER, inc, "n2", "n1", "elsewhere");
-          case OTHER_CLUSTER -> BadInput.hello(1, 1, other, inc, "n2", "n1", TestNode.GROUP);
-          case OTHER_NODE ->
-              BadInput.hello(1, 1, TestNode.CLUSTER, inc, "n2", "n3", TestNode.GROUP);
-          case UNKNOWN_NODE -> BadInput.hello(1, 1, "n1", 1, TestNode.GROUP, withoutLog("n4"));
-          case SAME_NODE -> BadInput.hello(1, 1, TestNode.CLUSTER, inc, "n1", "n1", TestNode.GROUP);
-          case OTHER_INCARNATION ->
-              BadInput.hello(1, 1, TestNode.CLUSTER, other, "n2", "n1", TestNode.GROUP);
-          case OTHER_PROCESS ->
-              withProcess(
-                  Long.MAX_VALUE,
-                  BadInput.hello(1, 1, TestNode.CLUSTER, inc, "n2", "n1", TestNode.GROUP));
-        };
+  @MethodSource("refusals")
+  void cm18_refusesWithReason(Refusal refusal, Hello hello) throws IOException {
     try (RawConnection stranger = RawConnection.with(n1)) {
-      stranger.say(RawConnection.greeting(hello));
-      Welcome answer = stranger.answer();
+      Welcome answer = stranger.send(hello).answer();
       assertThat(answer.refusal()).isEqualTo(refusal);
       assertThat(answer.reason()).isNotEmpty();
       assertThat(stranger.bytesUntilTheEnd()).isZero();
     }
   }
 
-  /** Connects a third node, whose end does not affect n1 and n2. */
-  private RawConnection third(TestNode host) throws IOException {
+  /** Opens a lane of a third node, whose end does not affect n1 and n2. */
+  private RawConnection third(TestNode host, Lane lane) throws IOException {
     RawConnection third = RawConnection.with(host);
-    third.say(RawConnection.greeting(BadInput.hello("third", host.id().value())));
+    toClose.add(third);
+    third.send(BadInput.hello(1, Hello.PEER, lane, "third", host.id().value()));
     assertThat(third.answer().refusal()).isEqualTo(Refusal.NONE);
     return third;
   }
 
-  /** Starts a node that expects the third node as a peer. */
+  private RawConnection third(TestNode host) throws IOException {
+    return third(host, Lane.CONSENSUS);
+  }
+
+  /** Starts a node that needs one more connection of the third node. */
   private TestNode hostOfThirdNode() throws IOException {
     TestNode host = TestNode.named("host");
-    host.link.setPeers(List.of(new Member(new NodeId("third"), "127.0.0.1:1")));
-    TestNode.until(
-        () -> {
-          try (RawConnection first = RawConnection.with(host)) {
-            first.say(RawConnection.greeting(BadInput.hello("third", "host")));
-            return first.answer().refusal() == Refusal.NONE;
-          } catch (IOException e) {
-            throw new AssertionError(e);
-          }
-        });
-    host.inbox.nextLoss();
+    third(host, Lane.BULK);
     return host;
   }
 
@@ -220,7 +198,7 @@ class BadInputTest {
   void tr05_closesPeerAfterFrame(String what, byte[] frame) throws IOException {
     try (TestNode host = hostOfThirdNode();
         RawConnection third = third(host)) {
-      third.say(BadInput.join(PacketBytes.withLength(0, TestNode.heartbeat(1)), frame));
+      third.send(BadInput.join(PacketBytes.withLength(0, TestNode.heartbeat(1)), frame));
       third.bytesUntilTheEnd();
       assertThat(host.inbox.nextLoss()).isEqualTo(new NodeId("third"));
       assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(1);
@@ -233,37 +211,34 @@ class BadInputTest {
   void tr06_skipsFrameOfMillionUnknownFields() throws IOException {
     try (TestNode host = hostOfThirdNode();
         RawConnection third = third(host)) {
-      third.say(RawConnection.framed(BadInput.hex("7801".repeat(1_000_000))));
-      third.say(PacketBytes.withLength(0, TestNode.heartbeat(6)));
+      third.send(RawConnection.framed(BadInput.hex("7801".repeat(1_000_000))));
+      third.send(PacketBytes.withLength(0, TestNode.heartbeat(6)));
       assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(6);
     }
   }
 
   @Test
-  void readsFramesByteByByte() throws IOException {
+  void readsFramesAndMessagesByteByByte() throws IOException {
     try (TestNode host = hostOfThirdNode();
-        RawConnection third = RawConnection.with(host)) {
-      byte[] all =
-          BadInput.join(
-              RawConnection.greeting(BadInput.hello("third", "host")),
-              BadInput.join(new byte[4], PacketBytes.withLength(0, TestNode.entries(5, 2, 20))));
-      for (byte b : all) {
-        third.say(b);
+        RawConnection third = third(host)) {
+      for (byte data : PacketBytes.withLength(0, TestNode.entries(5, 2, 20))) {
+        for (byte b : third.nextFrame(new byte[] {data})) {
+          third.say(b);
+        }
       }
-      assertThat(third.answer().isRefusal()).isFalse();
       assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(5);
     }
   }
 
   @Test
-  void readsManyFramesAtOnce() throws IOException {
+  void readsManyMessagesOfOneFrame() throws IOException {
     try (TestNode host = hostOfThirdNode();
-        RawConnection third = RawConnection.with(host)) {
-      byte[] all = RawConnection.greeting(BadInput.hello("third", "host"));
+        RawConnection third = third(host)) {
+      byte[] all = {};
       for (int round = 1; round <= 100; round++) {
         all = BadInput.join(all, PacketBytes.withLength(0, TestNode.heartbeat(round)));
       }
-      third.say(all);
+      third.send(all);
       for (int round = 1; round <= 100; round++) {
         assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(round);
       }
@@ -277,11 +252,11 @@ class BadInputTest {
     try (TestNode host = hostOfThirdNode()) {
       for (int length = 1; length < frame.length; length++) {
         try (RawConnection third = third(host)) {
-          third.say(Arrays.copyOf(frame, length));
+          third.send(Arrays.copyOf(frame, length));
         }
         assertThat(host.inbox.nextLoss()).isEqualTo(new NodeId("third"));
         try (RawConnection third = third(host)) {
-          third.say(frame);
+          third.send(frame);
           assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(5);
         }
         host.inbox.nextLoss();
@@ -298,20 +273,9 @@ class BadInputTest {
         RawConnection newer = third(host)) {
       assertThat(host.inbox.nextLoss()).isEqualTo(new NodeId("third"));
       older.bytesUntilTheEnd();
-      newer.say(PacketBytes.withLength(0, TestNode.heartbeat(4)));
+      newer.send(PacketBytes.withLength(0, TestNode.heartbeat(4)));
       assertThat(TestNode.round(host.inbox.next().packet())).isEqualTo(4);
       assertThat(host.inbox.losses).isEmpty();
     }
-  }
-
-  private static HandshakeIdentity withoutLog(String id) {
-    return new HandshakeIdentity(
-        new Identity(TestNode.CLUSTER, new NodeId(id), new UUID(7, 7)), false);
-  }
-
-  /** Returns the same message of another process. */
-  private static Hello withProcess(long process, Hello h) {
-    return BadInput.hello(
-        h.maxVersion(), h.role(), h.target().value(), process, h.group(), h.sender());
   }
 }

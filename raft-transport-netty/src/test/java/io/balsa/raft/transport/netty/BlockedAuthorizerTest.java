@@ -3,23 +3,16 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
-import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -54,17 +47,18 @@ class BlockedAuthorizerTest {
       for (int i = 0; i < 40; i++) {
         RawConnection client = SecureNodes.connect(n1, slowKeys, "TLSv1.3");
         slow.add(client);
-        client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP)));
+        client.send(Hello.ofClient(Hello.CLIENT)).answer();
+        client.send(RawConnection.request(1, "g", new ClientRequest.Status()));
       }
       TestNode.until(() -> asked.getCount() == 0);
-      assertThat(n2.link.send(n1.id(), TestNode.heartbeat(1))).isTrue();
+      assertThat(n2.send(n1.id(), TestNode.heartbeat(1))).isTrue();
       assertThat(TestNode.round(n1.inbox.next().packet())).isEqualTo(1);
       TestNode.connect(n1, n2, n3);
       assertThat(n1.inbox.losses).isEmpty();
       TestNode.until(() -> !n1.conditions().isEmpty());
       release.countDown();
-      assertThat(slow.get(39).answer().refusal()).isEqualTo(Refusal.NONE);
-      n2.link.send(n1.id(), TestNode.heartbeat(2));
+      assertThat(slow.get(39).response().id()).isOne();
+      n2.send(n1.id(), TestNode.heartbeat(2));
       n1.inbox.next(); // the transport has finished with the decision
       assertThat(n1.conditions()).as("between two slow calls").contains(Condition.AUTHORIZER);
     } finally {
@@ -92,15 +86,11 @@ class BlockedAuthorizerTest {
     Tls tls = keys.settings().authorizer(slow).build();
     try (TestNode n1 = SecureNodes.at("n1", tls, new LogLines().logger());
         RawConnection client = SecureNodes.connect(n1, KeyDirectory.client("ann"))) {
-      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP))).answer();
+      client.send(Hello.ofClient(Hello.CLIENT)).answer();
       ClientRequest transfer = new ClientRequest.Execute(new Operation.TransferLeadership(null));
-      client.say(
-          ByteBufUtil.getBytes(
-              Unpooled.wrappedBuffer(
-                  RecordCodec.toFrame(new ClientFrame.Request(1, new ClientRequest.TakeSnapshot())),
-                  RecordCodec.toFrame(new ClientFrame.Request(2, transfer)))));
-      ClientFrame.Response first =
-          RecordCodec.read(ClientFrame.Response.class, Unpooled.wrappedBuffer(client.frame()));
+      client.send(RawConnection.request(1, "g", new ClientRequest.TakeSnapshot()));
+      client.send(RawConnection.request(2, "g", transfer));
+      ClientFrame.Response first = client.response();
       assertThat(first.id()).isEqualTo(1);
       assertThat(secondAsked).isCompletedWithValue(true);
     }
@@ -122,11 +112,9 @@ class BlockedAuthorizerTest {
     KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
     Security security =
         Security.tls(keys.settings().authorizer(blocking).build(), new LogLines().logger());
-    Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
     TransportLimits limits = SecureNodes.limits(Duration.ofSeconds(1), Duration.ofHours(1));
-    try (TestNode node = TestNode.at(identity, "127.0.0.1:0", limits, security)) {
+    try (TestNode node = TestNode.with("n1", limits, security)) {
       TestNode.until(() -> reasonOfRefusal(node).contains("the Authorizer has not returned"));
-      release.countDown();
       TestNode.until(() -> node.conditions().contains(Condition.AUTHORIZER));
     } finally {
       release.countDown();
@@ -136,8 +124,9 @@ class BlockedAuthorizerTest {
   /** On a busy machine, the time limit may end the connection before the question. */
   private static String reasonOfRefusal(TestNode node) {
     try (RawConnection client = SecureNodes.connect(node, KeyDirectory.client("ann"))) {
-      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP)));
-      return client.answer().reason();
+      client.send(Hello.ofClient(Hello.CLIENT));
+      client.answer();
+      return client.ask("g", new ClientRequest.Status()).toString();
     } catch (IOException e) {
       return e.toString();
     }

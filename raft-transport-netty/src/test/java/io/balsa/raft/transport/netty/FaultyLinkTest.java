@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.internal.NameLookup;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
@@ -17,12 +16,9 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,8 +30,8 @@ class FaultyLinkTest {
 
   /** Connects two nodes, with a relay between the first and the second. */
   private static void connect(TestNode from, FaultyLink relay, TestNode to) {
-    from.link.setPeers(List.of(new Member(to.id(), relay.address())));
-    to.link.setPeers(List.of(from.member()));
+    from.transport.setPeers(List.of(new Member(to.id(), relay.address())));
+    to.transport.setPeers(List.of(from.member()));
     from.awaitRouteTo(to.id());
     to.awaitRouteTo(from.id());
   }
@@ -47,18 +43,19 @@ class FaultyLinkTest {
         TestNode c = TestNode.named("n3");
         FaultyLink relay = FaultyLink.to(b)) {
       Member black = new Member(new NodeId("n9"), "192.0.2.1:7000");
-      a.link.setPeers(List.of(new Member(b.id(), relay.address()), c.member(), black));
-      b.link.setPeers(List.of(a.member()));
-      c.link.setPeers(List.of(a.member()));
+      a.transport.setPeers(List.of(new Member(b.id(), relay.address()), c.member(), black));
+      b.transport.setPeers(List.of(a.member()));
+      c.transport.setPeers(List.of(a.member()));
       a.awaitRouteTo(b.id());
       a.awaitRouteTo(c.id());
+      c.awaitInbound(a);
       relay.set(FaultyLink.Mode.STALL);
       boolean isFull = false;
       for (int round = 1; round <= 300; round++) {
         Packet data = TestNode.entries(round, 1, 100_000);
-        isFull |= !a.link.send(b.id(), data);
-        a.link.send(black.id(), data);
-        assertThat(a.link.send(c.id(), data)).isTrue();
+        isFull |= !a.send(b.id(), data);
+        a.send(black.id(), data);
+        assertThat(a.send(c.id(), data)).isTrue();
         assertThat(TestNode.round(c.inbox.next().packet())).isEqualTo(round);
       }
       assertThat(isFull).isTrue();
@@ -80,54 +77,27 @@ class FaultyLinkTest {
           return InetAddress.getAllByName(host);
         };
     try (TestNode b = TestNode.named("n2");
-        NettyTransport transport =
-            NettyTransport.open(
-                "127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver, new Random(1))) {
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      var link =
-          transport.join(
-              TestNode.GROUP, identity, transport.address(), true, new RecordingReceiver());
+        TestNode a =
+            new TestNode(
+                "n1",
+                NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
       Member localhost = new Member(b.id(), "localhost:" + b.port());
-      link.setPeers(List.of(new Member(new NodeId("n9"), "hangs:7000"), localhost));
-      b.link.setPeers(List.of(new Member(identity.nodeId(), transport.address())));
-      TestNode.until(() -> link.send(b.id(), TestNode.heartbeat(3)));
+      a.transport.setPeers(List.of(new Member(new NodeId("n9"), "hangs:7000"), localhost));
+      b.awaitInbound(a);
+      TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(3)));
       assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(3);
     }
     never.countDown();
-  }
-
-  /** The error occurs when the first attempt has failed, before the next one is scheduled. */
-  @Test
-  void connectsAlthoughErrorEndedAttempt() throws IOException {
-    AtomicInteger calls = new AtomicInteger();
-    RandomGenerator random =
-        () -> {
-          int call = calls.getAndIncrement();
-          if (call == 2 || call == 3) { // first, each lane has chosen an address
-            throw new OutOfMemoryError("test");
-          }
-          return 1;
-        };
-    try (NettyTransport transport =
-        NettyTransport.open(
-            "127.0.0.1:0", TestNode.QUICK, Security.none(), InetAddress::getAllByName, random)) {
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      var link =
-          transport.join(
-              TestNode.GROUP, identity, transport.address(), true, new RecordingReceiver());
-      link.setPeers(List.of(new Member(new NodeId("n2"), "127.0.0.1:1")));
-      TestNode.until(() -> calls.get() > 4);
-    }
   }
 
   /** The name server may return the former address of a node. */
   @Test
   void reasonContainsTheAddressOfAHostName() throws IOException {
     try (TestNode a = TestNode.named("n1")) {
-      a.link.setPeers(List.of(new Member(new NodeId("n9"), "localhost:1")));
+      a.transport.setPeers(List.of(new Member(new NodeId("n9"), "localhost:1")));
       TestNode.until(
           () ->
-              a.link.unreachablePeers().stream()
+              a.transport.unreachablePeers().stream()
                   .anyMatch(peer -> peer.reason().equals("connection refused at 127.0.0.1")));
     }
   }
@@ -141,11 +111,11 @@ class FaultyLinkTest {
       connect(a, relay, b);
       relay.limit(1_000_000);
       int sent = 0;
-      while (a.link.send(b.id(), TestNode.entries(1000 + sent, 1, 200_000))) {
+      while (a.send(b.id(), TestNode.entries(1000 + sent, 1, 200_000))) {
         sent++;
       }
       for (int round = 1; round <= 20; round++) {
-        assertThat(a.link.send(b.id(), TestNode.heartbeat(round))).isTrue();
+        assertThat(a.send(b.id(), TestNode.heartbeat(round))).isTrue();
         while (TestNode.round(b.inbox.next().packet()) != round) {
           sent--;
         }
@@ -162,18 +132,19 @@ class FaultyLinkTest {
         FaultyLink relay = FaultyLink.to(b)) {
       connect(a, relay, b);
       relay.set(FaultyLink.Mode.STALL);
-      int kernel = 16 << 20; // the socket buffers, which the transport does not limit
-      int bound = TestNode.LIMITS.bulkQueueBytes() + TransportLimits.HIGH_WATER + kernel;
+
+      int bound = TestNode.LIMITS.bulkQueueBytes() + 2 * FrameSequence.WINDOW;
       long taken = 0;
       long end = System.nanoTime() + Duration.ofMillis(700).toNanos();
       while (System.nanoTime() < end) {
-        taken += a.link.send(b.id(), TestNode.entries(1, 1, 100_000)) ? 100_000 : 0;
+        taken += a.send(b.id(), TestNode.entries(1, 1, 100_000)) ? 100_000 : 0;
         assertThat(taken).isLessThan(bound);
       }
       long control = 0;
-      while (a.link.send(b.id(), TestNode.heartbeat(control))) {
+      while (a.send(b.id(), TestNode.heartbeat(control))) {
         control++;
-        assertThat(control * 16).isLessThan(TestNode.LIMITS.consensusQueueBytes() + kernel);
+        assertThat(control * 16)
+            .isLessThan(TestNode.LIMITS.consensusQueueBytes() + 2 * FrameSequence.WINDOW);
       }
     }
   }
@@ -188,7 +159,7 @@ class FaultyLinkTest {
         relay.set(FaultyLink.Mode.STALL);
         int sent = 0;
         for (int refused = 0; refused < 20; ) {
-          boolean taken = a.link.send(b.id(), TestNode.entries(sent + 1, 1, 100_000));
+          boolean taken = a.send(b.id(), TestNode.entries(sent + 1, 1, 100_000));
           sent += taken ? 1 : 0;
           refused += taken ? 0 : 1;
         }
@@ -207,16 +178,15 @@ class FaultyLinkTest {
     try (TestNode a = TestNode.quick("n1");
         TestNode b = TestNode.quick("n2");
         FaultyLink relay = FaultyLink.to(b)) {
-      connect(a, relay, b);
+      a.transport.setPeers(List.of(new Member(b.id(), relay.address())));
+      a.awaitInbound(b);
+      b.awaitInbound(a);
       relay.set(FaultyLink.Mode.SWALLOW);
-      a.link.send(b.id(), TestNode.heartbeat(1));
-      for (int lane = 0; lane < 2; lane++) {
-        assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
-        assertThat(b.inbox.nextLoss()).isEqualTo(a.id());
-      }
+      assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
+      assertThat(b.inbox.nextLoss()).isEqualTo(a.id());
+
       relay.set(FaultyLink.Mode.PASS);
-      TestNode.until(() -> a.link.send(b.id(), TestNode.heartbeat(2)));
-      assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(2);
+      TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(2)) && !b.inbox.packets.isEmpty());
     }
   }
 
@@ -228,7 +198,7 @@ class FaultyLinkTest {
       connect(a, relay, b);
       relay.limit(500_000);
       long sent = 0;
-      while (a.link.send(b.id(), TestNode.entries(++sent, 1, 100_000))) {
+      while (a.send(b.id(), TestNode.entries(++sent, 1, 100_000))) {
         assertThat(sent).isLessThan(500);
       }
       long end = System.nanoTime() + 2 * TestNode.QUICK.silence().toNanos();
@@ -262,15 +232,13 @@ class FaultyLinkTest {
               InetAddress.getByName(lookups.incrementAndGet() <= 6 ? "127.0.0.3" : "127.0.0.1")
             };
     try (TestNode b = TestNode.named("n2");
-        NettyTransport transport =
-            NettyTransport.open(
-                "127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver, new Random(1))) {
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      var link =
-          transport.join(
-              TestNode.GROUP, identity, transport.address(), true, new RecordingReceiver());
-      link.setPeers(List.of(new Member(b.id(), "moves:" + b.port())));
-      TestNode.until(() -> link.send(b.id(), TestNode.heartbeat(3)));
+        TestNode a =
+            new TestNode(
+                "n1",
+                NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
+      a.transport.setPeers(List.of(new Member(b.id(), "moves:" + b.port())));
+      b.awaitInbound(a);
+      TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(3)));
       assertThat(lookups.get()).isGreaterThan(6);
     }
   }
@@ -281,12 +249,12 @@ class FaultyLinkTest {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n3")) {
       Member lost = new Member(new NodeId("n2"), "[" + host + "]:7000");
-      a.link.setPeers(List.of(lost, b.member()));
-      b.link.setPeers(List.of(lost, a.member()));
+      a.transport.setPeers(List.of(lost, b.member()));
+      b.transport.setPeers(List.of(lost, a.member()));
       a.awaitRouteTo(b.id());
       b.awaitRouteTo(a.id());
-      a.link.setPeers(List.of(new Member(lost.id(), b.address()), b.member()));
-      assertThat(a.link.send(b.id(), TestNode.heartbeat(1))).isTrue();
+      a.transport.setPeers(List.of(new Member(lost.id(), b.address()), b.member()));
+      assertThat(a.send(b.id(), TestNode.heartbeat(1))).isTrue();
     }
   }
 
@@ -307,7 +275,7 @@ class FaultyLinkTest {
         TestNode a = TestNode.named("n1")) {
       server.bind(new InetSocketAddress("127.0.0.1", 0));
       String address = "127.0.0.1:" + server.getLocalPort();
-      a.link.setPeers(List.of(new Member(new NodeId("n2"), address)));
+      a.transport.setPeers(List.of(new Member(new NodeId("n2"), address)));
       long start = System.nanoTime();
       for (int i = 0; i < 40; i++) {
         try (Socket caller = server.accept()) {
@@ -321,29 +289,13 @@ class FaultyLinkTest {
 
   /** CM-18: another node has taken over the address of a peer. */
   @Test
-  void cm18_sendsNothingToAnotherNodeAtTheAddress() throws IOException {
+  void cm18_doesNotConnectToAnotherNodeAtTheAddress() throws IOException {
     try (TestNode a = TestNode.named("n1");
-        TestNode b = TestNode.named("n2");
-        TestNode stranger =
-            TestNode.at(
-                new Identity(new UUID(8, 8), new NodeId("n3"), UUID.randomUUID()),
-                "127.0.0.1:0",
-                TestNode.LIMITS)) {
-      stranger.link.setPeers(List.of(a.member()));
-      b.link.setPeers(List.of(a.member()));
-      a.link.setPeers(
-          List.of(
-              new Member(new NodeId("n3"), stranger.address()), // of another cluster
-              new Member(new NodeId("n4"), b.address()))); // another node
-      long end = System.nanoTime() + Duration.ofMillis(500).toNanos();
-      TestNode.until(
-          () -> {
-            assertThat(a.link.send(new NodeId("n3"), TestNode.heartbeat(1))).isFalse();
-            assertThat(a.link.send(new NodeId("n4"), TestNode.heartbeat(1))).isFalse();
-            return System.nanoTime() > end;
-          });
-      assertThat(stranger.inbox.packets).isEmpty();
-      assertThat(b.inbox.packets).isEmpty();
+        TestNode b = TestNode.named("n2")) {
+      a.transport.setPeers(List.of(new Member(new NodeId("n4"), b.address())));
+      TestNode.until(() -> a.transport.unreachablePeers().toString().contains("node n2"));
+      assertThat(a.inbox.connections).isEmpty();
+      assertThat(b.inbox.connections).isEmpty();
     }
   }
 }

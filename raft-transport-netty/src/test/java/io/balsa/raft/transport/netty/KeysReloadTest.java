@@ -62,7 +62,7 @@ class KeysReloadTest {
     keys2.own(fresh.issue(KeyDirectory.node("n2")));
     assertThat(security1.reload()).isTrue();
     assertThat(security2.reload()).isTrue();
-    assertThat(n1.link.send(n2.id(), TestNode.heartbeat(1))).isTrue();
+    assertThat(n1.send(n2.id(), TestNode.heartbeat(1))).isTrue();
     assertThat(TestNode.round(n2.inbox.next().packet())).isEqualTo(1);
     assertThat(n1.inbox.losses).isEmpty();
     assertThat(n2.inbox.losses).isEmpty();
@@ -81,7 +81,7 @@ class KeysReloadTest {
     keys1.trusting(fresh);
     assertThat(security1.reload()).isTrue();
     assertThat(n1.inbox.nextLoss()).isEqualTo(n2.id());
-    TestNode.until(() -> !n1.link.send(n2.id(), TestNode.heartbeat(1)));
+    TestNode.until(() -> !n1.send(n2.id(), TestNode.heartbeat(1)));
     assertThat(n2.inbox.nextLoss()).isEqualTo(n1.id());
     keys2.trusting(old, fresh).own(fresh.issue(KeyDirectory.node("n2")));
     assertThat(security2.reload()).isTrue();
@@ -162,7 +162,7 @@ class KeysReloadTest {
     keys1.own(old.issue(KeyDirectory.node("n7")));
     assertThat(security1.reload()).isFalse();
     assertThat(log.get(0)).contains("raft://orders/node/n7", "raft://orders/node/n1");
-    assertThat(n1.link.send(n2.id(), TestNode.heartbeat(1))).isTrue();
+    assertThat(n1.send(n2.id(), TestNode.heartbeat(1))).isTrue();
   }
 
   @Test
@@ -173,8 +173,7 @@ class KeysReloadTest {
             "127.0.0.1:0",
             SecureNodes.lookingForKeysOften(),
             Security.tls(keys1.tls(), log.logger()),
-            java.net.InetAddress::getAllByName,
-            new java.util.Random(1))) {
+            java.net.InetAddress::getAllByName)) {
       String key = Files.readString(keys1.file("own.key"));
       Files.writeString(keys1.file("own.key"), "half of a k");
       TestNode.until(() -> !List.copyOf(log).isEmpty());

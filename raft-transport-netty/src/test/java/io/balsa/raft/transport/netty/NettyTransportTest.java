@@ -7,17 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.internal.SendQueue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -33,9 +33,10 @@ class NettyTransportTest {
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
       for (Packet packet : RandomRecords.each(Packet.class, 3)) {
-        assertThat(a.link.send(b.id(), packet)).isTrue();
+        assertThat(a.transport.send(b.process, 77, packet)).isTrue();
         RecordingReceiver.Received received = b.inbox.next();
-        assertThat(received.from()).isEqualTo(a.id());
+        assertThat(received.process()).isEqualTo(a.process);
+        assertThat(received.channel()).isEqualTo(77);
         assertThat(RandomRecords.text(received.packet())).isEqualTo(RandomRecords.text(packet));
       }
     }
@@ -48,7 +49,7 @@ class NettyTransportTest {
       TestNode.connect(a, b);
       for (int round = 1; round <= 5000; round++) {
         Packet next = TestNode.entries(round, 3, 50);
-        TestNode.until(() -> a.link.send(b.id(), next));
+        TestNode.until(() -> a.send(b.id(), next));
       }
       for (int round = 1; round <= 5000; round++) {
         assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(round);
@@ -62,15 +63,16 @@ class NettyTransportTest {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2");
         ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      a.link.setPeers(List.of(b.member()));
-      b.link.setPeers(List.of(new Member(a.id(), "127.0.0.1:" + deaf.getLocalPort())));
+      a.transport.setPeers(List.of(b.member()));
+      b.transport.setPeers(List.of(new Member(a.id(), "127.0.0.1:" + deaf.getLocalPort())));
+      TestNode.until(() -> b.inbox.latest(a.id()) != null);
       for (Packet packet : List.of(TestNode.heartbeat(1), TestNode.entries(2, 1, 1_000_000))) {
-        TestNode.until(() -> a.link.send(b.id(), packet));
+        TestNode.until(() -> a.send(b.id(), packet));
         assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(TestNode.round(packet));
-        TestNode.until(() -> b.link.send(a.id(), packet));
+        TestNode.until(() -> b.send(a.id(), packet));
         assertThat(TestNode.round(a.inbox.next().packet())).isEqualTo(TestNode.round(packet));
       }
-      assertThat(b.link.unreachablePeers()).hasSize(1);
+      assertThat(b.transport.unreachablePeers()).hasSize(1);
     }
   }
 
@@ -83,44 +85,67 @@ class NettyTransportTest {
       assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
       try (TestNode again = TestNode.at("n2", b.address())) {
         TestNode.connect(a, again);
-        a.link.send(b.id(), TestNode.heartbeat(77));
+        a.send(b.id(), TestNode.heartbeat(77));
         assertThat(TestNode.round(again.inbox.next().packet())).isEqualTo(77);
       }
     }
   }
 
-  /** Two lanes each way: four connections are lost, which is told at most once for each. */
+  /** The requests that were forwarded on a lost connection get no response. */
   @Test
-  void reportsLossOfEachConnectionOnce() throws IOException {
+  void reportsTheLossOfAConnectionAndContinuesOnTheOthers() throws IOException {
     try (TestNode a = TestNode.named("n1");
-        TestNode b = TestNode.named("n2");
-        TestNode c = TestNode.named("n3")) {
-      TestNode.connect(a, b, c);
-      b.stop();
-      for (int i = 0; i < 4; i++) {
+        TestNode b = TestNode.named("n2")) {
+      TestNode.connect(a, b);
+      a.send(b.id(), TestNode.entries(1, 1, 500_000));
+      a.transport.setPeers(List.of());
+      assertThat(TestNode.round(b.inbox.next().packet())).as("queued before").isEqualTo(1);
+      for (int lane = 0; lane < 2; lane++) {
         assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
-        assertThat(c.inbox.nextLoss()).isEqualTo(b.id());
+        assertThat(b.inbox.nextLoss()).isEqualTo(a.id());
       }
-      a.link.send(c.id(), TestNode.heartbeat(5));
-      c.inbox.next();
-      assertThat(a.inbox.losses).isEmpty();
-      assertThat(c.inbox.losses).isEmpty();
+      TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(2)));
+      assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(2);
+
+      b.transport.setPeers(List.of());
+      TestNode.until(() -> a.inbox.connected.isEmpty() && b.inbox.connected.isEmpty());
     }
   }
 
-  /** The requests that this node has forwarded to the peer get no response. */
   @Test
-  void reportsRemovedPeers() throws IOException {
+  void keepsProcessesWithTheSameIdApart() throws IOException {
+    try (TestNode a = TestNode.named("n1");
+        TestNode original = TestNode.named("n2");
+        TestNode copy = TestNode.named("n2")) {
+      a.transport.setPeers(List.of(original.member(), copy.member()));
+      for (TestNode other : List.of(original, copy)) {
+        TestNode.until(
+            () ->
+                a.inbox.connected.contains(other.process)
+                    && other.send(a.id(), TestNode.heartbeat(1)));
+        assertThat(a.inbox.next().process()).isEqualTo(other.process);
+        a.transport.send(other.process, 0, TestNode.heartbeat(other.process.number()));
+        assertThat(TestNode.round(other.inbox.next().packet())).isEqualTo(other.process.number());
+      }
+      assertThat(a.inbox.losses).isEmpty();
+    }
+  }
+
+  /** Otherwise, the connections to the two addresses would replace each other for ever. */
+  @Test
+  void staysConnectedToTwoAddressesOfOneProcess() throws IOException {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2");
-        TestNode c = TestNode.named("n3")) {
-      TestNode.connect(a, b, c);
-      a.link.setPeers(List.of(c.member()));
-      for (int i = 0; i < 4; i++) {
-        assertThat(b.inbox.nextLoss()).isEqualTo(a.id());
+        FaultyLink relay = FaultyLink.to(b)) {
+      TestNode.connect(a, b);
+      Member relayed = new Member(b.id(), relay.address());
+      a.transport.setPeers(List.of(b.member(), relayed));
+      relay.awaitConnections(2);
+      for (int round = 1; round <= 1000; round++) { // the handshakes end meanwhile
+        assertThat(a.send(b.id(), TestNode.heartbeat(round))).isTrue();
+        assertThat(b.inbox.losses).isEmpty();
+        b.inbox.next();
       }
-      assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
-      TestNode.until(() -> a.link.send(c.id(), TestNode.heartbeat(2)));
     }
   }
 
@@ -130,9 +155,9 @@ class NettyTransportTest {
       TestNode b = TestNode.named("n2");
       TestNode.connect(a, b);
       b.close();
-      try (TestNode moved = TestNode.at(b.identity, "127.0.0.1:0", TestNode.LIMITS)) {
+      try (TestNode moved = TestNode.named("n2")) {
         TestNode.connect(a, moved);
-        TestNode.until(() -> a.link.send(b.id(), TestNode.heartbeat(5)));
+        TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(5)));
         TestNode.until(
             () -> moved.inbox.packets.stream().anyMatch(r -> TestNode.round(r.packet()) == 5));
       }
@@ -140,71 +165,34 @@ class NettyTransportTest {
   }
 
   @Test
-  void sharesPortBetweenGroups() throws IOException {
-    try (TestNode a = TestNode.named("n1");
-        TestNode b = TestNode.named("n2")) {
-      TestNode.connect(a, b);
-      RecordingReceiver inboxA = new RecordingReceiver();
-      RecordingReceiver inboxB = new RecordingReceiver();
-      Transport.Link linkA =
-          a.transport.join("other", a.identity, a.transport.address(), true, inboxA);
-      Transport.Link linkB =
-          b.transport.join("other", b.identity, b.transport.address(), true, inboxB);
-      linkA.setPeers(List.of(b.member()));
-      linkB.setPeers(List.of(a.member()));
-      TestNode.until(() -> linkA.send(b.id(), TestNode.heartbeat(9)));
-      assertThat(TestNode.round(inboxB.next().packet())).isEqualTo(9);
-      assertThat(b.inbox.packets).isEmpty();
-      linkA.close();
-      assertThat(linkA.send(b.id(), TestNode.heartbeat(9))).isFalse();
-      a.link.send(b.id(), TestNode.heartbeat(10));
-      assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(10);
-    }
-  }
-
-  @Test
-  void rejectsSecondJoinOfAGroup() throws IOException {
+  void startsOnlyOnceAndNotAfterClose() throws IOException {
+    NettyTransport closed = NettyTransport.insecure("127.0.0.1:0");
+    closed.close();
     try (TestNode a = TestNode.named("n1")) {
-      assertThatThrownBy(
-              () ->
-                  a.transport.join(
-                      TestNode.GROUP, a.identity, a.transport.address(), true, a.inbox))
-          .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("already joined group " + TestNode.GROUP);
-      a.link.close();
-      a.transport.join(TestNode.GROUP, a.identity, a.transport.address(), true, a.inbox);
-      assertThatThrownBy(
-              () -> a.transport.join("", a.identity, a.transport.address(), true, a.inbox))
-          .isInstanceOf(IllegalArgumentException.class);
-      assertThatThrownBy(
-              () ->
-                  a.transport.join(
-                      "x".repeat(256), a.identity, a.transport.address(), true, a.inbox))
-          .isInstanceOf(IllegalArgumentException.class);
+      for (NettyTransport transport : List.of(a.transport, closed)) {
+        assertThatThrownBy(() -> transport.start(a.process, TestNode.GROUP, a.inbox))
+            .isInstanceOf(IllegalStateException.class);
+      }
     }
   }
 
   @Test
-  void rejectsJoinAfterClose() throws IOException {
-    TestNode a = TestNode.named("n1");
-    a.close();
-    assertThatThrownBy(
-            () -> a.transport.join("other", a.identity, a.transport.address(), true, a.inbox))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("closed");
-    assertThat(a.link.send(new NodeId("n2"), TestNode.heartbeat(1))).isFalse();
-    a.link.setPeers(List.of());
-    a.link.close();
+  void refusesConnectionsBeforeItsStart() throws IOException {
+    try (NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+        RawConnection peer = RawConnection.with(HostPort.parse(transport.address()).port())) {
+      assertThat(peer.send(BadInput.hello("n2", "n1")).answer().refusal())
+          .isEqualTo(Refusal.STARTING);
+    }
   }
 
   @Test
   void sendReturnsFalseForUnreachablePeers() throws IOException {
     try (TestNode a = TestNode.named("n1")) {
       NodeId stranger = new NodeId("n9");
-      assertThat(a.link.send(stranger, TestNode.heartbeat(1))).isFalse();
-      a.link.setPeers(List.of(new Member(stranger, "127.0.0.1:1")));
-      assertThat(a.link.send(stranger, TestNode.heartbeat(1))).isFalse();
-      assertThat(a.link.send(a.id(), TestNode.heartbeat(1))).isFalse();
+      assertThat(a.transport.send(new ProcessId(stranger, 1), 0, TestNode.heartbeat(1))).isFalse();
+      a.transport.setPeers(List.of(new Member(stranger, "127.0.0.1:1")));
+      assertThat(a.transport.send(new ProcessId(stranger, 1), 0, TestNode.heartbeat(1))).isFalse();
+      assertThat(a.transport.send(a.process, 0, TestNode.heartbeat(1))).isFalse();
     }
   }
 
@@ -216,12 +204,12 @@ class NettyTransportTest {
       TestNode.connect(a, b);
       long around = new OutboundFrame(0, TestNode.proposal(1, 0)).maxSize() + SendQueue.OVERHEAD;
       int largest = TestNode.LIMITS.bulkQueueBytes() - (int) around;
-      // The queue may still hold a probe.
-      TestNode.until(() -> a.link.send(b.id(), TestNode.proposal(1, largest)));
+
+      TestNode.until(() -> a.send(b.id(), TestNode.proposal(1, largest)));
       Packet.Proposals received = (Packet.Proposals) b.inbox.next().packet();
       assertThat(received.proposals().get(0).command()).hasSize(largest);
-      assertThat(a.link.send(b.id(), TestNode.proposal(1, largest + 1))).isFalse();
-      assertThat(a.link.send(b.id(), TestNode.proposal(1, TestNode.LIMITS.frameBytes()))).isFalse();
+      assertThat(a.send(b.id(), TestNode.proposal(1, largest + 1))).isFalse();
+      assertThat(a.send(b.id(), TestNode.proposal(1, TestNode.LIMITS.frameBytes()))).isFalse();
     }
   }
 
@@ -303,38 +291,15 @@ class NettyTransportTest {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
-      RecordingReceiver inbox = new RecordingReceiver();
-      Transport.Receiver throwing =
-          new Transport.Receiver() {
-            @Override
-            public void received(NodeId from, Packet packet) {
-              inbox.received(from, packet);
-              throw new IllegalStateException("on purpose");
-            }
-
-            @Override
-            public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
-
-            @Override
-            public void disconnected(NodeId peer) {
-              inbox.disconnected(peer);
-              throw new IllegalStateException("on purpose");
-            }
+      b.inbox.onPacket =
+          packet -> {
+            throw new IllegalStateException("on purpose");
           };
-      b.link.close();
-      for (int i = 0; i < 4; i++) {
-        assertThat(a.inbox.nextLoss()).isEqualTo(b.id());
+      for (int round = 1; round <= 2; round++) {
+        a.send(b.id(), TestNode.heartbeat(round));
+        assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(round);
       }
-      b.transport
-          .join(TestNode.GROUP, b.identity, b.transport.address(), true, throwing)
-          .setPeers(List.of(a.member()));
-      TestNode.until(() -> a.link.send(b.id(), TestNode.heartbeat(1)));
-      inbox.next();
-      a.link.send(b.id(), TestNode.heartbeat(2));
-      assertThat(TestNode.round(inbox.next().packet())).isEqualTo(2);
-      a.stop();
-      inbox.nextLoss();
-      inbox.nextLoss();
+      assertThat(b.inbox.losses).isEmpty();
     }
   }
 }

@@ -17,20 +17,16 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.Authorizer.Action;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
-import io.balsa.raft.transport.netty.codec.Welcome;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,9 +34,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,10 +44,6 @@ class PermissionsTest {
 
   private static final String MAIN = TestNode.GROUP;
   private static final String OTHER = "other";
-  private static final String FAILED = "failed";
-  private static final String MISSING = "missing";
-  private static final List<String> GROUPS = List.of(MAIN, OTHER, FAILED, MISSING);
-  private static final String FAILURE = "cannot book account 4711";
 
   private static final String READER = KeyDirectory.client("reader");
   private static final String WRITER = KeyDirectory.client("writer");
@@ -69,22 +58,19 @@ class PermissionsTest {
       Map.ofEntries(
           row(READER, MAIN, CLIENT_READ),
           row(WRITER, MAIN, CLIENT_WRITE),
-          row(WRITER, OTHER, CLIENT_READ, SNAPSHOT),
-          row(WRITER, MISSING, CLIENT_WRITE),
+          row(WRITER, OTHER, CLIENT_READ, SNAPSHOT, ADMIN),
           row(OPERATOR, MAIN, CLIENT_READ, ADMIN),
           row(OPERATOR, OTHER, CLIENT_WRITE, MEMBERSHIP),
-          row(OPERATOR, FAILED, CLIENT_READ),
           row(NAMESAKE, MAIN, SNAPSHOT, MEMBERSHIP, TRANSFER, ADMIN),
           row(NODE, MAIN, PEER),
-          row(NODE, OTHER, CLIENT_READ, CLIENT_WRITE, TRANSFER),
-          row(NODE, MISSING, PEER));
+          row(NODE, OTHER, CLIENT_READ, CLIENT_WRITE, TRANSFER));
 
   private static final Map<String, KeyDirectory> KEYS =
       Stream.of(READER, WRITER, OPERATOR, NAMESAKE, NODE)
           .collect(
               Collectors.toMap(uri -> uri, uri -> KeyDirectory.of(SecureNodes.AUTHORITY, uri)));
 
-  /** All requests, with the permission that they need; null for that of a connection. */
+  /** All requests, with the permission that they need; null for reading or writing. */
   private static final Map<ClientRequest, Action> REQUESTS = new LinkedHashMap<>();
 
   static {
@@ -98,6 +84,8 @@ class PermissionsTest {
     REQUESTS.put(new ClientRequest.Events(), ADMIN);
     REQUESTS.put(new ClientRequest.Metrics(), ADMIN);
     REQUESTS.put(new ClientRequest.Groups(), ADMIN);
+    REQUESTS.put(new ClientRequest.DeleteGroup(), ADMIN);
+    REQUESTS.put(new ClientRequest.DiscardReplica(), ADMIN);
     REQUESTS.put(new ClientRequest.LimitSnapshots(1), ADMIN);
     REQUESTS.put(new ClientRequest.EndSessions("shop"), ADMIN);
     REQUESTS.put(new ClientRequest.Command(new byte[1]), ADMIN);
@@ -119,7 +107,7 @@ class PermissionsTest {
     return TABLE.getOrDefault(caller, Set.of()).contains(action);
   }
 
-  private static boolean mayConnect(Caller caller) {
+  private static boolean mayUse(Caller caller) {
     return permits(caller, CLIENT_READ) || permits(caller, CLIENT_WRITE);
   }
 
@@ -128,110 +116,37 @@ class PermissionsTest {
     return SecureNodes.at("n1", keys.settings().authorizer(rules).build(), new LogLines().logger());
   }
 
-  /** Returns a node with two running groups and a failed one. */
-  private static TestNode nodeWithTable() throws IOException {
-    TestNode node =
-        node((who, action, group) -> permits(new Caller(who.toString(), group), action));
-    node.transport.join(OTHER, node.identity, node.address(), true, new RecordingReceiver());
-    node.transport
-        .join(FAILED, node.identity, node.address(), true, new RecordingReceiver())
-        .close(FAILURE);
-    return node;
-  }
-
-  private static RawConnection greet(TestNode node, String identity, Hello hello)
-      throws IOException {
-    return SecureNodes.connect(node, KEYS.get(identity), "TLSv1.3")
-        .say(RawConnection.greeting(hello));
-  }
-
-  private static RawConnection connect(TestNode node, Caller caller) throws IOException {
-    RawConnection client = greet(node, caller.identity, Hello.ofClient(Hello.CLIENT, caller.group));
-    assertThat(client.answer().refusal()).isEqualTo(Refusal.NONE);
+  private static RawConnection connect(TestNode node, String identity) throws IOException {
+    RawConnection client = SecureNodes.connect(node, KEYS.get(identity), "TLSv1.3");
+    assertThat(client.send(Hello.ofClient(Hello.CLIENT)).answer().refusal())
+        .isEqualTo(Refusal.NONE);
     return client;
   }
 
-  private static ClientResponse response(RawConnection client, ClientRequest request)
-      throws IOException {
-    client.say(ByteBufUtil.getBytes(RecordCodec.toFrame(new ClientFrame.Request(1, request))));
-    return response(client);
-  }
-
-  private static ClientResponse response(RawConnection client) throws IOException {
-    return RecordCodec.read(ClientFrame.Response.class, Unpooled.wrappedBuffer(client.frame()))
-        .response();
-  }
-
   /** The receivers of the test serve no clients, so UNAVAILABLE means that a request has passed. */
-  private static Failure failure(RawConnection client, ClientRequest request) throws IOException {
-    return ((ClientResponse.Failed) response(client, request)).failure();
-  }
-
-  @Test
-  void se04_onlyPermittedClientsLearnAboutAGroup() throws IOException {
-    try (TestNode node = nodeWithTable()) {
-      for (String identity : KEYS.keySet()) {
-        checkHandshakes(
-            node,
-            identity,
-            group -> Hello.ofClient(Hello.CLIENT, group),
-            PermissionsTest::mayConnect);
-      }
-    }
-  }
-
-  @Test
-  void se04_onlyPermittedPeersLearnAboutAGroup() throws IOException {
-    try (TestNode node = nodeWithTable()) {
-      checkHandshakes(
-          node,
-          NODE,
-          group ->
-              BadInput.hello(1, Hello.PEER, TestNode.CLUSTER, new UUID(7, 7), "n2", "n1", group),
-          caller -> permits(caller, PEER));
-    }
-  }
-
-  private static void checkHandshakes(
-      TestNode node, String identity, Function<String, Hello> hello, Predicate<Caller> isPermitted)
+  private static Failure failure(RawConnection client, String group, ClientRequest request)
       throws IOException {
-    Set<Welcome> refusals = new HashSet<>();
-    for (String group : GROUPS) {
-      Caller caller = new Caller(identity, group);
-      try (RawConnection connection = greet(node, identity, hello.apply(group))) {
-        Welcome welcome = connection.answer();
-        if (isPermitted.test(caller)) {
-          boolean runs = group.equals(MAIN) || group.equals(OTHER);
-          assertThat(welcome.refusal())
-              .as("%s", caller)
-              .isEqualTo(runs ? Refusal.NONE : Refusal.UNKNOWN_GROUP);
-          assertThat(welcome.reason().contains(FAILURE)).isEqualTo(group.equals(FAILED));
-        } else {
-          assertThat(welcome.refusal()).as("%s", caller).isEqualTo(Refusal.NOT_PERMITTED);
-          String reason = welcome.reason().replace("group " + group, "");
-          refusals.add(Welcome.refused(welcome.sender(), welcome.refusal(), reason));
-        }
-      }
-    }
-    assertThat(refusals).as("the same refusal for each kind of group").hasSize(1);
+    return ((ClientResponse.Failed) client.ask(group, request)).failure();
   }
 
   /** All connections stay open and take turns, so each request meets the decisions for others. */
   @Test
   void se04_eachRequestNeedsThePermissionOfItsIdentityInItsGroup() throws IOException {
-    Map<Caller, RawConnection> clients = new HashMap<>();
-    try (TestNode node = nodeWithTable()) {
-      for (Caller caller : TABLE.keySet()) {
-        if (mayConnect(caller) && List.of(MAIN, OTHER).contains(caller.group)) {
-          clients.put(caller, connect(node, caller));
-        }
+    Map<String, RawConnection> clients = new HashMap<>();
+    try (TestNode node =
+        node((who, action, group) -> permits(new Caller(who.toString(), group), action))) {
+      for (String identity : KEYS.keySet()) {
+        clients.put(identity, connect(node, identity));
       }
-      for (String cache : List.of("cold", "warm")) {
-        for (Map.Entry<ClientRequest, Action> request : REQUESTS.entrySet()) {
-          for (Caller caller : clients.keySet()) {
-            boolean passes = request.getValue() == null || permits(caller, request.getValue());
-            assertThat(failure(clients.get(caller), request.getKey()))
-                .as("%s of %s, %s", request.getKey(), caller, cache)
+      for (String group : List.of(MAIN, OTHER, MAIN, OTHER)) {
+        for (ClientRequest request : REQUESTS.keySet()) {
+          for (String identity : clients.keySet()) {
+            Caller caller =
+                new Caller(identity, request instanceof ClientRequest.Groups ? MAIN : group);
+            Action action = REQUESTS.get(request);
+            boolean passes = action == null ? mayUse(caller) : permits(caller, action);
+            assertThat(failure(clients.get(identity), group, request))
+                .as("%s of %s in %s", request, identity, group)
                 .isEqualTo(passes ? Failure.UNAVAILABLE : Failure.REFUSED);
           }
         }
@@ -242,10 +157,28 @@ class PermissionsTest {
   }
 
   @Test
+  void se04_clientWithoutAPermittedRequestLosesItsPlace() throws IOException {
+    KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
+    Tls tls = keys.settings().authorizer((who, action, group) -> group.equals(MAIN)).build();
+    TransportLimits limits = SecureNodes.limits(Duration.ofSeconds(4), Duration.ofHours(1));
+    ClientRequest status = new ClientRequest.Status();
+    try (TestNode node = TestNode.with("n1", limits, Security.tls(tls, new LogLines().logger()));
+        RawConnection permitted = connect(node, READER)) {
+      assertThat(failure(permitted, MAIN, status)).isEqualTo(Failure.UNAVAILABLE);
+      try (RawConnection refused = connect(node, READER)) {
+        assertThat(failure(refused, OTHER, status)).isEqualTo(Failure.REFUSED);
+        refused.bytesUntilTheEnd();
+      }
+      assertThat(failure(permitted, MAIN, status)).isEqualTo(Failure.UNAVAILABLE);
+      assertThat(node.transport.usage().clients()).isOne();
+    }
+  }
+
+  @Test
   void se04_openConnectionGetsNothingAfterTheLossOfAllPermissions() throws IOException {
     AtomicBoolean isPermitted = new AtomicBoolean(true);
     try (TestNode node = node((who, action, group) -> isPermitted.get());
-        RawConnection client = connect(node, new Caller(READER, MAIN))) {
+        RawConnection client = connect(node, READER)) {
       isPermitted.set(false);
       TestNode.until(() -> isRefused(client, new ClientRequest.Read(new byte[1])));
       assertThat(REQUESTS.keySet()).allMatch(request -> isRefused(client, request));
@@ -254,36 +187,23 @@ class PermissionsTest {
 
   private static boolean isRefused(RawConnection client, ClientRequest request) {
     try {
-      return failure(client, request) == Failure.REFUSED;
+      return failure(client, MAIN, request) == Failure.REFUSED;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Otherwise, the node would send keep-alives, but read no further request of the client. */
+  /** The future of the decision would swallow the error, and the client would wait for ever. */
   @Test
-  void errorAfterADecisionClosesTheConnection() throws IOException {
-    AtomicBoolean wasAsked = new AtomicBoolean();
-    Transport.Receiver failing =
-        new RecordingReceiver() {
-          @Override
-          public void clientRequested(
-              String client, ClientRequest request, Consumer<ClientResponse> reply) {
-            wasAsked.set(true);
-            throw new OutOfMemoryError("test");
-          }
-        };
+  void errorAfterADecisionEndsTheTransport() throws IOException {
     try (TestNode node = node(Authorizer.DEFAULT);
-        RawConnection client = SecureNodes.connect(node, KeyDirectory.client("shop"))) {
-      Transport.Link link =
-          node.transport.join("failing", node.identity, node.address(), true, failing);
-      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, "failing")));
-      assertThat(client.answer().refusal()).isEqualTo(Refusal.NONE);
-      client.say(
-          ByteBufUtil.getBytes(
-              RecordCodec.toFrame(
-                  new ClientFrame.Request(1, new ClientRequest.Read(new byte[1])))));
-      TestNode.until(() -> wasAsked.get() && link.usage().clients() == 0);
+        RawConnection client = connect(node, READER)) {
+      node.inbox.service =
+          (name, group, request, reply) -> {
+            throw new OutOfMemoryError("test");
+          };
+      client.send(RawConnection.request(1, MAIN, new ClientRequest.Status())).bytesUntilTheEnd();
+      assertThat(node.inbox.stopped.join()).contains("OutOfMemoryError");
     }
   }
 
@@ -291,13 +211,14 @@ class PermissionsTest {
   void refusesRequestOfLaterRelease() throws IOException {
     try (TestNode node = node(Authorizer.DEFAULT);
         RawConnection client = SecureNodes.connect(node, KeyDirectory.client("shop"))) {
-      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP)));
+      client.send(Hello.ofClient(Hello.CLIENT));
       assertThat(client.answer().refusal()).isEqualTo(Refusal.NONE);
       for (String unknown : new String[] {"fa0700", "4a05" + "0a03" + "fa0700"}) {
         byte[] request =
-            HexFormat.of().parseHex("0801" + "12%02x".formatted(unknown.length() / 2) + unknown);
-        client.say(RawConnection.framed(request));
-        ClientResponse.Failed response = (ClientResponse.Failed) response(client);
+            HexFormat.of()
+                .parseHex("0801" + "12%02x".formatted(unknown.length() / 2) + unknown + "220167");
+        client.send(RawConnection.framed(request));
+        ClientResponse.Failed response = (ClientResponse.Failed) client.response().response();
         assertThat(response.failure()).isEqualTo(Failure.REFUSED);
         assertThat(response.reason()).contains("later release: upgrade the node");
       }

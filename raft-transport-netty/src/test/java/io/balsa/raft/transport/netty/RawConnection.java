@@ -1,10 +1,14 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.FrameSequence;
+import io.balsa.raft.transport.netty.codec.MessageAssembler;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,16 +16,27 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Queue;
 import javax.net.ssl.SSLException;
 
 /** A plain socket that sends any bytes to a transport. */
 public final class RawConnection implements AutoCloseable {
   public static final byte[] MAGIC = {(byte) 0x89, 'B', 'A', 'L', 'S', 'A', '\n', 1};
 
+  private static final int MAX_DATA = FrameSequence.MAX_BYTES - FrameSequence.HEADER_BYTES;
+
   private final Socket socket;
+  private final FrameSequence frames = new FrameSequence();
+  private final MessageAssembler assembler = new MessageAssembler();
+  private final Queue<byte[]> messages = new ArrayDeque<>();
+  private boolean hasSent;
+  private boolean hasReceived;
 
   public RawConnection(Socket socket) throws IOException {
     this.socket = socket;
+    assembler.limit(Integer.MAX_VALUE / 2);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(120_000);
   }
@@ -38,15 +53,54 @@ public final class RawConnection implements AutoCloseable {
     return socket.getLocalPort();
   }
 
-  /**
-   * Returns the bytes of a handshake: the magic, the length, and a {@code Hello} or {@code
-   * Welcome}.
-   */
-  public static byte[] greeting(Record hello) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(MAGIC);
-    out.writeBytes(ByteBufUtil.getBytes(RecordCodec.toFrame(hello)));
-    return out.toByteArray();
+  /** Returns the first bytes of a connection: the magic number, and a frame with the data. */
+  public static byte[] greeting(byte[] data) {
+    return BadInput.join(MAGIC, framed(seal(new FrameSequence(), data)));
+  }
+
+  /** Returns a message after its length. */
+  public static byte[] bytes(Record message) {
+    return ByteBufUtil.getBytes(RecordCodec.toFrame(message));
+  }
+
+  private static byte[] seal(FrameSequence frames, byte[] data) {
+    byte[] frame = BadInput.join(new byte[FrameSequence.HEADER_BYTES], data);
+    frames.seal(frame, true);
+    return frame;
+  }
+
+  /** Returns the bytes of the next frame, without sending them. */
+  byte[] nextFrame(byte[] data) {
+    byte[] magic = hasSent ? new byte[0] : MAGIC;
+    hasSent = true;
+    return BadInput.join(magic, framed(seal(frames, data)));
+  }
+
+  /** Sends data in valid frames, without regard to the window. */
+  public RawConnection send(byte[] data) throws IOException {
+    int at = 0;
+    do {
+      say(nextFrame(Arrays.copyOfRange(data, at, Math.min(data.length, at + MAX_DATA))));
+      at += MAX_DATA;
+    } while (at < data.length);
+    return this;
+  }
+
+  public RawConnection send(Record message) throws IOException {
+    return send(bytes(message));
+  }
+
+  public static ClientFrame.Request request(long id, String group, ClientRequest request) {
+    return new ClientFrame.Request(id, request, 1, group);
+  }
+
+  /** Sends a request, and returns the next response. */
+  public ClientResponse ask(String group, ClientRequest request) throws IOException {
+    return send(request(1, group, request)).response().response();
+  }
+
+  public ClientFrame.Response response() throws IOException {
+    return RecordCodec.read(ClientFrame.Response.class, Unpooled.wrappedBuffer(message()));
   }
 
   public static byte[] framed(byte[] frame) {
@@ -63,25 +117,36 @@ public final class RawConnection implements AutoCloseable {
     socket.shutdownOutput();
   }
 
-  /** Reads the magic and the {@code Welcome}. */
   public Welcome answer() throws IOException {
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    in.readFully(new byte[MAGIC.length]);
-    byte[] frame = new byte[in.readInt()];
-    in.readFully(frame);
-    return RecordCodec.read(Welcome.class, Unpooled.wrappedBuffer(frame));
+    return RecordCodec.read(Welcome.class, Unpooled.wrappedBuffer(message()));
   }
 
-  /** Returns the next frame that is not a keep-alive. */
-  public byte[] frame() throws IOException {
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    int length = in.readInt();
-    while (length == 0) {
-      length = in.readInt();
+  /** Returns the next message, and acknowledges large amounts of data. */
+  public byte[] message() throws IOException {
+    while (messages.isEmpty()) {
+      readFrame();
     }
-    byte[] frame = new byte[length];
+    return messages.remove();
+  }
+
+  /** Waits until the other side has read nearly all frames. */
+  public void awaitAcknowledgement() throws IOException {
+    while (frames.unacknowledgedBytes() > FrameSequence.MAX_BYTES) {
+      readFrame();
+    }
+  }
+
+  private void readFrame() throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    in.readFully(new byte[hasReceived ? 0 : MAGIC.length]);
+    hasReceived = true;
+    byte[] frame = new byte[in.readInt()];
     in.readFully(frame);
-    return frame;
+    frames.check(frame);
+    assembler.add(frame, message -> messages.add(ByteBufUtil.getBytes(message)));
+    if (frames.owedBytes() > FrameSequence.MAX_BYTES) {
+      send(new byte[0]);
+    }
   }
 
   /** Reads until the other side closes. Returns the number of bytes. */

@@ -2,75 +2,90 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
+import java.util.NavigableSet;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Collects all calls for a test. Probes are left out. */
-public class RecordingReceiver implements Transport.Receiver {
-  /** The round or id of a packet that only tests the connection. */
-  static final long PROBE = 0x70726f62653fL;
-
+/** Collects all calls for a test, and checks their order. */
+public final class RecordingReceiver implements Transport.Receiver {
   private static final int TIMEOUT_SECONDS = 120;
 
-  /**
-   * A packet and its sender.
-   *
-   * @param from the sender
-   * @param packet the packet
-   */
-  record Received(NodeId from, Packet packet) {}
+  /** Responds to clients. */
+  public interface Service {
+    void serve(String client, String group, ClientRequest request, Consumer<ClientResponse> reply);
+  }
+
+  record Received(ProcessId process, long channel, Packet packet) {
+    NodeId from() {
+      return process.node();
+    }
+  }
 
   final BlockingQueue<Received> packets = new LinkedBlockingQueue<>();
 
-  /**
-   * The identity of a node in a handshake.
-   *
-   * @param node the node
-   * @param incarnation its incarnation
-   * @param hasLog whether it has a log
-   */
-  record Met(NodeId node, UUID incarnation, boolean hasLog) {}
+  /** The processes that are connected now. */
+  final NavigableSet<ProcessId> connected = new ConcurrentSkipListSet<>();
 
-  final Queue<Met> met = new ConcurrentLinkedQueue<>();
+  /** All processes that have ever been connected. */
+  final Queue<ProcessId> connections = new ConcurrentLinkedQueue<>();
+
   public final BlockingQueue<NodeId> losses = new LinkedBlockingQueue<>();
+  final CompletableFuture<String> stopped = new CompletableFuture<>();
+
+  /** Runs after each packet, on the thread of the transport. */
+  volatile Consumer<Packet> onPacket = packet -> {};
+
+  public volatile Service service =
+      (client, group, request, reply) ->
+          reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, "no group " + group));
 
   @Override
-  public void received(NodeId from, Packet packet) {
-    if (!isProbe(packet)) {
-      packets.add(new Received(from, packet));
-    }
-  }
-
-  private static boolean isProbe(Packet packet) {
-    if (packet instanceof Packet.Proposals p) {
-      return p.proposals().size() == 1 && p.proposals().get(0).id() == PROBE;
-    }
-    return packet instanceof Packet.Raft raft
-        && raft.message() instanceof Message.AppendEntries m
-        && m.round() == PROBE;
+  public void connected(ProcessId peer) {
+    assertThat(connected.add(peer)).as("was not connected").isTrue();
+    connections.add(peer);
   }
 
   @Override
-  public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {
-    met.add(new Met(node, incarnation, hasLog));
-  }
-
-  boolean hasMet(Identity other, boolean hasLog) {
-    return met.contains(new Met(other.nodeId(), other.incarnation(), hasLog));
+  public void received(ProcessId from, long channel, Packet packet) {
+    assertThat(connected.contains(from) && !stopped.isDone()).as("is connected").isTrue();
+    packets.add(new Received(from, channel, packet));
+    onPacket.accept(packet);
   }
 
   @Override
-  public void disconnected(NodeId peer) {
-    losses.add(peer);
+  public void disconnected(ProcessId peer) {
+    assertThat(connected.remove(peer)).as("was connected").isTrue();
+    losses.add(peer.node());
+  }
+
+  @Override
+  public void stopped(String reason) {
+    stopped.complete(reason);
+  }
+
+  @Override
+  public void clientRequested(
+      String client, String group, ClientRequest request, Consumer<ClientResponse> reply) {
+    service.serve(client, group, request, reply);
+  }
+
+  /** Returns the latest connected process of a node, or null. */
+  ProcessId latest(NodeId node) {
+    ProcessId latest = connected.floor(new ProcessId(node, Long.MAX_VALUE));
+    return latest != null && latest.node().equals(node) ? latest : null;
   }
 
   public Received next() {

@@ -1,8 +1,6 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.PemFile;
@@ -15,7 +13,6 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -65,8 +62,7 @@ public final class SecureNodes {
   }
 
   static TestNode at(String id, Security security) throws IOException {
-    Identity identity = new Identity(TestNode.CLUSTER, new NodeId(id), UUID.randomUUID());
-    return TestNode.at(identity, "127.0.0.1:0", LIMITS, security);
+    return TestNode.with(id, LIMITS, security);
   }
 
   /** Connects with these key files. */

@@ -10,24 +10,24 @@ import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** One node on loopback, with one group joined. */
+/** One node on loopback, which serves one group. */
 public final class TestNode implements AutoCloseable {
   public static final String GROUP = "main";
   public static final UUID CLUSTER = new UUID(1, 2);
@@ -42,15 +42,16 @@ public final class TestNode implements AutoCloseable {
   public static final TransportLimits QUICK =
       limits(Duration.ofMillis(1200), Duration.ofMillis(1500));
 
-  public final NettyTransport transport;
-  final Identity identity;
-  public final RecordingReceiver inbox = new RecordingReceiver();
-  public final Transport.Link link;
+  private static final AtomicLong PROCESSES = new AtomicLong();
 
-  private TestNode(NettyTransport transport, Identity identity) {
+  public final NettyTransport transport;
+  public final ProcessId process;
+  public final RecordingReceiver inbox = new RecordingReceiver();
+
+  TestNode(String id, NettyTransport transport) {
     this.transport = transport;
-    this.identity = identity;
-    this.link = transport.join(GROUP, identity, transport.address(), true, inbox);
+    process = new ProcessId(new NodeId(id), PROCESSES.incrementAndGet());
+    transport.start(process, GROUP, inbox);
   }
 
   private static TransportLimits limits(Duration handshake, Duration silence) {
@@ -75,27 +76,17 @@ public final class TestNode implements AutoCloseable {
   }
 
   public static TestNode at(String id, String address) throws IOException {
-    return at(new Identity(CLUSTER, new NodeId(id), UUID.randomUUID()), address, LIMITS);
+    return new TestNode(id, bind(address, LIMITS, Security.none()));
   }
 
-  public static TestNode at(Identity identity, String address, TransportLimits limits)
+  public static TestNode with(String id, TransportLimits limits, Security security)
       throws IOException {
-    return at(identity, address, limits, Security.none());
+    return new TestNode(id, bind("127.0.0.1:0", limits, security));
   }
 
-  public static TestNode at(
-      Identity identity, String address, TransportLimits limits, Security security)
+  static NettyTransport bind(String address, TransportLimits limits, Security security)
       throws IOException {
-    return new TestNode(bind(address, limits, security), identity);
-  }
-
-  public static NettyTransport bind(String address, TransportLimits limits) throws IOException {
-    return bind(address, limits, Security.none());
-  }
-
-  public static NettyTransport bind(String address, TransportLimits limits, Security security)
-      throws IOException {
-    return NettyTransport.open(address, limits, security, InetAddress::getAllByName, new Random(7));
+    return NettyTransport.open(address, limits, security, InetAddress::getAllByName);
   }
 
   /** Starts a node at any free port. */
@@ -104,12 +95,12 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** Starts a node with short timeouts. */
-  static TestNode quick(String id) throws IOException {
-    return at(new Identity(CLUSTER, new NodeId(id), UUID.randomUUID()), "127.0.0.1:0", QUICK);
+  public static TestNode quick(String id) throws IOException {
+    return with(id, QUICK, Security.none());
   }
 
   public NodeId id() {
-    return identity.nodeId();
+    return process.node();
   }
 
   public String address() {
@@ -120,11 +111,6 @@ public final class TestNode implements AutoCloseable {
     return HostPort.parse(address()).port();
   }
 
-  /** Returns the member with this incarnation only. */
-  Member pinned() {
-    return member().withIncarnation(identity.incarnation());
-  }
-
   public Member member() {
     return new Member(id(), address());
   }
@@ -133,25 +119,36 @@ public final class TestNode implements AutoCloseable {
   public static void connect(TestNode... nodes) {
     List<Member> members = Arrays.stream(nodes).map(TestNode::member).toList();
     for (TestNode node : nodes) {
-      node.link.setPeers(members);
+      node.transport.setPeers(members);
     }
     for (TestNode from : nodes) {
       for (TestNode to : nodes) {
         if (from != to) {
           from.awaitRouteTo(to.id());
+          from.awaitInbound(to);
         }
       }
     }
   }
 
-  /** Waits until this node has opened its connections, and sends a probe on each lane. */
+  /** Waits until this node has opened its connections. */
   void awaitRouteTo(NodeId to) {
     until(
         () ->
-            link.usage().queuedBytes().containsKey(to)
-                && link.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to)));
-    until(() -> link.send(to, heartbeat(RecordingReceiver.PROBE)));
-    until(() -> link.send(to, proposal(RecordingReceiver.PROBE, 0)));
+            transport.usage().queuedBytes().containsKey(to)
+                && transport.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to))
+                && inbox.latest(to) != null);
+  }
+
+  /** Waits until this node accepts the packets of another one. */
+  void awaitInbound(TestNode from) {
+    until(() -> inbox.connected.contains(from.process));
+  }
+
+  /** Sends a packet to the latest connected process of a node. */
+  public boolean send(NodeId to, Packet packet) {
+    ProcessId latest = inbox.latest(to);
+    return latest != null && transport.send(latest, 0, packet);
   }
 
   public static Packet heartbeat(long round) {
@@ -191,6 +188,10 @@ public final class TestNode implements AutoCloseable {
     }
   }
 
+  public Channel server() {
+    return transport.network.server();
+  }
+
   void stop() {
     transport.close();
   }
@@ -201,6 +202,6 @@ public final class TestNode implements AutoCloseable {
   }
 
   public List<Condition> conditions() {
-    return link.problems().stream().map(Problem::condition).toList();
+    return transport.problems().stream().map(Problem::condition).toList();
   }
 }

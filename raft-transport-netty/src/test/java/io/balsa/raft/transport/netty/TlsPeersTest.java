@@ -7,15 +7,13 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Failure;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.certificates.Authority;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.Welcome;
-import io.balsa.raft.transport.netty.tls.Security;
-import io.netty.buffer.ByteBufUtil;
+import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,11 +21,8 @@ import java.net.Socket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +32,7 @@ class TlsPeersTest {
 
   private static Welcome answer(TestNode host, String certificate, Hello hello) throws IOException {
     try (RawConnection caller = SecureNodes.connect(host, certificate)) {
-      caller.say(RawConnection.greeting(hello));
+      caller.send(hello);
       Welcome answer = caller.answer();
       assertThat(answer.isRefusal()).isTrue();
       assertThat(caller.bytesUntilTheEnd()).isZero();
@@ -56,8 +51,7 @@ class TlsPeersTest {
       TestNode.connect(n1, n2);
       // A busy machine may lose a connection and the packets in its queue.
       TestNode.until(
-          () ->
-              n1.link.send(n2.id(), TestNode.entries(7, 50, 2_000)) && !n2.inbox.packets.isEmpty());
+          () -> n1.send(n2.id(), TestNode.entries(7, 50, 2_000)) && !n2.inbox.packets.isEmpty());
       assertThat(TestNode.round(n2.inbox.next().packet())).isEqualTo(7);
     }
   }
@@ -68,8 +62,8 @@ class TlsPeersTest {
       Welcome answer = answer(host, KeyDirectory.node("n3"));
       assertThat(answer.refusal()).isEqualTo(Refusal.CERTIFICATE);
       assertThat(answer.reason()).contains("raft://orders/node/n2", "raft://orders/node/n3");
-      assertThat(answer.sender()).isNull();
-      assertThat(host.inbox.met).isEmpty();
+      assertThat(answer.node()).isNull();
+      assertThat(host.inbox.connections).isEmpty();
     }
   }
 
@@ -107,7 +101,7 @@ class TlsPeersTest {
       try (TestNode n1 = SecureNodes.named("n1");
           ServerSocket server = serverWith(liar)) {
         String address = "127.0.0.1:" + server.getLocalPort();
-        n1.link.setPeers(List.of(new Member(new NodeId("n2"), address)));
+        n1.transport.setPeers(List.of(new Member(new NodeId("n2"), address)));
         try (Socket caller = server.accept()) {
           caller.setSoTimeout(20_000);
           assertThat(caller.getInputStream().read()).isEqualTo(-1);
@@ -133,14 +127,14 @@ class TlsPeersTest {
         TestNode insecure = TestNode.named("n2");
         FaultyLink there = FaultyLink.to(insecure);
         FaultyLink back = FaultyLink.to(secure)) {
-      secure.link.setPeers(List.of(new Member(insecure.id(), there.address())));
-      insecure.link.setPeers(List.of(new Member(secure.id(), back.address())));
+      secure.transport.setPeers(List.of(new Member(insecure.id(), there.address())));
+      insecure.transport.setPeers(List.of(new Member(secure.id(), back.address())));
       there.awaitConnections(6);
       back.awaitConnections(6);
-      assertThat(secure.link.send(insecure.id(), TestNode.heartbeat(1))).isFalse();
-      assertThat(insecure.link.send(secure.id(), TestNode.heartbeat(1))).isFalse();
-      assertThat(secure.inbox.met).isEmpty();
-      assertThat(insecure.inbox.met).isEmpty();
+      assertThat(secure.send(insecure.id(), TestNode.heartbeat(1))).isFalse();
+      assertThat(insecure.send(secure.id(), TestNode.heartbeat(1))).isFalse();
+      assertThat(secure.inbox.connections).isEmpty();
+      assertThat(insecure.inbox.connections).isEmpty();
     }
   }
 
@@ -148,13 +142,13 @@ class TlsPeersTest {
     try (TestNode host = SecureNodes.named("n1");
         RawConnection caller = SecureNodes.connect(host, keys, protocols)) {
       try {
-        caller.say(RawConnection.greeting(BadInput.hello("n2", "n1")));
+        caller.send(BadInput.hello("n2", "n1"));
       } catch (IOException expected) {
-        assertThat(host.inbox.met).isEmpty();
+        assertThat(host.inbox.connections).isEmpty();
         return;
       }
       assertThat(caller.bytesUntilTheEnd()).isZero();
-      assertThat(host.inbox.met).isEmpty();
+      assertThat(host.inbox.connections).isEmpty();
     }
   }
 
@@ -189,38 +183,22 @@ class TlsPeersTest {
 
   // ---- clients
 
-  private static Hello clientHello(TestNode host) {
-    UUID incarnation = new UUID(7, 7);
-    return BadInput.hello(
-        1, Hello.CLIENT, TestNode.CLUSTER, incarnation, "shop", host.id().value(), TestNode.GROUP);
-  }
-
   @Test
   void se02_identifiesClientByItsCertificate() throws Exception {
-    BlockingQueue<String> served = new LinkedBlockingQueue<>();
-    RecordingReceiver serving =
-        new RecordingReceiver() {
-          @Override
-          public void clientRequested(
-              String client, ClientRequest request, Consumer<ClientResponse> reply) {
-            served.add(client);
-          }
-        };
+    Hello hello = Hello.ofClient(Hello.CLIENT);
     try (TestNode host = SecureNodes.named("n1")) {
-      host.link.close();
-      host.transport.join(TestNode.GROUP, host.identity, host.address(), true, serving);
-      ClientFrame.Request request = new ClientFrame.Request(1, new ClientRequest.Status());
+      host.inbox.service =
+          (client, group, request, reply) ->
+              reply.accept(new ClientResponse.Failed(Failure.BUSY, client));
       for (String name : List.of(KeyDirectory.client("shop"), KeyDirectory.node("n2"))) {
         try (RawConnection caller = SecureNodes.connect(host, name)) {
-          caller.say(RawConnection.greeting(clientHello(host)));
-          assertThat(caller.answer().isRefusal()).isFalse();
-          caller.say(ByteBufUtil.getBytes(RecordCodec.toFrame(request)));
-          assertThat(served.poll(2, TimeUnit.MINUTES)).isEqualTo(name);
+          assertThat(caller.send(hello).answer().isRefusal()).isFalse();
+          assertThat(caller.ask("g", new ClientRequest.Status()))
+              .isEqualTo(new ClientResponse.Failed(Failure.BUSY, name));
         }
       }
-      Welcome elsewhere = answer(host, "raft://bills/client/shop", clientHello(host));
-      assertThat(elsewhere.refusal()).isEqualTo(Refusal.CERTIFICATE);
-      assertThat(served).isEmpty();
+      assertThat(answer(host, "raft://bills/client/shop", hello).refusal())
+          .isEqualTo(Refusal.CERTIFICATE);
     }
   }
 
@@ -231,13 +209,13 @@ class TlsPeersTest {
   void se04_doesNotConnectToRefusedPeer() throws IOException {
     try (TestNode host = hostWith((principal, action, group) -> action != Authorizer.Action.PEER);
         TestNode n2 = SecureNodes.named("n2")) {
-      host.link.setPeers(List.of(n2.member()));
+      host.transport.setPeers(List.of(n2.member()));
       TestNode.until(
           () ->
-              n2.link.send(host.id(), TestNode.heartbeat(1))
-                  || host.link.unreachablePeers().stream()
+              n2.send(host.id(), TestNode.heartbeat(1))
+                  || host.transport.unreachablePeers().stream()
                       .anyMatch(peer -> peer.reason().contains("Authorizer")));
-      assertThat(n2.link.send(host.id(), TestNode.heartbeat(1))).isFalse();
+      assertThat(n2.send(host.id(), TestNode.heartbeat(1))).isFalse();
     }
   }
 
@@ -258,17 +236,16 @@ class TlsPeersTest {
     try (TestNode host = hostWith(nobody)) {
       Welcome answer = answer(host, KeyDirectory.node("n2"));
       assertThat(answer.refusal()).isEqualTo(Refusal.NOT_PERMITTED);
-      assertThat(answer.reason())
-          .isEqualTo("raft://orders/node/n2 may not be a peer in group main");
+      assertThat(answer.reason()).contains("raft://orders/node/n2");
       assertThat(asked).containsExactly("raft://orders/node/n2 PEER main");
-      assertThat(host.inbox.met).isEmpty();
+      assertThat(host.inbox.connections).isEmpty();
     }
   }
 
   @Test
   void se04_warnsOfMemberThatTheAuthorizerDenies() throws IOException {
     try (TestNode host = hostWith((who, action, group) -> false)) {
-      host.link.setPeers(List.of(new Member(new NodeId("n2"), "127.0.0.1:1")));
+      host.transport.setPeers(List.of(new Member(new NodeId("n2"), "127.0.0.1:1")));
       TestNode.until(() -> host.conditions().contains(Condition.AUTHORIZER));
     }
   }
@@ -301,7 +278,7 @@ class TlsPeersTest {
     Principal node = new Principal.Node("orders", new NodeId("n1"));
     Principal client = new Principal.Client("orders", "shop");
     Principal anonymous = new Principal.Anonymous();
-    Security insecure = Security.none();
+    Authorizer insecure = AccessRules.NONE.authorizer();
     for (Action action : Action.values()) {
       boolean isUse = action == Action.CLIENT_READ || action == Action.CLIENT_WRITE;
       boolean isPeer = action == Action.PEER;
@@ -321,8 +298,10 @@ class TlsPeersTest {
     KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.client("shop"));
     try (TestNode host = hostWith(broken);
         RawConnection client = SecureNodes.connect(host, keys, "TLSv1.3")) {
-      client.say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, TestNode.GROUP)));
-      assertThat(client.answer().refusal()).isEqualTo(Refusal.NOT_PERMITTED);
+      client.send(Hello.ofClient(Hello.CLIENT));
+      client.answer();
+      ClientResponse response = client.ask(TestNode.GROUP, new ClientRequest.Status());
+      assertThat(((ClientResponse.Failed) response).failure()).isEqualTo(Failure.REFUSED);
       assertThat(host.conditions()).containsExactly(Condition.AUTHORIZER);
     }
   }

@@ -2,8 +2,6 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.UUID;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,8 +46,8 @@ class TlsPortTest {
 
   @AfterEach
   void assertOthersUnaffected() {
-    assertThat(n1.link.send(n2.id(), TestNode.heartbeat(++round))).isTrue();
-    assertThat(n2.link.send(n1.id(), TestNode.entries(round, 1, 1000))).isTrue();
+    assertThat(n1.send(n2.id(), TestNode.heartbeat(++round))).isTrue();
+    assertThat(n2.send(n1.id(), TestNode.entries(round, 1, 1000))).isTrue();
     assertThat(TestNode.round(n1.inbox.next().packet())).isEqualTo(round);
     assertThat(TestNode.round(n2.inbox.next().packet())).isEqualTo(round);
     assertThat(n1.inbox.losses).isEmpty();
@@ -74,11 +71,11 @@ class TlsPortTest {
 
   @Test
   void tr09_closesPlaintextConnection() throws IOException {
-    n1.inbox.met.clear();
+    n1.inbox.connections.clear();
     try (RawConnection stranger = RawConnection.with(n1)) {
-      stranger.say(RawConnection.greeting(BadInput.hello("n3", "n1")));
+      stranger.send(BadInput.hello("n3", "n1"));
       assertThat(stranger.bytesUntilTheEnd()).isLessThan(20);
-      assertThat(n1.inbox.met).isEmpty();
+      assertThat(n1.inbox.connections).isEmpty();
     }
   }
 
@@ -181,12 +178,10 @@ class TlsPortTest {
   @Test
   void tr08_closesUnfinishedTlsHandshakesInTime() throws IOException {
     byte[] hello = clientHello();
-    Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
     Tls keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1")).tls();
     try (TestNode host =
-            TestNode.at(
-                identity,
-                "127.0.0.1:0",
+            TestNode.with(
+                "n1",
                 SecureNodes.limits(Duration.ofSeconds(5), Duration.ofHours(1)),
                 Security.tls(keys, new LogLines().logger()));
         RawConnection silent = RawConnection.with(host);

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -159,10 +158,9 @@ class TlsSettingsTest {
   @Test
   void se02_rejectsJoinUnderAnotherNodeId() throws IOException {
     try (NettyTransport transport = NettyTransport.bind("127.0.0.1:0", good().tls())) {
-      Identity other = new Identity(TestNode.CLUSTER, new NodeId("n2"), UUID.randomUUID());
-      assertThatThrownBy(
-              () -> transport.join("g", other, transport.address(), true, new RecordingReceiver()))
-          .isInstanceOf(IllegalStateException.class)
+      ProcessId other = new ProcessId(new NodeId("n2"), 1);
+      assertThatThrownBy(() -> transport.start(other, "g", new RecordingReceiver()))
+          .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("node n2")
           .hasMessageContaining("raft://orders/node/n1");
     }

@@ -75,10 +75,10 @@ final class Authorizations {
   private final Map<Principal, Calls> calls = new HashMap<>();
   private final BackgroundLogger log = LOG.limited("transport", System::nanoTime);
 
-  Authorizations(Reactor reactor, AccessRules rules) {
+  Authorizations(Reactor reactor, AccessRules rules, Duration limit) {
     this.reactor = reactor;
     this.rules = rules;
-    this.limit = reactor.limits().authorizerTimeout();
+    this.limit = limit;
     this.threads =
         new BlockingCalls(DaemonThreads.named("balsa-authorizer-" + reactor.name()), MAX_THREADS);
     if (rules.authenticates()) {

@@ -22,7 +22,9 @@ public final class LocalProcess {
     this.id = id;
     this.scope = scope;
     this.receiver = receiver;
-    authorizations = new Authorizations(context.reactor(), context.rules());
+    authorizations =
+        new Authorizations(
+            context.reactor(), context.rules(), context.reactor().limits().authorizerTimeout());
     clients = new ClientAdmission(context.reactor());
     peers = new Peers(this);
   }

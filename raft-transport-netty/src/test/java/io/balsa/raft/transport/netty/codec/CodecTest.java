@@ -15,9 +15,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.PacketBytes;
 import io.balsa.raft.transport.netty.generated.Frame;
@@ -32,7 +31,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,9 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CodecTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");
-  private static final UUID ID = new UUID(1, 2);
-  private static final HandshakeIdentity SENDER =
-      new HandshakeIdentity(new Identity(ID, N1, ID), true);
 
   private static UnknownFieldSet unknown() {
     UnknownFieldSet.Field field =
@@ -98,9 +93,10 @@ class CodecTest {
 
   @Test
   void readsRequestAndResponseOfLaterRelease() throws IOException {
-    ByteBuf frame = Unpooled.wrappedBuffer(HexFormat.of().parseHex("0805" + "1203" + "fa0700"));
+    ByteBuf frame =
+        Unpooled.wrappedBuffer(HexFormat.of().parseHex("0805" + "1203" + "fa0700" + "220167"));
     assertThat(RecordCodec.read(ClientFrame.Request.class, frame))
-        .isEqualTo(new ClientFrame.Request(5, null));
+        .isEqualTo(new ClientFrame.Request(5, null, 0, "g"));
     ClientFrame.Response response = RecordCodec.read(ClientFrame.Response.class, frame);
     assertThat(((ClientResponse.Failed) response.response()).failure()).isEqualTo(Failure.UNKNOWN);
   }
@@ -149,11 +145,10 @@ class CodecTest {
   void handshakesSurvive() throws IOException {
     for (Record message :
         List.of(
-            Hello.ofClient(Hello.CLIENT, "g"),
-            new Hello(1, 2, 1, Lane.BULK, N2, 77, "g", SENDER),
-            Welcome.accepted(1, SENDER),
-            Welcome.refused(Refusal.FULL, "because"),
-            Welcome.refused(SENDER, Refusal.OTHER_PROCESS, "because"))) {
+            Hello.ofClient(Hello.CLIENT),
+            new Hello(1, 2, 1, Lane.BULK, N2, "h:1", N1, 77),
+            Welcome.accepted(1, new ProcessId(N1, 77)),
+            Welcome.refused(Refusal.FULL, "because"))) {
       ByteBuf frame = RecordCodec.toFrame(message).skipBytes(OutboundFrame.LENGTH_BYTES);
       assertThat(RecordCodec.read(message.getClass(), frame)).isEqualTo(message);
     }
@@ -230,7 +225,9 @@ class CodecTest {
   }
 
   private static ClientRequest request(byte[] frame) throws MalformedFrameException {
-    return RecordCodec.read(ClientFrame.Request.class, Unpooled.wrappedBuffer(frame)).request();
+    byte[] group = HexFormat.of().parseHex("220167");
+    return RecordCodec.read(ClientFrame.Request.class, Unpooled.wrappedBuffer(frame, group))
+        .request();
   }
 
   /** The thread of all groups decodes a request before the Authorizer can refuse it. */
@@ -260,10 +257,11 @@ class CodecTest {
 
   @Test
   void limitsTheItemsOfAList() throws IOException {
-    Packet.HostedGroup item = new Packet.HostedGroup("", null, null, false, null);
-    Packet longest = new Packet.HostedGroups(Collections.nCopies(1 << 16, item));
+    Packet.HostedGroup item =
+        new Packet.HostedGroup("", null, null, false, null, Packet.Standing.UNKNOWN, 0);
+    Packet longest = new Packet.HostedGroups(Collections.nCopies(1 << 16, item), false);
     assertThat(PacketBytes.decode(PacketBytes.of(0, longest)).packet()).isEqualTo(longest);
-    Packet tooLong = new Packet.HostedGroups(Collections.nCopies((1 << 16) + 1, item));
+    Packet tooLong = new Packet.HostedGroups(Collections.nCopies((1 << 16) + 1, item), false);
     assertThatThrownBy(() -> PacketBytes.decode(PacketBytes.of(0, tooLong)))
         .isInstanceOf(MalformedFrameException.class);
   }
@@ -296,14 +294,15 @@ class CodecTest {
   @Test
   void shortensLongTexts() throws IOException {
     ClientResponse failed = new ClientResponse.Failed(Failure.BUSY, "a".repeat(1 << 20));
-    ByteBuf frame = RecordCodec.toFrame(new ClientFrame.Response(1, failed));
+    ByteBuf frame = RecordCodec.toFrame(new ClientFrame.Response(1, failed, 1));
     assertThat(frame.readableBytes()).isLessThan(5_000);
   }
 
   @Test
   void readsEmptyQuery() throws IOException {
     ByteBuf frame =
-        Unpooled.wrappedBuffer(HexFormat.of().parseHex("1206" + "2a04" + "1202" + "0a00"));
+        Unpooled.wrappedBuffer(
+            HexFormat.of().parseHex("1206" + "2a04" + "1202" + "0a00" + "220167"));
     ClientFrame.Request read = RecordCodec.read(ClientFrame.Request.class, frame);
     assertThat(((ClientRequest.Read) read.request()).query()).isEmpty();
   }

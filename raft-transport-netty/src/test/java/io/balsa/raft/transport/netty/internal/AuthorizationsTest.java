@@ -7,14 +7,11 @@ import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
-import io.balsa.raft.transport.netty.tls.Security;
-import java.lang.reflect.Proxy;
-import java.net.InetAddress;
+import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,19 +21,15 @@ import org.junit.jupiter.api.Test;
 class AuthorizationsTest {
   private final CountDownLatch released = new CountDownLatch(1);
   private final AtomicInteger calls = new AtomicInteger();
-  private final Reactor reactor =
-      new Reactor(
-          "test",
-          TransportLimits.DEFAULT,
-          Security.none(),
-          InetAddress::getAllByName,
-          new SplittableRandom(1));
+  private final Reactor reactor = new Reactor("test", TransportLimits.DEFAULT);
 
-  private Object respond(String method) throws InterruptedException {
-    if (method.equals("permits") && calls.incrementAndGet() == 1) {
+  private boolean awaitRelease() {
+    try {
       released.await();
+      return true;
+    } catch (InterruptedException e) {
+      return false;
     }
-    return true;
   }
 
   private static boolean ask(Authorizations authorizations, Reactor reactor) throws Exception {
@@ -54,14 +47,12 @@ class AuthorizationsTest {
     return decision;
   }
 
+  private Authorizations with(Duration limit, Authorizer authorizer) {
+    return new Authorizations(reactor, new AccessRules("cluster", authorizer), limit);
+  }
+
   private Authorizations withBlockedFirstCall(Duration limit) {
-    Security security =
-        (Security)
-            Proxy.newProxyInstance(
-                Security.class.getClassLoader(),
-                new Class<?>[] {Security.class},
-                (proxy, method, arguments) -> respond(method.getName()));
-    return new Authorizations(reactor, security, limit, "balsa-test-authorizer");
+    return with(limit, (who, action, group) -> calls.incrementAndGet() > 1 || awaitRelease());
   }
 
   /** Otherwise, the node would hardly read the connection of a client between slow calls. */
@@ -77,7 +68,6 @@ class AuthorizationsTest {
     }
     assertThat(Duration.ofNanos(System.nanoTime() - releasedAt))
         .isGreaterThanOrEqualTo(Authorizations.VALIDITY);
-    authorizations.close();
     reactor.close(Duration.ofSeconds(10));
   }
 
@@ -91,24 +81,29 @@ class AuthorizationsTest {
     }
     assertThat(calls).hasValueGreaterThan(1);
     released.countDown();
-    authorizations.close();
     reactor.close(Duration.ofSeconds(10));
   }
 
   private Authorizations blockedExceptForAnn(Duration limit) {
-    Security security =
-        (Security)
-            Proxy.newProxyInstance(
-                Security.class.getClassLoader(),
-                new Class<?>[] {Security.class},
-                (proxy, method, arguments) -> {
-                  if (method.getName().equals("permits")
-                      && !arguments[0].toString().contains("ann")) {
-                    released.await();
-                  }
-                  return true;
-                });
-    return new Authorizations(reactor, security, limit, "balsa-test-authorizer");
+    return with(limit, (who, action, group) -> who.toString().contains("ann") || awaitRelease());
+  }
+
+  /** A client can name any number of groups. */
+  @Test
+  void limitsTheWaitingQuestionsOfAPrincipal() throws Exception {
+    Authorizations authorizations = blockedExceptForAnn(Duration.ofHours(1));
+    Principal bob = new Principal.Client("cluster", "bob");
+    List<CompletableFuture<Boolean>> decisions = new ArrayList<>();
+    reactor.call(
+        () -> {
+          for (int i = 0; i < Authorizations.MAX_QUESTIONS + 100; i++) {
+            decisions.add(authorizations.permits(bob, Authorizer.Action.ADMIN, "group" + i));
+          }
+        },
+        Duration.ofMinutes(2));
+    assertThat(decisions.get(decisions.size() - 1)).isCompletedWithValue(false);
+    assertThat(ask(authorizations, reactor)).isTrue();
+    reactor.close(Duration.ofSeconds(10));
   }
 
   @Test
@@ -126,7 +121,6 @@ class AuthorizationsTest {
     for (CompletableFuture<Boolean> decision : blocked) {
       assertThat(decision.get(2, TimeUnit.MINUTES)).isTrue();
     }
-    authorizations.close();
     reactor.close(Duration.ofSeconds(10));
   }
 
@@ -145,7 +139,6 @@ class AuthorizationsTest {
       Thread.yield(); // the refusal is valid for a second
     }
     released.countDown();
-    authorizations.close();
     reactor.close(Duration.ofSeconds(10));
   }
 
@@ -171,15 +164,8 @@ class AuthorizationsTest {
         repaired.join();
       }
     }
-    Security security =
-        (Security)
-            Proxy.newProxyInstance(
-                Security.class.getClassLoader(),
-                new Class<?>[] {Security.class},
-                (proxy, method, arguments) ->
-                    !method.getName().equals("permits") || new File().read());
     Authorizations authorizations =
-        new Authorizations(reactor, security, Duration.ofMillis(50), "balsa-test-authorizer");
+        with(Duration.ofMillis(50), (who, action, group) -> new File().read());
     reactor.execute(
         () -> {
           authorizations.permits(new Principal.Client("c", "bob"), Authorizer.Action.ADMIN, "g");
@@ -187,9 +173,8 @@ class AuthorizationsTest {
         });
     interrupted.join();
     assertThat(reactor.call(() -> {}, Duration.ofMinutes(2))).isTrue();
-    authorizations.close();
+    assertThat(reactor.close(Duration.ofMinutes(2))).isTrue();
     repaired.complete(null);
-    reactor.close(Duration.ofSeconds(10));
   }
 
   @Test
@@ -203,7 +188,6 @@ class AuthorizationsTest {
                 () -> warning.complete(reactor.problems.current()),
                 Authorizations.SLOW.plusMillis(1)));
     warning.join();
-    authorizations.close();
     reactor.close(Duration.ofSeconds(10));
     assertThat(warning.join()).extracting(Problem::condition).containsExactly(Condition.AUTHORIZER);
   }

@@ -4,42 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Member;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.BadInput;
-import io.balsa.raft.transport.netty.Principal;
+import io.balsa.raft.transport.netty.EchoService;
 import io.balsa.raft.transport.netty.RawConnection;
 import io.balsa.raft.transport.netty.TestNode;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
+import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
-import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 /** Limits on the connections and the memory that clients hold, and on the time. */
@@ -81,21 +65,6 @@ class ClientMemoryBudgetTest {
     assertThat(disconnected).isEmpty();
   }
 
-  /** A client may disconnect while the authorizer decides. */
-  @Test
-  void tr03_forgetsClientThatWasClosedBeforeItsAdmission() throws IOException {
-    ClientMemoryBudget memory = new ClientMemoryBudget(100, () -> {});
-    EmbeddedChannel channel = new EmbeddedChannel();
-    channel.close();
-    Reactor reactor = Reactor.ofClient(null);
-    new ClientConnection(channel, null, new Principal.Anonymous(), "c", reactor, memory);
-    reactor.close(Duration.ofSeconds(10));
-    assertThat(memory)
-        .extracting("shares")
-        .asInstanceOf(InstanceOfAssertFactories.ITERABLE)
-        .isEmpty();
-  }
-
   @Test
   void tr03_limitGrowsWithMemory() {
     assertThat(TransportLimits.clientBytes(4096L * MIB)).isEqualTo(1024L * MIB);
@@ -104,59 +73,18 @@ class ClientMemoryBudgetTest {
         .isLessThanOrEqualTo(Runtime.getRuntime().maxMemory());
   }
 
-  /** Returns commands unchanged. The result of a query has a mebibyte. */
-  private static final class Echo implements Transport.Receiver {
-    final AtomicInteger proposals = new AtomicInteger();
-    private final Member self;
-    volatile int responseBytes = MIB;
-
-    Echo(TestNode node) {
-      self = node.member();
-      Identity identity = new Identity(TestNode.CLUSTER, node.id(), new UUID(1, 1));
-      node.transport.join("served", identity, node.address(), true, this);
-    }
-
-    @Override
-    public void clientRequested(
-        String client, ClientRequest request, Consumer<ClientResponse> reply) {
-      if (request instanceof ClientRequest.Propose p) {
-        proposals.incrementAndGet();
-        reply.accept(new ClientResponse.Executed(p.sequence(), p.command()));
-      } else if (request instanceof ClientRequest.Read) {
-        reply.accept(new ClientResponse.Value(new byte[responseBytes], 1));
-      } else if (request instanceof ClientRequest.OpenSession) {
-        reply.accept(new ClientResponse.Opened(1));
-      } else {
-        reply.accept(
-            new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self))));
-      }
-    }
-
-    @Override
-    public void received(NodeId from, Packet packet) {}
-
-    @Override
-    public void peerIdentified(NodeId node, UUID incarnation, boolean hasLog) {}
-
-    @Override
-    public void disconnected(NodeId peer) {}
-  }
-
   private static Refusal connect(TestNode node, int role, List<RawConnection> open)
       throws IOException {
     RawConnection client = RawConnection.with(node);
     open.add(client);
-    return client
-        .say(RawConnection.greeting(Hello.ofClient(role, TestNode.GROUP)))
-        .answer()
-        .refusal();
+    return client.send(Hello.ofClient(role)).answer().refusal();
   }
 
   @Test
   void refusesResponsesThatAreTooLarge() throws IOException {
     try (TestNode node = node(MIB, Duration.ofMinutes(10));
         RaftClient client = honest(node)) {
-      new Echo(node).responseBytes = TransportLimits.DEFAULT.frameBytes();
+      new EchoService(node).resultBytes = TransportLimits.DEFAULT.frameBytes();
       assertThat(client.withTimeout(Duration.ofMinutes(2)).read(new byte[1]))
           .failsWithin(Duration.ofMinutes(2))
           .withThrowableThat()
@@ -198,21 +126,18 @@ class ClientMemoryBudgetTest {
             d.connections(),
             d.connectionsPerAddress(),
             d.connectTimeout(),
-            d.handshakeTimeout(),
+            Duration.ofHours(1),
             d.authorizerTimeout(),
             d.keepAlive(),
             silence,
             d.keyCheck(),
             d.firstRetry(),
             d.lastRetry());
-    Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-    return TestNode.at(identity, "127.0.0.1:0", limits);
+    return TestNode.with("n1", limits, Security.none());
   }
 
   private static RawConnection client(TestNode node) throws IOException {
-    RawConnection client =
-        RawConnection.with(node)
-            .say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, "served")));
+    RawConnection client = RawConnection.with(node).send(Hello.ofClient(Hello.CLIENT));
     assertThat(client.answer().isRefusal()).isFalse();
     return client;
   }
@@ -224,7 +149,7 @@ class ClientMemoryBudgetTest {
   /** Announces a request of the largest size, and sends all of it but a byte. */
   private static void sendAllButAByte(RawConnection client) {
     try {
-      client.say(BadInput.length(4 * MIB)).say(new byte[4 * MIB - 1]);
+      client.send(BadInput.length(4 * MIB)).send(new byte[4 * MIB - 1]);
     } catch (IOException e) {
       assertThat(e)
           .as("it may be disconnected meanwhile")
@@ -245,9 +170,9 @@ class ClientMemoryBudgetTest {
   void tr03_limitsIncompleteRequestsOfAllClients() throws Exception {
     List<RawConnection> holders = new ArrayList<>();
     List<CompletableFuture<Void>> ends = new ArrayList<>();
-    try (TestNode node = node(20 * MIB, Duration.ofMinutes(5));
+    try (TestNode node = node(10 * MIB, Duration.ofMinutes(5));
         TestNode peer = TestNode.named("n2")) {
-      Echo echo = new Echo(node);
+      EchoService echo = new EchoService(node);
       TestNode.connect(node, peer);
       try (RaftClient honest = honest(node)) {
         for (int i = 0; i < 6; i++) {
@@ -263,7 +188,7 @@ class ClientMemoryBudgetTest {
         assertThat(ends).as("there is room for two").anyMatch(release -> !release.isDone());
         assertThat(echo.proposals).as("none was sent again").hasValue(6);
       }
-      assertThat(peer.link.send(node.id(), TestNode.proposal(1, MIB))).isTrue();
+      assertThat(peer.send(node.id(), TestNode.proposal(1, MIB))).isTrue();
       node.inbox.next();
       assertThat(node.inbox.losses).isEmpty();
     } finally {
@@ -277,7 +202,7 @@ class ClientMemoryBudgetTest {
     for (int id = 1; id <= count; id++) {
       ClientRequest read = new ClientRequest.Read(new byte[1]);
       requests.writeBytes(
-          ByteBufUtil.getBytes(RecordCodec.toFrame(new ClientFrame.Request(id, read))));
+          ByteBufUtil.getBytes(RecordCodec.toFrame(RawConnection.request(id, "g", read))));
     }
     return requests.toByteArray();
   }
@@ -285,9 +210,9 @@ class ClientMemoryBudgetTest {
   @Test
   void tr03_limitsUnreadResponsesOfAllClients() throws Exception {
     try (TestNode node = node(4 * MIB, Duration.ofMinutes(5))) {
-      new Echo(node);
+      new EchoService(node).resultBytes = MIB;
       try (RawConnection client = client(node)) {
-        client.say(reads(20));
+        client.send(reads(20));
         assertThat(client.bytesUntilTheEnd()).isLessThan(20 * MIB);
       }
       try (RaftClient honest = honest(node)) {
@@ -296,28 +221,19 @@ class ClientMemoryBudgetTest {
     }
   }
 
-  /** Its keep-alives are not read while responses are unsent. */
+  /** The responses together exceed the budget, so the node must delay the later requests. */
   @Test
-  void keepsClientThatReadsSlowly() throws Exception {
-    Duration silence = Duration.ofSeconds(2);
-    try (TestNode node = node(64 * MIB, silence);
-        Socket socket = new Socket()) {
-      new Echo(node);
-      socket.setReceiveBufferSize(64 << 10);
-      socket.connect(new InetSocketAddress("127.0.0.1", node.port()));
-      RawConnection client =
-          new RawConnection(socket)
-              .say(RawConnection.greeting(Hello.ofClient(Hello.CLIENT, "served")));
-      assertThat(client.answer().isRefusal()).isFalse();
-      client.say(reads(16));
-      InputStream in = socket.getInputStream();
-      long start = System.nanoTime();
-      for (int part = 0; part < 256; part++) {
-        assertThat(in.readNBytes(MIB / 16)).as("part %d", part).hasSize(MIB / 16);
-        client.say(new byte[4]);
-        while (System.nanoTime() - start < part * 2 * silence.toNanos() / 256) {
-          LockSupport.parkNanos(100_000);
-        }
+  void tr03_delaysRequestsOfAClientThatReadsLate() throws Exception {
+    try (TestNode node = node(16 * MIB, Duration.ofMinutes(5));
+        RawConnection client = client(node);
+        RaftClient other = honest(node)) {
+      new EchoService(node).resultBytes = MIB;
+      for (int i = 0; i < 30; i++) {
+        client.send(reads(1));
+        other.status().join(); // the node has read the query
+      }
+      for (int i = 0; i < 30; i++) {
+        assertThat(client.message()).hasSizeGreaterThan(MIB);
       }
     }
   }
@@ -327,16 +243,17 @@ class ClientMemoryBudgetTest {
   void tr03_acceptsLargestCommandsOfSeveralClients() throws Exception {
     ClientRequest command =
         new ClientRequest.Propose(new SessionKey(1, 1), 1, 1, new byte[4 * MIB]);
-    byte[] request = ByteBufUtil.getBytes(RecordCodec.toFrame(new ClientFrame.Request(1, command)));
+    byte[] request =
+        ByteBufUtil.getBytes(RecordCodec.toFrame(RawConnection.request(1, "g", command)));
     List<RawConnection> clients = new ArrayList<>();
     try (TestNode node = node(64 * MIB, Duration.ofSeconds(30))) {
-      new Echo(node);
+      new EchoService(node).resultBytes = MIB;
       for (int i = 0; i < 6; i++) {
-        clients.add(client(node).say(Arrays.copyOf(request, request.length - 1)));
+        clients.add(client(node).send(Arrays.copyOf(request, request.length - 1)));
       }
       for (RawConnection client : clients) {
-        client.say(request[request.length - 1]);
-        assertThat(client.frame()).hasSizeGreaterThan(4 * MIB);
+        client.send(new byte[] {request[request.length - 1]});
+        assertThat(client.message()).hasSizeGreaterThan(4 * MIB);
       }
     } finally {
       clients.forEach(RawConnection::close);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.BadInput;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.LogLines;
@@ -13,14 +13,10 @@ import io.balsa.raft.transport.netty.RawConnection;
 import io.balsa.raft.transport.netty.RecordingReceiver;
 import io.balsa.raft.transport.netty.SecureNodes;
 import io.balsa.raft.transport.netty.TestNode;
+import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
-import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,10 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -101,7 +94,7 @@ class ConnectionLimiterTest {
       String port = process.inputReader().readLine();
       assertThat(port).as(Files.readString(log)).isNotNull();
       try (RawConnection waiting = RawConnection.with(Integer.parseInt(port))) {
-        waiting.say(RawConnection.greeting(BadInput.hello("n3", "n1")));
+        waiting.send(BadInput.hello("n3", "n1"));
         long cpu = process.info().totalCpuDuration().orElseThrow().toMillis();
         TestNode.until(() -> text(log).contains("cannot accept connections"));
         process.getOutputStream().write('\n');
@@ -125,34 +118,26 @@ class ConnectionLimiterTest {
     }
   }
 
-  /** A port whose log lines are collected. */
+  /** Collects the log lines about a node. */
   private static final class Port implements AutoCloseable {
     final LogLines lines = new LogLines();
-    final Reactor reactor;
-    final GroupRegistry groups;
-    final ConnectionLimiter limiter;
+
+    final Reactor reactor = new Reactor("port", TestNode.QUICK);
+    final NettyNetwork network;
     final InetSocketAddress address;
-    volatile Consumer<Channel> fault = channel -> {};
 
     Port(boolean tls) throws IOException {
       KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
       Security security = tls ? Security.tls(keys.tls(), lines.logger()) : Security.none();
-      reactor =
-          new Reactor("port", TestNode.QUICK, security, InetAddress::getAllByName, new Random(1));
-      groups = new GroupRegistry(reactor, lines.logger().limited("localhost", System::nanoTime));
-      limiter = new ConnectionLimiter(groups, reactor);
-      address =
-          (InetSocketAddress)
-              reactor
-                  .listen(
-                      new InetSocketAddress("127.0.0.1", 0),
-                      channel -> {
-                        fault.accept(channel);
-                        limiter.accept(channel);
-                      })
-                  .syncUninterruptibly()
-                  .channel()
-                  .localAddress();
+      network =
+          new NettyNetwork(
+              reactor, security, InetAddress::getAllByName, new HostPort("127.0.0.1", 0));
+      var context = new TransportContext(reactor, network, security.rules(), lines.logger());
+      var process =
+          new LocalProcess(
+              context, new ProcessId(new NodeId("n1"), 1), "g", new RecordingReceiver());
+      network.listen(new ConnectionLimiter(context, () -> process)::accept);
+      address = (InetSocketAddress) network.server().localAddress();
     }
 
     /** Earlier connections are closed by now, and this line shows that lines are collected. */
@@ -160,8 +145,9 @@ class ConnectionLimiterTest {
       try (RawConnection other = RawConnection.with(address.getPort())) {
         other.say("GET / HTTP/1.0".getBytes(StandardCharsets.US_ASCII)).bytesUntilTheEnd();
       }
+      reactor.call(() -> {}, Duration.ofMinutes(2));
       assertThat(lines).singleElement().asString().startsWith("warn ");
-      assertThat(reactor.problems.current()).as("after a stranger").isEmpty();
+      assertThat(reactor.problems()).as("after a stranger").isEmpty();
     }
 
     @Override
@@ -187,57 +173,18 @@ class ConnectionLimiterTest {
     }
   }
 
-  /** A socket for which the kernel has no memory. */
-  private static final class WithoutMemory extends ChannelDuplexHandler {
-    private final String error;
-
-    WithoutMemory(String error) {
-      this.error = error;
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext ctx, Object message) {
-      if (error.equals("ENOMEM")) {
-        ReferenceCountUtil.release(message);
-        ctx.fireExceptionCaught(new IOException("a translated text about memory"));
-      } else {
-        ctx.fireChannelRead(message);
-      }
-    }
-
-    @Override
-    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-      if (error.equals("ENOBUFS")) {
-        ReferenceCountUtil.release(message);
-        promise.setFailure(new IOException("a translated text"));
-      } else {
-        ctx.write(message, promise);
-      }
-    }
-
-    @Override
-    public void flush(ChannelHandlerContext ctx) {
-      ctx.executor().execute(ctx::close);
-    }
-  }
-
   /** A process that ends with unread data resets its connections. */
   @Test
   void logsNothingAboutNodesThatStop() throws IOException {
     try (Port port = new Port(false)) {
-      RecordingReceiver inbox = new RecordingReceiver();
-      Identity identity = new Identity(TestNode.CLUSTER, new NodeId("n1"), UUID.randomUUID());
-      port.groups.add(
-          new GroupLink(
-              TestNode.GROUP, identity, "127.0.0.1:1", true, inbox, port.groups, port.reactor));
+
       for (int i = 0; i < 10; i++) {
         try (Socket socket = new Socket(port.address.getAddress(), port.address.getPort())) {
           RawConnection node = new RawConnection(socket);
-          node.say(RawConnection.greeting(BadInput.hello("n2", "n1")));
+          node.send(BadInput.hello("n2", "n1"));
           assertThat(node.answer().refusal()).isEqualTo(Refusal.NONE);
           socket.setSoLinger(i % 2 == 0, 0);
         }
-        inbox.nextLoss();
       }
       port.assertLogsOnlyAnotherProtocol();
     }
@@ -246,7 +193,13 @@ class ConnectionLimiterTest {
   @Test
   void tr12_reportsThatItCannotAcceptConnections() throws IOException {
     try (Port port = new Port(false)) {
-      port.limiter.exceptionCaught(null, new IOException("Too many open files"));
+      port.reactor.call(
+          () ->
+              port.network
+                  .server()
+                  .pipeline()
+                  .fireExceptionCaught(new IOException("Too many open files")),
+          Duration.ofMinutes(2));
       assertThat(port.reactor.problems.current())
           .extracting(Problem::condition)
           .containsExactly(Condition.CONNECTIONS);
@@ -305,8 +258,7 @@ class ConnectionLimiterTest {
             q.keyCheck(),
             q.firstRetry(),
             q.lastRetry());
-    Identity identity = new Identity(TestNode.CLUSTER, new NodeId("host"), UUID.randomUUID());
-    return TestNode.at(identity, "127.0.0.1:0", few);
+    return TestNode.with("host", few, Security.none());
   }
 
   private static void assertThatOnlyEightFit(TestNode host) throws IOException {
@@ -324,8 +276,7 @@ class ConnectionLimiterTest {
             }
             return host.conditions().contains(Condition.CONNECTIONS);
           });
-      connections.remove(0).close();
-      host.inbox.nextLoss();
+      connections.get(0).say(BadInput.length(0)).bytesUntilTheEnd();
       connections.add(connected(host, 9));
     } finally {
       connections.forEach(RawConnection::close);
@@ -334,7 +285,7 @@ class ConnectionLimiterTest {
 
   private static RawConnection connected(TestNode host, int number) throws IOException {
     RawConnection connection = RawConnection.with(host);
-    connection.say(RawConnection.greeting(BadInput.hello("connection" + number, "host")));
+    connection.send(BadInput.hello("connection" + number, "host"));
     assertThat(connection.answer().refusal()).isEqualTo(Refusal.NONE);
     return connection;
   }

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.net.InetAddress;
@@ -13,7 +17,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -41,13 +44,7 @@ class ReactorRunnerTest {
         }
       };
 
-  private final Reactor reactor =
-      new Reactor(
-          "test",
-          TransportLimits.DEFAULT,
-          Security.none(),
-          InetAddress::getAllByName,
-          new SplittableRandom(1));
+  private final Reactor reactor = new Reactor("test", TransportLimits.DEFAULT);
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final AtomicInteger polls = new AtomicInteger();
 
@@ -74,9 +71,10 @@ class ReactorRunnerTest {
   /** Otherwise, a node whose first TLS handshake had no memory would refuse all later ones. */
   @Test
   void errorOfTheJvmCountsAlsoIfNettyHasWrappedIt() {
-    reactor.endIfFatal(new DecoderException(new SSLException(new IllegalStateException())));
+    var network = new NettyNetwork(reactor, Security.none(), InetAddress::getAllByName, null);
+    network.endIfFatal(new DecoderException(new SSLException(new IllegalStateException())));
     assertThat(reactor.isRunning()).isTrue();
-    reactor.endIfFatal(
+    network.endIfFatal(
         new DecoderException(
             new NoClassDefFoundError("Missing").initCause(new OutOfMemoryError())));
     assertThat(reactor.isRunning()).isFalse();
@@ -230,8 +228,12 @@ class ReactorRunnerTest {
     reactor.execute(() -> FAILS_AT_END.set(true));
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Channel listener =
-        reactor
-            .listen(any, channel -> channel.config().setRecvByteBufAllocator(WITHOUT_MEMORY))
+        new ServerBootstrap()
+            .group(reactor.group)
+            .channel(NioServerSocketChannel.class)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, WITHOUT_MEMORY)
+            .childHandler(new ChannelInboundHandlerAdapter())
+            .bind(any)
             .sync()
             .channel();
     InetSocketAddress address = (InetSocketAddress) listener.localAddress();

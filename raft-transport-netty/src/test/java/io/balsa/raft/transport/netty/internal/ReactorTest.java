@@ -8,7 +8,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -17,13 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ReactorTest {
-  private final Reactor reactor =
-      new Reactor(
-          "test",
-          TransportLimits.DEFAULT,
-          Security.none(),
-          InetAddress::getAllByName,
-          new SplittableRandom(1));
+  private final Reactor reactor = new Reactor("test", TransportLimits.DEFAULT);
   private final CountDownLatch nextTurn = new CountDownLatch(1);
   private final AtomicInteger tasks = new AtomicInteger();
 
@@ -65,14 +58,9 @@ class ReactorTest {
                   }
                   return method.getReturnType() == boolean.class ? false : null;
                 });
-    Reactor closing =
-        new Reactor(
-            "closing",
-            TransportLimits.DEFAULT,
-            security,
-            InetAddress::getAllByName,
-            new SplittableRandom(1));
-    closing.whenEnded(() -> ended.add("event loop"));
+    Reactor closing = new Reactor("closing", TransportLimits.DEFAULT);
+    new NettyNetwork(closing, security, InetAddress::getAllByName, null).close();
+    closing.execute(() -> ended.add("event loop"));
     assertThat(closing.close(Duration.ofMinutes(2))).isTrue();
     assertThat(ended).containsExactly("event loop", "security");
     reactor.close(Duration.ofSeconds(10));

@@ -1,0 +1,64 @@
+package io.balsa.raft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.transport.netty.RawConnection;
+import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.Welcome;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** The events of a real connection, with a simulated clock. */
+class HostConnectionTest {
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  private final AtomicLong now = new AtomicLong();
+
+  @Test
+  void keepsLeaderThatSendsALargeResponseSlowly() throws Exception {
+    NettyClientThread thread = new NettyClientThread(null);
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      Member self = new Member(new NodeId("n1"), "127.0.0.1:" + server.getLocalPort());
+      HostConnection.Connector connector = thread.connector(Hello.CLIENT, "g");
+      var dispatcher =
+          new RequestDispatcher(
+              connector, List.of(self.address()), false, lost -> {}, now::get, new Random(7));
+      var read = new PendingRequest(new ClientRequest.Read(new byte[1]), LONG.toNanos());
+      thread.execute(() -> dispatcher.submit(read));
+      try (RawConnection client = new RawConnection(server.accept())) {
+        client.message();
+        client.send(Welcome.accepted(1, new ProcessId(self.id(), 1))).message();
+        var status =
+            new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self)));
+        client.send(new ClientFrame.Response(1, status, 1)).message();
+        byte[] response =
+            RawConnection.bytes(
+                new ClientFrame.Response(2, new ClientResponse.Value(new byte[1 << 20], 1), 1));
+
+        for (int at = 0; at < response.length; at += 100_000) {
+          now.addAndGet(LeaderConnection.MAX_SILENCE.toNanos());
+          client.send(Arrays.copyOfRange(response, at, Math.min(response.length, at + 100_000)));
+          client.awaitAcknowledgement();
+          thread.call(dispatcher::onTick);
+        }
+
+        assertThat(read.response).succeedsWithin(LONG);
+      }
+    } finally {
+      thread.close();
+    }
+  }
+}

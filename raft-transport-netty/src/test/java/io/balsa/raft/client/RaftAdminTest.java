@@ -1,0 +1,78 @@
+package io.balsa.raft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.transport.netty.TestNode;
+import io.balsa.raft.transport.netty.codec.Hello;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class RaftAdminTest {
+  private static final Duration LONG = Duration.ofMinutes(2);
+
+  @Test
+  void administersSeveralGroupsOnOneConnection() throws IOException {
+    List<String> requests = new CopyOnWriteArrayList<>();
+    try (TestNode node = TestNode.named("n1");
+        RaftAdmin admin = RaftAdmin.connectInsecure(node.address(), "a")) {
+      node.inbox.service =
+          (client, group, request, reply) -> {
+            requests.add(group + " " + request.getClass().getSimpleName());
+            reply.accept(new ClientResponse.Done());
+          };
+
+      admin.group("b").deleteGroup().join();
+      admin.discardReplica().join();
+
+      assertThat(requests).containsExactly("b DeleteGroup", "a DiscardReplica");
+      assertThat(node.transport.usage().clients()).isOne();
+    }
+  }
+
+  @Test
+  void requestForAnAbsentGroupIsNotExecuted() throws IOException {
+    try (TestNode node = TestNode.named("n1");
+        RaftAdmin admin = RaftAdmin.connectInsecure(node.address(), "absent")) {
+      assertThat(admin.holdVersion())
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withCauseInstanceOf(NotExecutedException.class)
+          .withMessageContaining("no group absent");
+    }
+  }
+
+  @Test
+  void cl05_errorOnAThreadForCallbacksEndsTheClientAndItsRequests() throws Exception {
+    NettyClientThread thread = new NettyClientThread(null);
+    AdminConnection connection =
+        new AdminConnection("127.0.0.1:1", thread, thread.connector(Hello.ADMIN, "g"));
+    CountDownLatch end = new CountDownLatch(1);
+    thread.whenEnded(
+        () -> {
+          connection.close("test");
+          end.countDown();
+        });
+
+    thread
+        .callbacks()
+        .execute(
+            () -> {
+              throw new OutOfMemoryError("test");
+            });
+    end.await();
+
+    assertThat(thread.isRunning()).isFalse();
+    CompletableFuture<ClientResponse> response = new CompletableFuture<>();
+    thread.call(() -> connection.send("g", new ClientRequest.Report(), false, LONG, response));
+    assertThat(response).isCompletedExceptionally();
+    thread.close();
+  }
+}
