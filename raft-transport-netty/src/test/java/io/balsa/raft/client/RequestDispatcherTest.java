@@ -372,6 +372,7 @@ class RequestDispatcherTest {
     connect("a");
     now += Duration.ofMinutes(1).minusMillis(2).toNanos();
     respond(new ClientResponse.Done());
+    respond(status("a", "a"));
     assertThat(millisToWait()).isEqualTo(1000);
   }
 

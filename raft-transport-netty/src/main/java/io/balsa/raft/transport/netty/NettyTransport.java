@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty;
 import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.HostPort;
@@ -30,6 +31,8 @@ import org.slf4j.event.Level;
  * packet needs a switch to another thread.
  */
 public final class NettyTransport extends NetworkTransport {
+  private static final BackgroundLogger LOG = new BackgroundLogger(NettyTransport.class);
+
   final NettyNetwork network;
   private final Security security;
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * connections to each peer, and reconnects after the loss of a connection.
  */
 public sealed class NetworkTransport implements Transport permits NettyTransport {
-  static final BackgroundLogger LOG = new BackgroundLogger(NetworkTransport.class);
+  private static final BackgroundLogger LOG = new BackgroundLogger(NetworkTransport.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final TransportContext context;

@@ -181,7 +181,9 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Netw
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    listener.received(NO_FRAME);
+    if (isProtected) { // else the connection has ended without any data
+      listener.received(NO_FRAME);
+    }
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.balsa.raft.transport.netty.BadInput;
 import io.balsa.raft.transport.netty.EchoService;
 import io.balsa.raft.transport.netty.RawConnection;
 import io.balsa.raft.transport.netty.TestNode;
+import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
@@ -221,20 +222,22 @@ class ClientMemoryBudgetTest {
     }
   }
 
-  /** The responses together exceed the budget, so the node must delay the later requests. */
   @Test
   void tr03_delaysRequestsOfAClientThatReadsLate() throws Exception {
-    try (TestNode node = node(16 * MIB, Duration.ofMinutes(5));
+    ClientRequest command = new ClientRequest.Propose(new SessionKey(1, 1), 1, 1, new byte[1]);
+    try (TestNode node = node(64 * MIB, Duration.ofMinutes(5));
         RawConnection client = client(node);
         RaftClient other = honest(node)) {
-      new EchoService(node).resultBytes = MIB;
-      for (int i = 0; i < 30; i++) {
-        client.send(reads(1));
-        other.status().join(); // the node has read the query
-      }
-      for (int i = 0; i < 30; i++) {
-        assertThat(client.message()).hasSizeGreaterThan(MIB);
-      }
+      EchoService echo = new EchoService(node);
+      echo.resultBytes = 2 * FrameSequence.WINDOW;
+      client.send(reads(1));
+      other.status().join(); // the node has read the request before
+      client.send(RawConnection.request(2, "g", command));
+      other.status().join();
+      assertThat(echo.proposals).hasValue(0);
+
+      client.message();
+      assertThat(client.response().id()).isEqualTo(2);
     }
   }
 
