@@ -1,5 +1,8 @@
 package io.balsa.raft.benchmarks;
 
+import io.balsa.raft.NodeStatus;
+import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftHost;
@@ -76,7 +79,7 @@ public final class GroupsBenchmark {
   private final Duration electionTimeout;
   private final Path dir;
   private final List<Transport> transports = new ArrayList<>();
-  private final List<RaftHost> hosts = new ArrayList<>();
+  private final List<RaftHost<CommandCounter>> hosts = new ArrayList<>();
   private final String[] members = new String[HOSTS];
 
   private GroupsBenchmark(int groups, Duration electionTimeout, Path dir) {
@@ -133,6 +136,7 @@ public final class GroupsBenchmark {
   private void start(String what) throws Exception {
     long start = System.nanoTime();
     double cpu = cpuSeconds();
+    boolean isNew = members[0] == null;
     for (int h = 0; h < HOSTS; h++) {
       String id = "h" + (h + 1);
       NettyTransport transport =
@@ -141,56 +145,59 @@ public final class GroupsBenchmark {
       members[h] = id + "=" + transport.address();
       transports.add(transport);
       hosts.add(
-          RaftHost.builder(id)
+          RaftHost.builder(id, group -> new CommandCounter())
               .storage(FileHostStorage.open(dir.resolve(id)))
               .transport(transport)
               .electionTimeout(electionTimeout)
               .start());
     }
-    List<Thread> starters = new ArrayList<>();
-    for (RaftHost host : hosts) {
-      Thread starter = new Thread(() -> startGroups(host));
-      starter.start();
-      starters.add(starter);
-    }
-    for (Thread starter : starters) {
-      starter.join();
+    if (isNew) {
+      IntStream.range(0, HOSTS).parallel().forEach(this::createGroups);
     }
     double started = seconds(start);
     awaitLeaders(hosts);
+    awaitVoters();
     System.out.printf(
-        "%d %s: started after %.1f s, all have a leader after %.1f s (processor time %.1f s);"
+        "%d %s: started after %.1f s, all have a leader and three voters after %.1f s (processor time %.1f s);"
             + " leaders of the hosts: %s%n",
         groups, what, started, seconds(start), cpuSeconds() - cpu, Arrays.toString(leaders()));
   }
 
-  private void startGroups(RaftHost host) {
+  private void createGroups(int host) {
     try {
-      for (int g = 0; g < groups; g++) {
-        host.group("g" + g, new CommandCounter()).members(members).start();
+      for (int g = host; g < groups; g += HOSTS) {
+        hosts.get(host).createGroup("g" + g, members);
       }
     } catch (IOException e) {
-      throw new IllegalStateException("could not start a group", e);
+      throw new IllegalStateException("could not create a group", e);
     }
   }
 
-  private void awaitLeaders(List<RaftHost> running) {
+  private void awaitLeaders(List<RaftHost<CommandCounter>> running) {
+    awaitEachGroup(running, status -> status.role() == Role.LEADER);
+  }
+
+  private void awaitVoters() {
+    for (RaftHost<CommandCounter> host : hosts) {
+      awaitEachGroup(List.of(host), status -> status.configuration().isVoter(host.id()));
+    }
+  }
+
+  /** Waits until a condition holds for each group, on any of the given hosts. */
+  private void awaitEachGroup(List<RaftHost<CommandCounter>> among, Predicate<NodeStatus> holds) {
     long end = System.nanoTime() + LIMIT_NANOS;
-    List<? extends Map<String, RaftNode<?>>> all = running.stream().map(RaftHost::groups).toList();
     for (int g = 0; g < groups; g++) {
-      String name = "g" + g;
-      List<? extends RaftNode<?>> nodes = all.stream().map(host -> host.get(name)).toList();
-      while (nodes.stream().noneMatch(node -> node.status().role() == Role.LEADER)) {
+      while (nodes(among, "g" + g).stream().noneMatch(n -> n != null && holds.test(n.status()))) {
         if (System.nanoTime() > end) {
-          throw new IllegalStateException("group g" + g + " has no leader");
+          throw new IllegalStateException("group g" + g + " is not ready");
         }
         LockSupport.parkNanos(1_000_000);
       }
     }
   }
 
-  private static List<? extends RaftNode<?>> nodes(List<RaftHost> hosts, String group) {
-    return hosts.stream().map(host -> host.groups().get(group)).toList();
+  private static List<? extends RaftNode<?>> nodes(List<RaftHost<CommandCounter>> hosts, String group) {
+    return hosts.stream().map(host -> host.group(group)).toList();
   }
 
   private long[] leaders() {

@@ -30,7 +30,7 @@ public final class ShardedStore implements AutoCloseable {
   private final Path directory;
   private final Map<String, Integer> ports = new TreeMap<>();
   private final List<String> members = new ArrayList<>();
-  private final Map<String, RaftHost> hosts = new TreeMap<>();
+  private final Map<String, RaftHost<KeyValueStore>> hosts = new TreeMap<>();
 
   private ShardedStore(Path directory) throws IOException {
     this.directory = directory;
@@ -47,17 +47,24 @@ public final class ShardedStore implements AutoCloseable {
     return "shard-" + Math.floorMod(key.hashCode(), SHARDS);
   }
 
-  /** Starts a host with its node in each group. */
+  /** Starts a host. It opens its stored groups, and joins those whose leaders know it. */
   private void start(String id) throws IOException {
-    RaftHost host =
-        RaftHost.builder(id)
+    hosts.put(
+        id,
+        RaftHost.builder(id, shard -> new KeyValueStore())
             .storage(FileHostStorage.open(directory.resolve(id)))
             .transport(NettyTransport.insecure("localhost:" + ports.get(id)))
-            .start();
-    hosts.put(id, host);
+            .start());
+  }
+
+  /** Creates each shard once, on one host. The hosts take turns, so that the leaders spread. */
+  private void createShards() throws IOException {
+    List<CompletableFuture<Void>> ready = new ArrayList<>();
     for (int shard = 0; shard < SHARDS; shard++) {
-      host.group("shard-" + shard, new KeyValueStore()).members(members).start();
+      RaftHost<KeyValueStore> creator = hosts.get("h" + (1 + shard % hosts.size()));
+      ready.add(creator.createGroup("shard-" + shard, members).ready());
     }
+    ready.forEach(CompletableFuture::join);
   }
 
   private String leaders() {
@@ -66,17 +73,10 @@ public final class ShardedStore implements AutoCloseable {
     return String.join(", ", leaders);
   }
 
-  private static long leaders(RaftHost host) {
+  private static long leaders(RaftHost<?> host) {
     return host.groups().values().stream()
         .filter(node -> node.status().role() == Role.LEADER)
         .count();
-  }
-
-  private void awaitLeaders() {
-    hosts.values().stream()
-        .flatMap(host -> host.groups().values().stream())
-        .map(RaftNode::ready)
-        .forEach(CompletableFuture::join);
   }
 
   /** Sends a request for each key, and waits for all results. The client finds each leader. */
@@ -135,8 +135,8 @@ public final class ShardedStore implements AutoCloseable {
       for (String id : store.ports.keySet()) {
         store.start(id);
       }
-      store.awaitLeaders();
-      print(start, "started %d shards on 3 hosts (%s)".formatted(SHARDS, store.leaders()));
+      store.createShards();
+      print(start, "created %d shards on 3 hosts (%s)".formatted(SHARDS, store.leaders()));
       String[] addresses =
           store.ports.values().stream().map(port -> "localhost:" + port).toArray(String[]::new);
       try (RaftClient client =

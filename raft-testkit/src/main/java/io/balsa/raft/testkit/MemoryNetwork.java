@@ -2,26 +2,20 @@ package io.balsa.raft.testkit;
 
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.network.ConnectionListener;
-import io.balsa.raft.testkit.network.ConnectionRules;
-import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * An in-memory network for tests of nodes and hosts. Packets arrive immediately, in order, on the
- * thread of the sender, unless the link is cut. Two nodes connect as soon as both have joined the
- * same group. Thread-safe.
+ * thread of the sender, unless the link is cut. Nodes find each other by their ids, whatever their
+ * addresses are. Thread-safe.
  *
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
@@ -31,42 +25,12 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class MemoryNetwork {
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-
-  private record Address(String group, NodeId node) implements Comparable<Address> {
-    @Override
-    public int compareTo(Address other) {
-      int byGroup = group.compareTo(other.group);
-      return byGroup != 0 ? byGroup : node.compareTo(other.node);
-    }
-  }
-
   private record Cut(NodeId from, NodeId to) {}
 
-  private final Map<Address, NodeLink> links = new ConcurrentSkipListMap<>();
+  /** The started transports. Its monitor guards the changes of all connections. */
+  private final List<MemoryTransport> transports = new CopyOnWriteArrayList<>();
+
   private final Set<Cut> cuts = ConcurrentHashMap.newKeySet();
-
-  /** Pending calls of receivers. A thread runs them after it has released all locks. */
-  private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
-
-  private final ConnectionListener<NodeLink> listener =
-      new ConnectionListener<>() {
-        @Override
-        public void identified(NodeLink owner, HandshakeIdentity other) {
-          Identity identity = other.identity();
-          notifications.add(
-              () ->
-                  owner.deliver(
-                      receiver ->
-                          receiver.peerIdentified(
-                              identity.nodeId(), identity.incarnation(), other.hasLog())));
-        }
-
-        @Override
-        public void disconnected(NodeLink owner, NodeId other) {
-          notifications.add(() -> owner.deliver(receiver -> receiver.disconnected(other)));
-        }
-      };
 
   /** Creates a network without nodes. */
   public MemoryNetwork() {}
@@ -74,7 +38,7 @@ public final class MemoryNetwork {
   /**
    * Creates a transport in this network.
    *
-   * @return a transport for one node
+   * @return a transport for one node or host
    */
   public Transport transport() {
     return new MemoryTransport();
@@ -88,12 +52,17 @@ public final class MemoryNetwork {
    * @param b the id of another node
    */
   public void cut(String a, String b) {
-    cutOneWay(a, b);
-    cutOneWay(b, a);
-    NodeId one = new NodeId(a);
-    NodeId other = new NodeId(b);
-    notifyDisconnected(one, other);
-    notifyDisconnected(other, one);
+    synchronized (transports) {
+      cutOneWay(a, b);
+      cutOneWay(b, a);
+      for (MemoryTransport one : transports) {
+        for (MemoryTransport other : List.copyOf(one.connected.values())) {
+          if (one.id().value().equals(a) && other.id().value().equals(b)) {
+            disconnect(one, other);
+          }
+        }
+      }
+    }
   }
 
   /**
@@ -109,186 +78,97 @@ public final class MemoryNetwork {
   /** Restores all links. */
   public void heal() {
     cuts.clear();
-    links.values().forEach(this::connect);
+    updateConnections();
   }
 
-  /** Connects a node to all others that it can reach. */
-  private void connect(NodeLink link) {
-    synchronized (links) {
-      boolean isOpen = links.get(link.address) == link;
-      for (NodeLink other : links.values()) {
-        if (isOpen
-            && other != link
-            && other.address.group.equals(link.address.group)
-            && !areCut(link, other)) {
-          link.connections.connect(other.connections);
-          other.connections.connect(link.connections);
+  private void updateConnections() {
+    synchronized (transports) {
+      for (MemoryTransport one : transports) {
+        for (MemoryTransport other : transports) {
+          if (!one.dials(other) && !other.dials(one)) {
+            disconnect(one, other);
+          } else if (!isCut(one, other) && !isCut(other, one)) {
+            one.onConnected(other);
+          }
         }
       }
     }
-    runNotifications();
   }
 
-  private boolean areCut(NodeLink one, NodeLink other) {
-    return cuts.contains(new Cut(one.address.node, other.address.node))
-        || cuts.contains(new Cut(other.address.node, one.address.node));
+  private static void disconnect(MemoryTransport one, MemoryTransport other) {
+    one.onDisconnected(other);
+    other.onDisconnected(one);
   }
 
-  private void runNotifications() {
-    Runnable next = notifications.poll();
-    while (next != null) {
-      next.run();
-      next = notifications.poll();
-    }
-  }
-
-  private void notifyDisconnected(NodeId node, NodeId peer) {
-    links.forEach(
-        (address, link) -> {
-          if (address.node.equals(node)) {
-            link.deliver(receiver -> receiver.disconnected(peer));
-          }
-        });
+  private boolean isCut(MemoryTransport from, MemoryTransport to) {
+    return !cuts.isEmpty() && cuts.contains(new Cut(from.id(), to.id()));
   }
 
   private final class MemoryTransport implements Transport {
-    private final Map<String, NodeLink> joined = new ConcurrentHashMap<>();
+    private final Map<ProcessId, MemoryTransport> connected = new ConcurrentHashMap<>();
+    private volatile List<NodeId> peers = List.of();
+    private ProcessId self;
+    private Receiver receiver;
     private volatile boolean closed;
 
-    @Override
-    public Link join(
-        String group, Identity identity, String address, boolean hasLog, Receiver receiver) {
-      NodeLink link = new NodeLink(group, identity, hasLog, receiver, joined);
-      if (closed) {
-        throw new IllegalStateException("the transport is closed");
+    NodeId id() {
+      return self.node();
+    }
+
+    boolean dials(MemoryTransport other) {
+      return !other.id().equals(id()) && peers.contains(other.id());
+    }
+
+    void onConnected(MemoryTransport other) {
+      if (!closed && !other.closed && connected.putIfAbsent(other.self, other) == null) {
+        receiver.connected(other.self);
       }
-      if (joined.putIfAbsent(group, link) != null) {
-        throw new IllegalStateException("group " + group + " has been joined already");
+    }
+
+    void onDisconnected(MemoryTransport other) {
+      if (connected.remove(other.self, other) && !closed) {
+        receiver.disconnected(other.self);
       }
-      if (links.putIfAbsent(link.address, link) != null) {
-        joined.remove(group, link);
-        throw new IllegalStateException(
-            "node " + identity.nodeId() + " has joined group " + group + " already");
-      }
-      if (closed) {
-        link.close();
-        throw new IllegalStateException("the transport is closed");
-      }
-      connect(link);
-      return link;
     }
 
     @Override
-    public void close() {
-      closed = true;
-      joined.values().forEach(NodeLink::close);
-    }
-  }
-
-  /**
-   * The link of one node to one group.
-   *
-   * <ul>
-   *   <li>{@code callers} are the threads that may be calling the receiver. A thread that enters
-   *       after {@code closed} was set does not call it, so {@link #close} waits for the earlier
-   *       ones only.
-   * </ul>
-   */
-  private final class NodeLink implements Transport.Link {
-    private final Address address;
-    private final ConnectionRules<NodeLink> connections;
-    private final Transport.Receiver receiver;
-    private final Map<String, NodeLink> joined;
-    private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
-
-    private NodeLink(
-        String group,
-        Identity identity,
-        boolean hasLog,
-        Transport.Receiver receiver,
-        Map<String, NodeLink> joined) {
-      this.address = new Address(group, identity.nodeId());
-      this.connections =
-          new ConnectionRules<>(this, new HandshakeIdentity(identity, hasLog), listener);
-      this.receiver = receiver;
-      this.joined = joined;
-    }
-
-    @Override
-    public void introduce(Identity identity, boolean hasLog) {
-      synchronized (links) {
-        connections.introduce(new HandshakeIdentity(identity, hasLog));
+    public void start(ProcessId process, String scope, Receiver listener) {
+      synchronized (transports) {
+        if (closed || self != null) {
+          throw new IllegalStateException(
+              "the transport is closed or in use: give each node or host its own transport");
+        }
+        self = process;
+        receiver = listener;
+        transports.add(this);
       }
-      connect(this);
+      updateConnections();
     }
 
     @Override
     public void setPeers(Collection<Member> members) {
-      synchronized (links) {
-        connections.setPeers(members);
-      }
-      connect(this);
+      peers = members.stream().map(Member::id).toList();
+      updateConnections();
     }
 
     @Override
-    public boolean send(NodeId to, Packet packet) {
-      return send(to, receiver -> receiver.received(address.node, packet));
-    }
-
-    @Override
-    public boolean send(long channel, NodeId to, Packet packet) {
-      return send(to, receiver -> receiver.received(channel, address.node, packet));
-    }
-
-    private boolean send(NodeId to, Consumer<Transport.Receiver> call) {
-      NodeLink other = receiverOf(to);
-      runNotifications();
-      return other != null && (cuts.contains(new Cut(address.node, to)) || other.deliver(call));
-    }
-
-    /** Returns the link that receives packets for a node, or null if there is none. */
-    private NodeLink receiverOf(NodeId to) {
-      synchronized (links) {
-        NodeLink target = links.get(new Address(address.group, to));
-        if (target != null && !closed && !areCut(this, target)) {
-          connections.connect(target.connections); // retry a refused or closed connection
-        }
-        ConnectionRules<NodeLink> connected = closed ? null : connections.route(to);
-        return connected == null ? null : connected.owner();
+    public boolean send(ProcessId to, long channel, Packet packet) {
+      MemoryTransport other = closed ? null : connected.get(to);
+      if (other != null && !isCut(this, other) && other.connected.containsKey(self)) {
+        other.receiver.received(self, channel, packet);
       }
+      return other != null;
     }
 
-    private boolean deliver(Consumer<Transport.Receiver> call) {
-      boolean first = callers.add(Thread.currentThread());
-      try {
-        boolean open = !closed;
-        if (open) {
-          call.accept(receiver);
-        }
-        return open;
-      } finally {
-        if (first) {
-          callers.remove(Thread.currentThread());
-        }
-      }
-    }
-
-    /**
-     * Waits for a limited time until the receiver has returned from all calls. If the receiver
-     * itself calls this method, the call does not wait.
-     */
     @Override
     public void close() {
-      closed = true;
-      joined.remove(address.group, this);
-      synchronized (links) {
-        links.remove(address, this);
-        connections.close();
+      synchronized (transports) {
+        closed = true;
+        if (transports.remove(this)) {
+          transports.forEach(other -> disconnect(this, other));
+          receiver.stopped("the transport was closed while this node was running");
+        }
       }
-      runNotifications();
-      Thread self = Thread.currentThread();
-      Await.within(CLOSE_TIMEOUT, () -> callers.stream().allMatch(self::equals));
     }
   }
 }

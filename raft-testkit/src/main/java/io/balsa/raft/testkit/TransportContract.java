@@ -1,5 +1,11 @@
 package io.balsa.raft.testkit;
 
+import org.junit.jupiter.api.AfterEach;
+import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.model.EntryType;
+import io.balsa.raft.model.LogPosition;
+import io.balsa.raft.model.Message;
+import io.balsa.raft.model.NodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -43,20 +49,71 @@ import org.junit.jupiter.api.Timeout;
  * }
  * }</pre>
  *
- * <p>A transport may drop packets, so the tests send a packet again until it arrives. To check that
- * no packet arrives, a test waits for a short time only.
+ * <p>A transport may drop packets, so the tests send a packet again until it arrives.
  *
  * @param <T> the type of the transport under test
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-public abstract class TransportContract<T extends Transport> extends IdentityContract<T> {
+public abstract class TransportContract<T extends Transport> {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(60);
 
   /** More 1 MiB packets than a transport may queue for one peer. */
   private static final int TOO_MANY = 512;
 
+  private final List<TransportEnd> ends = new ArrayList<>();
+
   /** Creates the contract; called by subclasses. */
   protected TransportContract() {}
+
+  /**
+   * Opens the transport of one more node, at its own address. All transports of one test can reach
+   * each other.
+   *
+   * @return the transport
+   * @throws IOException if the transport cannot be opened
+   */
+  protected abstract T open() throws IOException;
+
+  /**
+   * Opens a transport at the address of a closed transport, to simulate a restart of the node.
+   *
+   * @param address the address of a closed transport
+   * @return the transport
+   * @throws IOException if the transport cannot be opened
+   */
+  protected abstract T openAt(String address) throws IOException;
+
+  /**
+   * Opens a transport for one node. Override this if the transport needs the node's id, for example
+   * for its certificate.
+   *
+   * @param node the only node that uses the transport
+   * @return the transport; by default the result of {@link #open()}
+   * @throws IOException if the transport cannot be opened
+   */
+  protected T open(NodeId node) throws IOException {
+    return open();
+  }
+
+  /**
+   * Opens a transport for one node, at the address of a closed transport.
+   *
+   * @param node the only node that uses the transport
+   * @param address the address of a closed transport
+   * @return the transport; by default the result of {@link #openAt(String)}
+   * @throws IOException if the transport cannot be opened
+   */
+  protected T openAt(NodeId node, String address) throws IOException {
+    return openAt(address);
+  }
+
+  /**
+   * Returns the address at which other nodes reach a transport.
+   *
+   * @param transport an open transport
+   * @return the address as {@code host:port}
+   */
+  protected abstract String address(T transport);
 
   /**
    * Returns whether the transport calls receivers on separate threads. With separate threads, a
@@ -68,9 +125,49 @@ public abstract class TransportContract<T extends Transport> extends IdentityCon
     return true;
   }
 
-  private static void assertClosesInTime(AutoCloseable resource) throws Exception {
+  @AfterEach
+  void closeAll() throws IOException {
+    for (TransportEnd end : ends) {
+      end.transport.close();
+    }
+    ends.forEach(end -> assertThat(end.mistakes).isEmpty());
+  }
+
+  private TransportEnd node(String id) throws IOException {
+    return start(open(new NodeId(id)), new NodeId(id));
+  }
+
+  private TransportEnd start(T transport, NodeId id) throws IOException {
+    TransportEnd end = new TransportEnd(transport, new ProcessId(id, ends.size() + 1), address(transport));
+    ends.add(end);
+    return end;
+  }
+
+  private static void connect(TransportEnd one, TransportEnd other) {
+    one.setPeers(other);
+    other.setPeers(one);
+    exchangePackets(one, other);
+  }
+
+  /** A transport may use separate connections for small and large packets. */
+  private static void exchangePackets(TransportEnd one, TransportEnd other) {
+    for (Packet packet : List.of(heartbeat(), proposal(10))) {
+      one.sendUntilReceived(other, 1, packet);
+      other.sendUntilReceived(one, 1, packet);
+    }
+  }
+
+  private static Packet heartbeat() {
+    return new Packet.Raft(new Message.AppendEntries(1, 1, LogPosition.ZERO, 0, List.of(), false));
+  }
+
+  private static Packet proposal(int bytes) {
+    return new Packet.Proposals(List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes])));
+  }
+
+  private static void assertClosesInTime(Transport transport) throws IOException {
     long start = System.nanoTime();
-    resource.close();
+    transport.close();
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(CLOSE_LIMIT);
   }
 
@@ -79,228 +176,71 @@ public abstract class TransportContract<T extends Transport> extends IdentityCon
     TransportEnd a = node("n1");
     TransportEnd b = node("n2");
     connect(a, b);
-    List<String> sent = new ArrayList<>();
+    b.packets.clear();
+    long next = Long.MAX_VALUE;
     for (Packet packet : RandomRecords.each(Packet.class, 1)) {
-      sent.add(RandomRecords.text(packet));
+      String text = RandomRecords.text(packet);
+      long channel = next--;
       Await.until(
-          "the arrival of " + RandomRecords.text(packet),
-          () -> {
-            a.send(b, packet);
-            return Await.within(MOMENT, b::hasReceivedAny);
-          });
-      Await.until(
-          "the arrival of " + RandomRecords.text(packet),
-          () -> {
-            assertThat(sent).containsAll(b.receivedTexts());
-            return b.hasReceived(packet);
-          });
-      b.clearReceived();
+          "the arrival of " + text,
+          () ->
+              a.transport.send(b.id, channel, packet)
+                  && Await.within(
+                      Duration.ofMillis(300),
+                      () -> b.packets.stream().anyMatch(each -> each.channel() == channel)));
+      assertThat(b.packets).contains(new TransportEnd.Received(a.id, channel, text));
     }
   }
 
   @Test
-  void namesSender() throws IOException {
+  void startsOnlyOnce() throws IOException {
     TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd c = node("n3");
-    connect(a, b, c);
-    c.clearReceived();
-    for (TransportEnd from : List.of(a, b, a)) {
-      from.sendUntilReceived(c, heartbeat(5));
-      assertThat(c.senders()).containsOnly(from.id());
-      c.clearReceived();
-    }
-    assertThat(a.hasReceived(heartbeat(5))).isFalse();
-    assertThat(b.hasReceived(heartbeat(5))).isFalse();
-  }
-
-  @Test
-  void refusesToJoinGroupTwice() throws IOException {
-    TransportEnd a = node("n1");
-    assertThatThrownBy(() -> a.transport().join(GROUP, a.identity(), a.address(), true, a))
-        .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> a.transport().join(GROUP, identity("n9"), a.address(), true, a))
+    assertThatThrownBy(() -> a.transport.start(a.id, "group", a))
         .isInstanceOf(IllegalStateException.class);
   }
 
+  /** A new member does not know the others yet. */
   @Test
-  void joinsGroupAgainAfterLeaving() throws IOException {
+  void connectsInBothDirectionsIfOneSideKnowsTheOther() throws IOException {
     TransportEnd a = node("n1");
     TransportEnd b = node("n2");
-    connect(a, b);
-    b.close();
-    TransportEnd again = new TransportEnd(b.transport(), b.address(), GROUP, b.identity());
-    again.setPeers(a);
-    a.reaches(again);
-    again.reaches(a);
-    assertThat(b.wasCalledLate()).isFalse();
-  }
-
-  @Test
-  void closedTransportRefusesJoin() throws IOException {
-    TransportEnd a = node("n1");
-    a.transport().close();
-    assertThatThrownBy(() -> a.transport().join("other", a.identity(), a.address(), true, a))
-        .isInstanceOf(IllegalStateException.class);
-  }
-
-  @Test
-  void refusesToSendToNonPeer() throws IOException {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd stranger = node("n3");
-    assertThat(a.send(b, heartbeat(1))).isFalse();
-    connect(a, b);
-    assertThat(a.send(stranger, heartbeat(1))).isFalse();
-    assertThat(stranger.hasReceivedAny()).isFalse();
-  }
-
-  @Test
-  void sendToAbsentPeerFails() throws IOException {
-    TransportEnd a = node("n1");
-    TransportEnd gone = node("n2");
-    gone.transport().close();
-    a.setPeers(gone);
-    boolean taken = Await.within(MOMENT, () -> a.send(gone, heartbeat(1)));
-    assertThat(taken).isFalse();
-  }
-
-  @Test
-  void replacesPeers() throws IOException {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd c = node("n3");
-    connect(a, b, c);
-    a.setPeers(c);
-    Await.until("n2 is disconnected from n1", () -> b.hasLost(a));
-    b.setPeers(c);
-    Await.until("n2 is no longer a peer of n1", () -> !a.send(b, heartbeat(1)));
-    stopsReceiving(b, a);
-    a.reaches(c);
-    c.reaches(a);
-    c.setPeers(b);
-    b.setPeers(a);
+    assertThat(a.send(b, heartbeat())).isFalse();
     a.setPeers(b);
-    a.reaches(b);
-    b.reaches(a);
-    Await.until("n3 is no longer a peer of n1", () -> !a.send(c, heartbeat(1)));
+    exchangePackets(a, b);
+
+    a.setPeers();
+    Await.until("both sides are disconnected", () -> a.connected.isEmpty() && b.connected.isEmpty());
+    assertThat(a.send(b, heartbeat())).isFalse();
   }
 
+  /** The nodes choose among them, because one may belong to another cluster. */
   @Test
-  void separatesGroups() throws Exception {
+  void keepsProcessesWithOneIdApart() throws IOException {
     TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd otherA = new TransportEnd(a.transport(), a.address(), "other", a.identity());
-    TransportEnd otherB = new TransportEnd(b.transport(), b.address(), "other", b.identity());
-    connect(a, b);
-    connect(otherA, otherB);
-    a.sendUntilReceived(b, heartbeat(21));
-    otherA.sendUntilReceived(otherB, heartbeat(22));
-    assertThat(otherB.hasReceived(heartbeat(21))).isFalse();
-    assertThat(b.hasReceived(heartbeat(22))).isFalse();
-    otherB.close();
-    Await.until("n1 is disconnected from n2", () -> otherA.hasLost(otherB));
-    a.sendUntilReceived(b, heartbeat(23));
-    b.sendUntilReceived(a, heartbeat(24));
-    assertThat(a.hasLost(b)).as("disconnected in another group").isFalse();
-    assertThat(otherA.send(otherB, heartbeat(25))).isFalse();
+    TransportEnd first = node("n2");
+    TransportEnd second = node("n2");
+    connect(a, first);
+    second.setPeers(a);
+    exchangePackets(a, second);
+
+    a.sendUntilReceived(first, 2, heartbeat());
+    a.sendUntilReceived(second, 3, heartbeat());
+    assertThat(first.packets).noneMatch(packet -> packet.channel() == 3);
+    assertThat(second.packets).noneMatch(packet -> packet.channel() == 2);
   }
 
   @Test
-  void reportsDisconnectedPeer() throws Exception {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd c = node("n3");
-    connect(a, b, c);
-    b.close();
-    Await.until("n1 is disconnected from n2", () -> a.hasLost(b));
-    Await.until("n3 is disconnected from n2", () -> c.hasLost(b));
-    c.transport().close();
-    Await.until("n1 is disconnected from n3", () -> a.hasLost(c));
-    assertThat(b.wasCalledLate()).isFalse();
-    assertThat(c.hasLost(a)).isFalse();
-  }
-
-  /** Otherwise, requests that a follower has forwarded to the peer wait for their deadline. */
-  @Test
-  void reportsPeerWhoseAddressChanges() throws IOException {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    TransportEnd gone = node("n3");
-    gone.transport().close();
-    a.setPeers(b);
-    a.reaches(b);
-    a.setPeers(List.of(new Member(b.id(), gone.address())));
-    Await.until("n1 is disconnected from n2", () -> a.hasLost(b));
-  }
-
-  @Test
-  void reconnectsRestartedNode() throws IOException {
+  void reportsClosedPeerAndReachesItsNextProcess() throws IOException {
     TransportEnd a = node("n1");
     TransportEnd before = node("n2");
     connect(a, before);
-    for (int i = 0; i < 3; i++) {
-      before.transport().close();
-      T transport = opened(openAt(before.identity().nodeId(), before.address()));
-      TransportEnd again = new TransportEnd(transport, before.address(), GROUP, before.identity());
-      again.setPeers(a);
-      again.reaches(a);
-      a.reaches(again);
-      before = again;
-    }
-  }
+    before.transport.close();
+    assertThat(before.send(a, heartbeat())).isFalse();
+    Await.until("n1 is disconnected from n2", () -> a.connected.isEmpty());
 
-  @Test
-  void closedLinkSendsAndReceivesNothing() throws Exception {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    connect(a, b);
-    b.close();
-    assertThat(b.send(a, heartbeat(1))).isFalse();
-    b.setPeers(a);
-    assertThat(b.send(a, heartbeat(1))).isFalse();
-    receivesNothing(a, b);
-    assertThat(b.wasCalledLate()).isFalse();
-  }
-
-  @Test
-  void closedTransportSendsAndReceivesNothing() throws Exception {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    connect(a, b);
-    b.transport().close();
-    b.markClosed();
-    assertThat(b.send(a, heartbeat(1))).isFalse();
-    receivesNothing(a, b);
-    b.close();
-    assertThat(b.wasCalledLate()).isFalse();
-  }
-
-  @Test
-  void closedLinkNeverCallsReceiver() throws Exception {
-    TransportEnd a = node("n1");
-    TransportEnd b = node("n2");
-    connect(a, b);
-    try (Flood flood = new Flood(a, b)) {
-      for (int i = 0; i < 20; i++) {
-        b.close();
-        TransportEnd again = new TransportEnd(b.transport(), b.address(), GROUP, b.identity());
-        again.slowDown();
-        again.setPeers(a);
-        Await.until("packets", again::hasReceivedAny);
-        again.close();
-        assertThat(again.isBeingCalled())
-            .as("the receiver is still being called after close()")
-            .isFalse();
-        assertNotCalledAfterClose(again);
-      }
-      flood.stop();
-    }
-  }
-
-  private static void assertNotCalledAfterClose(TransportEnd end) {
-    boolean late = Await.within(Duration.ofMillis(20), end::wasCalledLate);
-    assertThat(late).as("the receiver was called after close()").isFalse();
+    NodeId id = before.id.node();
+    exchangePackets(a, start(openAt(id, before.address), id));
+    assertThat(a.send(before, heartbeat())).isFalse();
   }
 
   @Test
@@ -310,12 +250,9 @@ public abstract class TransportContract<T extends Transport> extends IdentityCon
     connect(a, b);
     try (Flood there = new Flood(a, b);
         Flood back = new Flood(b, a)) {
-      assertClosesInTime(b.transport());
-      assertClosesInTime(b.transport());
-      assertClosesInTime(b);
-      assertClosesInTime(a);
-      assertClosesInTime(a);
-      assertClosesInTime(a.transport());
+      assertClosesInTime(b.transport);
+      assertClosesInTime(b.transport);
+      assertClosesInTime(a.transport);
       there.stop();
       back.stop();
     }
@@ -340,8 +277,8 @@ public abstract class TransportContract<T extends Transport> extends IdentityCon
                 return taken < TOO_MANY;
               });
       assertThat(sending.get(Await.LONG.toSeconds(), TimeUnit.SECONDS)).as("bounded").isTrue();
-      assertClosesInTime(a.transport());
-      assertClosesInTime(b.transport());
+      assertClosesInTime(a.transport);
+      assertClosesInTime(b.transport);
     } finally {
       release.countDown();
     }
@@ -363,7 +300,7 @@ public abstract class TransportContract<T extends Transport> extends IdentityCon
           inThread(
               () -> {
                 while (!stopped.get()) {
-                  from.send(to, heartbeat(3));
+                  from.send(to, heartbeat());
                   from.send(to, proposal(1000));
                 }
                 return null;

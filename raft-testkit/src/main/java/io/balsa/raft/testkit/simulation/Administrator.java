@@ -50,7 +50,7 @@ final class Administrator<M extends StateMachine> {
    * effect now.
    */
   boolean execute(Fault fault, SimulatedHost<M> host) {
-    if (!host.isUp() || host.process().node() == null) {
+    if (!host.isUp()) {
       return false;
     }
     if (fault == Fault.LOST_DISK) {
@@ -87,7 +87,7 @@ final class Administrator<M extends StateMachine> {
     if (upgraded == null) {
       upgraded = host;
       host.upgrade();
-    } else if (upgraded.isUp() && upgraded.process().node() != null) {
+    } else if (upgraded.isUp()) {
       CompletableFuture<Void> transfer =
           upgraded.process().node().transferLeadership(upgraded.id().value());
       transfer.whenComplete(
@@ -130,7 +130,7 @@ final class Administrator<M extends StateMachine> {
   private CompletableFuture<?> takeBackup(SimulatedHost<M> host) {
     long committed = 0;
     for (SimulatedHost<M> each : cluster.hosts()) {
-      boolean runs = each.isUp() && each.process().node() != null;
+      boolean runs = each.isUp();
       committed = Math.max(committed, runs ? each.process().node().status().commitIndex() : 0);
     }
     long expected = committed;
@@ -201,6 +201,7 @@ final class Administrator<M extends StateMachine> {
       return false;
     }
     Member member = common.member(target.id());
+    cluster.otherGroups().onDiskLost(target);
     diskLost = member == null ? null : target;
     lostIncarnation = member == null ? null : member.incarnation();
     if (member == null || random.nextBoolean()) {
@@ -223,7 +224,7 @@ final class Administrator<M extends StateMachine> {
   private Configuration commonConfiguration() {
     Configuration common = null;
     for (SimulatedHost<M> host : cluster.hosts()) {
-      if (!host.isUp() || host.process().node() == null) {
+      if (!host.isUp()) {
         return null;
       }
       NodeStatus status = host.process().node().status();

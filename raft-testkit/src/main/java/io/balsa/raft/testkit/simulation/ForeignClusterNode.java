@@ -2,54 +2,46 @@ package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
 /**
  * A node of another cluster that uses addresses of this one, as after a copied configuration. It
- * may have the name of a node in this cluster.
- *
- * <ul>
- *   <li>Its messages are valid in its own cluster. Their terms and indexes would fit here too.
- * </ul>
+ * may have the name of a node in this cluster. No node accepts it, and it displaces no member.
  */
 final class ForeignClusterNode<M extends StateMachine> {
   private static final long PAUSE = RunParameters.SECOND / 5;
 
   private final SimulatedCluster<M> cluster;
   private final SplittableRandom random;
-  private final HandshakeIdentity self;
+  private final ProcessId self;
+  private final Packet identity;
   private final long end;
 
   ForeignClusterNode(SimulatedCluster<M> cluster, NodeId id, SplittableRandom random, long end) {
     this.cluster = cluster;
     this.random = random;
     this.end = end;
-    self = new HandshakeIdentity(new Identity(uuid(), id, uuid()), true);
+    self = new ProcessId(id, random.nextLong(1, Long.MAX_VALUE));
+    Packet.HostedGroup node =
+        new Packet.HostedGroup(
+            SimulatedProcess.MAIN_GROUP, uuid(), uuid(), true, null, Packet.Standing.MEMBER, 0);
+    identity = new Packet.HostedGroups(List.of(node), false);
   }
 
   private UUID uuid() {
     return new UUID(random.nextLong(), random.nextLong());
   }
 
-  /** Sends messages to random hosts until the end time. */
+  /** Connects to random hosts until the end time. A node without a log would accept any cluster. */
   void sendMessages() {
     SimulatedHost<M> host = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
-    if (host.isUp() && host.process().node() != null) {
-      Message message = message(host.process().node().status());
-      cluster.network().deliverFromOutside(self, host.id(), new Packet.Raft(message));
+    if (host.isUp() && !host.id().equals(self.node()) && hasLog(host.process().node().status())) {
+      cluster.network().presentFromOutside(self, host.id(), identity, this::checkResponse);
     }
     long next = cluster.timeline().now() + random.nextLong(PAUSE);
     if (next < end) {
@@ -57,27 +49,14 @@ final class ForeignClusterNode<M extends StateMachine> {
     }
   }
 
-  private Message message(NodeStatus status) {
-    long term = Math.max(1, status.term()) + random.nextInt(3);
-    long last = Math.max(1, status.lastIndex()) + random.nextInt(10);
-    LogPosition position = new LogPosition(term, last);
-    return switch (random.nextInt(6)) {
-      case 0 -> new Message.RequestVote(term + 1, position, true);
-      case 1 -> new Message.RequestVoteReply(term, true);
-      case 2 -> new Message.AppendEntriesAccepted(term, random.nextInt(100), last);
-      case 3 ->
-          new Message.AppendEntries(term, 1, LogPosition.ZERO, last, List.of(entry(term)), false);
-      case 4 -> new Message.AppendEntries(term + 1, 1, LogPosition.ZERO, last, List.of(), false);
-      default -> new Message.InstallSnapshot(term, 1, snapshot(position), false);
-    };
+  private static boolean hasLog(NodeStatus status) {
+    return status.health().state() == NodeStatus.State.OK;
   }
 
-  private static Entry entry(long term) {
-    return new Entry(term, 1, EntryType.COMMAND, new byte[8]);
-  }
-
-  private SnapshotMetadata snapshot(LogPosition last) {
-    Member member = new Member(self.identity().nodeId(), "foreigner:1");
-    return new SnapshotMetadata(uuid(), last, 1, Configuration.of(List.of(member)), 100);
+  private void checkResponse(Packet response) {
+    if (!(response instanceof Packet.HostedGroups m)
+        || m.groups().stream().anyMatch(node -> node.accepted() != null)) {
+      cluster.fail(new AssertionError("a node accepts a node of another cluster: " + response));
+    }
   }
 }

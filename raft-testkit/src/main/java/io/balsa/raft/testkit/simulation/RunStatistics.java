@@ -18,6 +18,8 @@ final class RunStatistics {
   private long compactions;
   private long installs;
   private long configurations;
+  private long groupsMoved;
+  private long groupsDeleted;
 
   void fault(Fault fault) {
     faults.merge(fault, 1, Integer::sum);
@@ -33,7 +35,7 @@ final class RunStatistics {
     deliveries++;
   }
 
-  /** Counts a message from a node that is not a valid peer. */
+  /** Counts a connection from a node of another cluster. */
   void refused() {
     refusals++;
   }
@@ -50,6 +52,22 @@ final class RunStatistics {
     } else if (decision instanceof Decision.Reconfigured) {
       configurations++;
     }
+  }
+
+  void groupMoved() {
+    groupsMoved++;
+  }
+
+  void groupDeleted() {
+    groupsDeleted++;
+  }
+
+  long groupsMoved() {
+    return groupsMoved;
+  }
+
+  long groupsDeleted() {
+    return groupsDeleted;
   }
 
   void corruptLogRefused() {

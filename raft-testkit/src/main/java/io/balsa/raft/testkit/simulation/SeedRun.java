@@ -185,7 +185,7 @@ final class SeedRun<M extends StateMachine> {
     long last = 0;
     long committed = 0;
     for (SimulatedHost<M> host : cluster.hosts()) {
-      if (host.isUp() && host.process().node() != null) {
+      if (host.isUp()) {
         NodeStatus status = host.process().node().status();
         last = Math.max(last, status.lastIndex());
         committed = Math.max(committed, status.commitIndex());
@@ -224,7 +224,7 @@ final class SeedRun<M extends StateMachine> {
       String state =
           host.isUp()
               ? host.process().node().status() + "; listener: " + host.process().listener()
-              : host.isExcluded() ? "broken" : "down";
+              : host.isExcluded() ? "broken" : host.process() == null ? "down" : "without the group";
       s.append("  ").append(host).append(": ").append(state).append('\n');
     }
     cluster

@@ -56,6 +56,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final SimulatedHost<M> lateNode;
   private RunParameters parameters;
   private Throwable failure;
+  private boolean isFounded;
 
   SimulatedCluster(SimulationSettings<M> settings, long seed, Consumer<String> lines) {
     this(settings, new SplittableRandom(seed), RunParameters::draw, lines);
@@ -229,6 +230,7 @@ final class SimulatedCluster<M extends StateMachine> {
       if (decision instanceof Decision.Persisted p && p.index() > 1) {
         nodesWithLog.add(id);
       }
+      isFounded |= view.commitIndex() > 0 && !view.configuration().isFounding();
       if (view.start().index() > 0) {
         compactedNodes.add(id);
       }
@@ -246,7 +248,12 @@ final class SimulatedCluster<M extends StateMachine> {
    * with their original directories.
    */
   boolean isBootstrapped() {
-    return nodesWithLog.size() == hosts.size() && otherGroups.areBootstrapped();
+    return nodesWithLog.size() == hosts.size() && isFounded;
+  }
+
+  /** Returns whether the creation of the main group has ended, if hosts run it. */
+  boolean isFounded() {
+    return isFounded;
   }
 
   /** Returns whether the log of a node has been compacted. */

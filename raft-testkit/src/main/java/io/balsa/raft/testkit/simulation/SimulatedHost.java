@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.StateMachine;
@@ -88,13 +90,24 @@ final class SimulatedHost<M extends StateMachine> {
     return disk.root().resolve("data");
   }
 
-  /** Returns the running process, or null. Its node is null during the start. */
+  /** Returns the running process, or null. Its node is null during the start, and while a host waits for an invitation. */
   SimulatedProcess<M> process() {
     return process;
   }
 
+  /** Returns whether a process runs, and has started its node of the main group. */
   boolean isUp() {
-    return process != null;
+    return process != null && process.node() != null;
+  }
+
+  /** Returns the host of all groups, or null if none runs. */
+  RaftHost<?> raftHost() {
+    return process == null ? null : process.raftHost();
+  }
+
+  /** Returns whether the disk has had a fault since the start of the process. */
+  boolean hasHadFaultyDisk() {
+    return diskWasFaulty;
   }
 
   int processCount() {
@@ -103,15 +116,6 @@ final class SimulatedHost<M extends StateMachine> {
 
   boolean leads() {
     return isUp() && process.node().status().role() == Role.LEADER;
-  }
-
-  /** Returns whether this host runs without a fault that can interrupt an operation. */
-  boolean isStable() {
-    return isUp()
-        && process.node() != null
-        && !process.isPausedWithinAction()
-        && !diskIsFaulty
-        && operationsUntilCrash < 0;
   }
 
   /** Returns whether the node refuses to start with the corrupt log of this host. */
@@ -237,10 +241,15 @@ final class SimulatedHost<M extends StateMachine> {
   private void replaceDisk() {
     directoryDeleted = false;
     newDisk();
-    persistedState = null;
     poweredOff = false;
     diskIsFaulty = false;
     diskFailsUntil = 0;
+    onMainGroupEmpty();
+  }
+
+  /** The next node of the main group begins without data. */
+  void onMainGroupEmpty() {
+    persistedState = null;
     cluster.observe(new Observation.Wiped(id));
   }
 
@@ -277,7 +286,9 @@ final class SimulatedHost<M extends StateMachine> {
     } else if (closing != null) {
       closing.close();
       if (process == closing) {
-        closing.listener().onClosed();
+        if (closing.node() != null) {
+          closing.listener().onClosed();
+        }
         closing.end();
         process = null;
         cluster.clients().processEnded(closing);
@@ -304,13 +315,15 @@ final class SimulatedHost<M extends StateMachine> {
     if (process == null) {
       return;
     }
-    if (process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
-      cluster.note(id, "a node of another group has failed");
-      if (!diskWasFaulty) {
+    if (process.hasLostMainGroup() || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
+      cluster.note(id, "a node has left or failed: " + raftHost().failedGroups());
+      if (!diskWasFaulty && process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
         cluster.fail(new AssertionError(id + ": failed without a fault: " + cluster.otherGroups()));
       }
       stop();
       start();
+      return;
+    } else if (!isUp()) {
       return;
     }
     NodeStatus.Health health = process.node().status().health();
@@ -341,8 +354,8 @@ final class SimulatedHost<M extends StateMachine> {
     }
   }
 
-  private static boolean hasFailed(OtherGroups.Member member) {
-    return member.node().status().health().state() == NodeStatus.State.FAILED;
+  private static boolean hasFailed(RaftNode<?> node) {
+    return node.status().health().state() == NodeStatus.State.FAILED;
   }
 
   /** Returns whether the node may fail for good because of its disk. */

@@ -1,18 +1,15 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.HandshakeIdentity;
-import io.balsa.raft.spi.HandshakeResult;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.network.ConnectionListener;
-import io.balsa.raft.testkit.network.ConnectionRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,11 +22,12 @@ import java.util.function.Consumer;
  * The simulated network: one link in each direction between any two hosts.
  *
  * <ul>
- *   <li>Protocol messages are lost, delayed, reordered or duplicated. They may reach a later
+ *   <li>Messages of the algorithm are lost, delayed, reordered or duplicated. They may reach a later
  *       process of the receiver.
- *   <li>A host with an empty disk is a new node. It gets no message for its predecessor.
- *   <li>Forwarded proposals and their outcomes are lost or delayed, but never duplicated. They
- *       reach only the process that they were sent to, as on a connection.
+ *   <li>Other packets are lost or delayed, but never duplicated. They reach only the process that
+ *       they were sent to, as on a connection.
+ *   <li>Each side of a connection has its own view of it. The connection to a process that has lost
+ *       its power stays open for some seconds, also beside that of its successor.
  * </ul>
  */
 final class SimulatedNetwork<M extends StateMachine> {
@@ -45,26 +43,15 @@ final class SimulatedNetwork<M extends StateMachine> {
   /** Pause between attempts to connect to an unreachable host. */
   private static final long RETRY = RunParameters.SECOND;
 
+  /** The number of attempts after which a connection to an ended process is closed. */
+  private static final int SILENT_RETRIES = 4;
+
   private final SimulatedCluster<M> cluster;
 
   /** The end of the faults; before it, every message is delivered. */
   private long healedAt;
 
   private final SplittableRandom random;
-  private final ConnectionListener<Endpoint> listener =
-      new ConnectionListener<>() {
-        @Override
-        public void identified(Endpoint owner, HandshakeIdentity other) {
-          cluster.timeline().after(cluster.parameters().messageDelay(), () -> owner.met(other));
-        }
-
-        @Override
-        public void disconnected(Endpoint owner, NodeId other) {
-          cluster
-              .timeline()
-              .after(cluster.parameters().messageDelay(), () -> owner.disconnected(other));
-        }
-      };
   private final TreeMap<NodeId, Endpoint> endpoints = new TreeMap<>();
   private final TreeMap<NodeId, TreeMap<NodeId, OneWayLink>> network = new TreeMap<>();
 
@@ -74,31 +61,7 @@ final class SimulatedNetwork<M extends StateMachine> {
   }
 
   Transport transport(SimulatedProcess<M> process) {
-    return new Transport() {
-      private Endpoint endpoint;
-
-      @Override
-      public Link join(
-          String group, Identity identity, String address, boolean hasLog, Receiver receiver) {
-        if (endpoint != null) {
-          return new ClientLink(endpoint, group, receiver); // the host has joined before
-        }
-        endpoint = new Endpoint(process, identity, hasLog, receiver);
-        Endpoint previous = endpoints.put(process.host().id(), endpoint);
-        if (previous != null) {
-          previous.connections.closeSilently();
-        }
-        cluster.timeline().after(RETRY, endpoint::reconnect);
-        return endpoint;
-      }
-
-      @Override
-      public void close() {
-        if (endpoint != null) {
-          endpoint.close();
-        }
-      }
-    };
+    return new Endpoint(process);
   }
 
   private OneWayLink link(NodeId from, NodeId to) {
@@ -145,8 +108,9 @@ final class SimulatedNetwork<M extends StateMachine> {
   /** Notifies a node that its connection to a peer is closed. */
   void notifyDisconnect(NodeId node, NodeId peer) {
     Endpoint endpoint = endpoints.get(node);
-    if (endpoint != null) {
-      cluster.timeline().after(delay(), () -> endpoint.loseConnection(peer));
+    Endpoint other = endpoints.get(peer);
+    if (endpoint != null && other != null) {
+      cluster.timeline().after(delay(), () -> endpoint.lose(other.self));
     }
   }
 
@@ -167,17 +131,12 @@ final class SimulatedNetwork<M extends StateMachine> {
 
   // ---- traffic
 
-  private boolean send(Endpoint from, NodeId to, long channel, Packet packet) {
-    NodeId sender = from.id();
-    Endpoint receiver = endpoints.get(to);
-    OneWayLink link = link(sender, to);
-    UUID incarnationThen = receiver == null ? null : receiver.incarnation();
+  private boolean send(Endpoint from, Endpoint receiver, long channel, Packet packet) {
+    NodeId to = receiver.id();
+    OneWayLink link = link(from.id(), to);
     long now = cluster.timeline().now();
-    if (receiver == null || receiver.isClosed() || link.cutUntil > now) {
+    if (receiver.isClosed() || link.cutUntil > now) {
       return random.nextInt(4) == 0; // some connections still look open
-    }
-    if (!from.reaches(receiver)) {
-      return false;
     }
     from.process.queues().onSend(packet);
     if (link.silentUntil > now || random.nextDouble() < cluster.parameters().messageLoss()) {
@@ -192,12 +151,12 @@ final class SimulatedNetwork<M extends StateMachine> {
     Packet delivered = cluster.encodeAndDecode(from.convert(packet));
     cluster.timeline().at(arrival, () -> deliver(from, receiver, channel, delivered, now));
     if (delivered instanceof Packet.Raft raft && raft.message() instanceof Message.AppendEntries) {
-      link.lastAppend = () -> repeat(from, to, incarnationThen, channel, delivered);
+      link.lastAppend = () -> repeat(from, to, channel, delivered);
     }
     if (delivered instanceof Packet.Raft
         && random.nextDouble() < cluster.parameters().duplicates()) {
       long again = arrival + random.nextLong(1 + longestReplay());
-      cluster.timeline().at(again, () -> repeat(from, to, incarnationThen, channel, delivered));
+      cluster.timeline().at(again, () -> repeat(from, to, channel, delivered));
     }
     return true;
   }
@@ -219,88 +178,65 @@ final class SimulatedNetwork<M extends StateMachine> {
     };
   }
 
-  private void repeat(Endpoint from, NodeId to, UUID incarnationThen, long channel, Packet packet) {
-    Endpoint endpoint = endpoints.get(to);
-    boolean duplicates = cluster.parameters().duplicates() > 0;
-    if (duplicates && endpoint != null && endpoint.incarnation().equals(incarnationThen)) {
-      endpoint.received(from, channel, packet);
+  /** The channel decides whether a later process of the receiver takes the packet. */
+  private void repeat(Endpoint from, NodeId to, long channel, Packet packet) {
+    if (cluster.parameters().duplicates() > 0) {
+      endpoints.get(to).received(from, channel, packet);
     }
   }
 
-  /** Delivers a message from a node of another cluster. */
-  void deliverFromOutside(HandshakeIdentity foreigner, NodeId to, Packet packet) {
+  /** Lets a process from outside connect to a host, present a node, and wait for the response. */
+  void presentFromOutside(
+      ProcessId foreigner, NodeId to, Packet identity, Consumer<Packet> responses) {
     Endpoint endpoint = endpoints.get(to);
-    if (endpoint != null) {
-      endpoint.receivedFromOutside(foreigner, cluster.encodeAndDecode(packet));
+    if (endpoint.foreigners.putIfAbsent(foreigner, responses) == null) {
+      endpoint.receiver.connected(foreigner);
+      endpoint.receiver.received(foreigner, 0, cluster.encodeAndDecode(identity));
+      cluster.counts().refused();
+      cluster.timeline().after(random.nextLong(RETRY), () -> endpoint.loseForeigner(foreigner));
     }
   }
 
-  /** Sends a request of a client to a node. */
+  /** Sends a request of a client to the main group on a host. */
   void request(NodeId node, ClientRequest request, Consumer<ClientResponse> reply) {
-    endpoints.get(node).clients.clientRequested("client", request, reply);
+    endpoints
+        .get(node)
+        .receiver
+        .clientRequested("client", SimulatedProcess.MAIN_GROUP, request, reply);
   }
 
-  /** Carries the requests of clients to a group of a host. */
-  private final class ClientLink implements Transport.Link {
-    ClientLink(Endpoint host, String group, Transport.Receiver receiver) {
-      if (group.equals(SimulatedProcess.MAIN_GROUP)) {
-        host.clients = receiver;
-      }
-    }
-
-    @Override
-    public void introduce(Identity identity, boolean hasLog) {}
-
-    @Override
-    public void setPeers(Collection<Member> peers) {}
-
-    @Override
-    public boolean send(NodeId to, Packet packet) {
-      return false;
-    }
-
-    @Override
-    public void close() {}
-  }
-
-  private final class Endpoint implements Transport.Link {
+  private final class Endpoint implements Transport {
     private final SimulatedProcess<M> process;
-    private final ConnectionRules<Endpoint> connections;
-    private final Transport.Receiver receiver;
-    private final TreeMap<NodeId, Long> retryTimes = new TreeMap<>();
-    private Transport.Receiver clients;
+    private final TreeMap<ProcessId, Endpoint> connected = new TreeMap<>();
+    private final TreeMap<ProcessId, Integer> silentRetries = new TreeMap<>();
+    private final TreeMap<ProcessId, Consumer<Packet>> foreigners = new TreeMap<>();
+    private List<NodeId> peers = List.of();
+    private ProcessId self;
+    private Receiver receiver;
     private boolean closed;
 
-    private Endpoint(
-        SimulatedProcess<M> process,
-        Identity identity,
-        boolean hasLog,
-        Transport.Receiver receiver) {
+    private Endpoint(SimulatedProcess<M> process) {
       this.process = process;
-      this.connections =
-          new ConnectionRules<>(this, new HandshakeIdentity(identity, hasLog), listener);
-      this.receiver = receiver;
-      clients = receiver;
     }
 
     private NodeId id() {
       return process.host().id();
     }
 
-    private UUID incarnation() {
-      return connections.self().identity().incarnation();
-    }
-
     boolean isClosed() {
       return closed || process.hasEnded();
     }
 
+    @Override
+    public void start(ProcessId id, String scope, Receiver listener) {
+      self = id;
+      receiver = listener;
+      endpoints.put(id(), this);
+      cluster.timeline().after(RETRY, this::retry);
+    }
+
     void received(Endpoint from, long channel, Packet packet) {
-      if (isClosed()) {
-        return;
-      }
-      if (connections.evaluate(from.connections.self()) != HandshakeResult.GRANTED) {
-        cluster.counts().refused();
+      if (isClosed() || !connected.containsKey(from.self)) {
         return;
       }
       cluster.counts().delivered();
@@ -308,125 +244,101 @@ final class SimulatedNetwork<M extends StateMachine> {
         Endpoint loading = m.receiver() == null ? from : endpoints.get(m.receiver());
         cluster.faultInjector().onRequest(process.host(), loading.process.host());
       }
-      if (channel == 0) {
-        receiver.received(from.id(), convert(packet));
-      } else {
-        receiver.received(channel, from.id(), convert(packet));
-      }
+      receiver.received(from.self, channel, convert(packet));
     }
 
     private Packet convert(Packet packet) {
       return process.hasLaterRelease() ? LaterRelease.convert(packet) : packet;
     }
 
-    void receivedFromOutside(HandshakeIdentity foreigner, Packet packet) {
-      boolean isBootstrapped =
-          !isClosed() && connections.self().hasLog(); // a new node accepts any cluster
-      HandshakeResult result =
-          isBootstrapped ? connections.evaluate(foreigner) : HandshakeResult.OTHER_CLUSTER;
-      if (result == HandshakeResult.OTHER_CLUSTER) {
-        cluster.counts().refused();
-        return;
-      }
-      met(foreigner);
-      if (result == HandshakeResult.GRANTED) {
-        receiver.received(foreigner.identity().nodeId(), packet);
-      }
-    }
-
-    void met(HandshakeIdentity other) {
+    private void retry() {
       if (!isClosed()) {
-        Identity identity = other.identity();
-        receiver.peerIdentified(identity.nodeId(), identity.incarnation(), other.hasLog());
+        for (Endpoint other : List.copyOf(connected.values())) {
+          boolean isGone = other.isClosed() || !other.connected.containsKey(self);
+          if (isGone && silentRetries.merge(other.self, 1, Integer::sum) >= SILENT_RETRIES) {
+            lose(other.self);
+          }
+        }
+        dialAll();
+        cluster.timeline().after(RETRY, this::retry);
       }
     }
 
-    /**
-     * Returns whether a connection to the other end exists or can be made. A refused attempt is not
-     * repeated at once.
-     */
-    boolean reaches(Endpoint other) {
-      long now = cluster.timeline().now();
-      if (connections.route(other.id()) == null
-          && retryTimes.getOrDefault(other.id(), now) <= now) {
-        connections.connect(other.connections);
-        retryTimes.put(other.id(), now + RETRY);
-      }
-      ConnectionRules<Endpoint> route = connections.route(other.id());
-      if (route != null) {
-        retryTimes.remove(other.id());
-      }
-      return route != null && route.owner() == other;
-    }
-
-    private void reconnect() {
-      if (!isClosed()) {
-        connectToAll();
-        cluster.timeline().after(RETRY, this::reconnect);
-      }
-    }
-
-    private void connectToAll() {
-      long now = cluster.timeline().now();
-      for (Endpoint other : endpoints.values()) {
-        boolean isReachable = other != this && !isClosed() && !other.isClosed();
-        if (isReachable && link(id(), other.id()).cutUntil <= now) {
-          connections.connect(other.connections);
-          other.connections.connect(connections);
+    private void dialAll() {
+      for (Endpoint other : List.copyOf(endpoints.values())) {
+        if (other != this && peers.contains(other.id())) {
+          dial(other);
         }
       }
     }
 
-    void loseConnection(NodeId peer) {
+    /** A new connection replaces what is left of an earlier one, on both sides. */
+    private void dial(Endpoint other) {
+      boolean isOpen = connected.containsKey(other.self) && other.connected.containsKey(self);
+      if (isOpen
+          || isClosed()
+          || other.isClosed()
+          || link(id(), other.id()).cutUntil > cluster.timeline().now()) {
+        return;
+      }
+      List.copyOf(connected.keySet()).stream()
+          .filter(former -> former.node().equals(other.id()))
+          .forEach(this::lose);
+      other.lose(self);
+      other.open(this);
+      open(other);
+    }
+
+    private void open(Endpoint other) {
       if (!isClosed()) {
-        connections.onDisconnect(peer);
-        disconnected(peer);
+        connected.put(other.self, other);
+        receiver.connected(other.self);
       }
     }
 
-    void disconnected(NodeId peer) {
+    /** Closes this side of a connection. The first attempt to connect again follows soon. */
+    void lose(ProcessId other) {
+      silentRetries.remove(other);
+      if (!isClosed() && connected.remove(other) != null) {
+        receiver.disconnected(other);
+        cluster.timeline().after(RETRY / 20 + delay(), this::dialAll);
+      }
+    }
+
+    void loseForeigner(ProcessId foreigner) {
+      foreigners.remove(foreigner);
       if (!isClosed()) {
-        receiver.disconnected(peer);
-        cluster.timeline().after(RETRY, () -> notifyReconnect(peer));
-      }
-    }
-
-    /** Notifies a node that its peer is connected again. */
-    private void notifyReconnect(NodeId peer) {
-      ConnectionRules<Endpoint> route = isClosed() ? null : connections.route(peer);
-      if (route != null && !route.owner().isClosed()) {
-        met(route.self());
+        receiver.disconnected(foreigner);
       }
     }
 
     @Override
-    public void introduce(Identity identity, boolean hasLog) {
-      connections.introduce(new HandshakeIdentity(identity, hasLog));
-      connectToAll();
+    public void setPeers(Collection<Member> members) {
+      List<NodeId> before = peers;
+      peers = members.stream().map(Member::id).toList();
+      for (NodeId former : before) {
+        if (!peers.contains(former) && !former.equals(id())) {
+          reset(id(), former);
+        }
+      }
+      cluster.timeline().after(cluster.parameters().messageDelay(), this::dialAll);
     }
 
     @Override
-    public void setPeers(Collection<Member> peers) {
-      connections.setPeers(peers);
-      connectToAll();
-    }
-
-    @Override
-    public boolean send(NodeId to, Packet packet) {
-      return send(0, to, packet);
-    }
-
-    @Override
-    public boolean send(long channel, NodeId to, Packet packet) {
+    public boolean send(ProcessId to, long channel, Packet packet) {
+      if (foreigners.containsKey(to)) {
+        foreigners.get(to).accept(packet);
+        return true;
+      }
       process.host().countOperation();
-      return !isClosed() && SimulatedNetwork.this.send(this, to, channel, packet);
+      Endpoint other = isClosed() ? null : connected.get(to);
+      return other != null && SimulatedNetwork.this.send(this, other, channel, packet);
     }
 
     @Override
     public void close() {
       if (!isClosed()) {
         closed = true;
-        connections.closeSilently();
         notifyPeersOfEnd(id());
       }
     }

@@ -1,5 +1,10 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Departure;
+import java.util.Collection;
+import java.util.TreeMap;
+import java.util.Map;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
@@ -24,7 +29,8 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A process with one node, from its start to its end.
+ * A process from its start to its end. It runs at most one node of the main group, which a host
+ * starts only if it has the data or an invitation.
  *
  * <ul>
  *   <li>Code that still runs after the end has no effect, so a process can be killed at any point.
@@ -42,7 +48,7 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
   private final boolean hasLaterRelease;
   private final SimulatedClock clock;
   private final SplittableRandom random;
-  private final WatchedMachine<M> machine;
+  private WatchedMachine<M> machine;
   private final QueueSizes queues;
   private final CheckedListener listener;
   private RaftNode<M> node;
@@ -54,9 +60,10 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
   private HostStorage hostStorage;
 
   /** The host of all groups, or null if the node runs alone. */
-  private RaftHost raftHost;
+  private RaftHost<StateMachine> raftHost;
 
-  private List<OtherGroups.Member> others = List.of();
+  private final Map<String, StateMachine> stateMachines = new TreeMap<>();
+  private final Map<String, RaftNode<?>> others = new TreeMap<>();
   private boolean ended;
   private boolean hasFailed;
   private SimulatedRunner applier;
@@ -76,7 +83,6 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
     hasLaterRelease = host.hasLaterRelease();
     random = cluster.random().split();
     clock = new SimulatedClock(cluster.timeline(), clockRate(), random.nextLong(1L << 40));
-    machine = new WatchedMachine<>(cluster, this);
     queues = new QueueSizes(host.id(), cluster.parameters().limits(), cluster::observe);
     listener = new CheckedListener(cluster, this);
   }
@@ -93,31 +99,86 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
 
   /** Starts the node. Fails if the node fails to start, or if the process is killed meanwhile. */
   void begin(Path directory) throws IOException {
-    List<String> members = cluster.members();
-    RaftNode.Builder<M> builder;
     if (isHosted()) {
-      hostStorage = cluster.openHostStorage(directory, this);
-      raftHost =
-          RaftHost.builder(host.id().value())
-              .storage(new WatchedHostStorage())
-              .transport(cluster.network().transport(this))
-              .electionTimeout(cluster.parameters().electionTimeout())
-              .environment(this)
-              .start();
-      builder = raftHost.group(MAIN_GROUP, machine.machine());
+      beginHost(directory);
+      return;
+    }
+    storage = cluster.openStorage(directory);
+    machine = new WatchedMachine<>(cluster, this);
+    node =
+        RaftNode.builder(host.id().value(), machine.machine())
+            .storage(watched(storage))
+            .transport(cluster.network().transport(this))
+            .electionTimeout(cluster.parameters().electionTimeout())
+            .environment(this)
+            .members(cluster.members())
+            .listener(listener)
+            .version(version)
+            .start();
+  }
+
+  private void beginHost(Path directory) throws IOException {
+    hostStorage = cluster.openHostStorage(directory, this);
+    raftHost =
+        RaftHost.builder(host.id().value(), this::newStateMachine)
+            .storage(new WatchedHostStorage())
+            .transport(cluster.network().transport(this))
+            .electionTimeout(cluster.parameters().electionTimeout())
+            .environment(this)
+            .configure(
+                group -> {
+                  if (group.name().equals(MAIN_GROUP)) {
+                    group.listener(listener).version(version);
+                  }
+                })
+            .onOpen(this::onOpen)
+            .start();
+    if (host == cluster.hosts().get(0) && !cluster.isFounded() && machine == null) {
+      raftHost.createGroup(MAIN_GROUP, cluster.members());
+    }
+  }
+
+  private StateMachine newStateMachine(String group) {
+    if (!group.equals(MAIN_GROUP)) {
+      stateMachines.put(group, cluster.otherGroups().newStateMachine(host, group));
+      return stateMachines.get(group);
+    } else if (machine != null || ended) {
+      return null;
+    }
+    Boolean isStored = stores(MAIN_GROUP);
+    if (Boolean.FALSE.equals(isStored)) {
+      host.onMainGroupEmpty();
+    }
+    machine = new WatchedMachine<>(cluster, this);
+    return isStored == null ? null : machine.machine();
+  }
+
+  @SuppressWarnings("unchecked")
+  private void onOpen(String group, RaftNode<?> opened) {
+    if (group.equals(MAIN_GROUP)) {
+      node = (RaftNode<M>) opened;
     } else {
-      storage = cluster.openStorage(directory);
-      builder =
-          RaftNode.builder(host.id().value(), machine.machine())
-              .storage(watched(storage))
-              .transport(cluster.network().transport(this))
-              .electionTimeout(cluster.parameters().electionTimeout())
-              .environment(this);
+      others.put(group, opened);
     }
-    node = builder.members(members).listener(listener).version(version).start();
-    if (isHosted()) {
-      others = cluster.otherGroups().start(raftHost, members);
+  }
+
+  /** Returns whether the host has data of a group, or null if its disk fails. */
+  Boolean stores(String group) {
+    try {
+      return hostStorage.groups().contains(group);
+    } catch (IOException e) {
+      return null;
     }
+  }
+
+  /** Returns the latest state machine of another group. */
+  StateMachine stateMachine(String group) {
+    return stateMachines.get(group);
+  }
+
+  /** Returns whether the host has closed the node of the main group, or has failed to start it. */
+  boolean hasLostMainGroup() {
+    return raftHost != null && machine != null && raftHost.group(MAIN_GROUP) == null;
   }
 
   private Storage watched(Storage of) {
@@ -135,13 +196,13 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
   }
 
   /** Returns the host of all groups, or null if the node runs alone. */
-  RaftHost raftHost() {
+  RaftHost<?> raftHost() {
     return raftHost;
   }
 
-  /** Returns the nodes of the other groups, in the order of the groups. */
-  List<OtherGroups.Member> others() {
-    return others;
+  /** Returns the latest nodes of the other groups. */
+  Collection<RaftNode<?>> others() {
+    return others.values();
   }
 
   /** Closes all nodes in an orderly way. */
@@ -155,6 +216,21 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
 
   /** The storage of all groups, which reports the operations of the main group. */
   private final class WatchedHostStorage implements HostStorage {
+    @Override
+    public void claim(NodeId id) throws IOException {
+      hostStorage.claim(id);
+    }
+
+    @Override
+    public void addDeparture(Departure departure) throws IOException {
+      hostStorage.addDeparture(departure);
+    }
+
+    @Override
+    public List<Departure> departures() throws IOException {
+      return hostStorage.departures();
+    }
+
     @Override
     public Storage group(String name) throws IOException {
       Storage group = hostStorage.group(name);
@@ -220,7 +296,9 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
   void afterTurn() {
     if (node != null && !ended) {
       queues.onTurn(node.status());
-      others.forEach(member -> cluster.otherGroups().checkRest(member.node()));
+    }
+    if (!ended) {
+      others.values().forEach(cluster.otherGroups()::checkRest);
     }
   }
 

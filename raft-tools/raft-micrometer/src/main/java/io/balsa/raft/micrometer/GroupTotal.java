@@ -12,14 +12,14 @@ import java.util.stream.Stream;
  * remain in the sum. Thread-safe.
  */
 final class GroupTotal {
-  private final RaftHost host;
+  private final RaftHost<?> host;
   private final ToLongFunction<NodeMetrics> counter;
   private Set<RaftNode<?>> open = Set.of();
 
   /** The sum of the groups that have been closed. */
   private long closed;
 
-  GroupTotal(RaftHost host, ToLongFunction<NodeMetrics> counter) {
+  GroupTotal(RaftHost<?> host, ToLongFunction<NodeMetrics> counter) {
     this.host = host;
     this.counter = counter;
   }

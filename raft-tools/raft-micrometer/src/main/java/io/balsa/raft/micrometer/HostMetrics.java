@@ -31,7 +31,7 @@ import java.util.function.ToLongFunction;
 public final class HostMetrics implements MeterBinder {
   private static final String PREFIX = "balsa.host.";
 
-  private final RaftHost host;
+  private final RaftHost<?> host;
   private final Tags tags;
 
   /**
@@ -39,7 +39,7 @@ public final class HostMetrics implements MeterBinder {
    *
    * @param host the host
    */
-  public HostMetrics(RaftHost host) {
+  public HostMetrics(RaftHost<?> host) {
     this.host = Objects.requireNonNull(host, "host");
     tags = Tags.of("node", host.id().value());
   }
@@ -116,12 +116,12 @@ public final class HostMetrics implements MeterBinder {
     gauge(registry, name, description, h -> count(h, condition));
   }
 
-  private static long count(RaftHost host, Predicate<NodeStatus> condition) {
+  private static long count(RaftHost<?> host, Predicate<NodeStatus> condition) {
     return host.groups().values().stream().map(RaftNode::status).filter(condition).count();
   }
 
   private void gauge(
-      MeterRegistry registry, String name, String description, ToDoubleFunction<RaftHost> value) {
+      MeterRegistry registry, String name, String description, ToDoubleFunction<RaftHost<?>> value) {
     Gauge.builder(PREFIX + name, host, value)
         .description(description)
         .baseUnit("groups")
