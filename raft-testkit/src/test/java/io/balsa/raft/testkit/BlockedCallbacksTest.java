@@ -60,7 +60,7 @@ class BlockedCallbacksTest {
 
   private <T extends ClientResponse> T request(ClientRequest request, Class<T> type) {
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    transport.receiver().clientRequested("client", request, response::complete);
+    transport.receiver().clientRequested("client", "default", request, response::complete);
     environment.runUntil(response::isDone);
     assertThat(response.join()).isInstanceOf(type);
     return type.cast(response.join());

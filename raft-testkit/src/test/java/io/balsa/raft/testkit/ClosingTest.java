@@ -114,9 +114,9 @@ class ClosingTest {
   @Test
   void rt04_groupAndHostCloseAlthoughTheirDiskIsStalled() throws Exception {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
-    RaftHost host = host(disk);
-    RaftNode<?> writing = started(host.group("g1", new Counter()).members("n1=memory:1"));
-    RaftNode<?> waiting = started(host.group("g2", new Counter()).members("n1=memory:1"));
+    RaftHost<Counter> host = host(disk);
+    RaftNode<?> writing = created(host, "g1");
+    RaftNode<?> waiting = created(host, "g2");
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
     writing.propose(TestCluster.bytes(1));
@@ -135,8 +135,8 @@ class ClosingTest {
   @Test
   void rt04_idleHostClosesAlthoughItsDiskIsStalled() throws Exception {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
-    RaftHost host = host(disk);
-    started(host.group("g1", new Counter()).members("n1=memory:1"));
+    RaftHost<Counter> host = host(disk);
+    created(host, "g1");
     CountDownLatch responses = new CountDownLatch(1);
     stall(disk, responses);
     try {
@@ -146,8 +146,14 @@ class ClosingTest {
     }
   }
 
-  private static RaftHost host(SimulatedDisk disk) throws IOException {
-    return RaftHost.builder("n1")
+  private static RaftNode<?> created(RaftHost<Counter> host, String group) throws Exception {
+    RaftNode<?> node = host.createGroup(group, "n1=memory:1");
+    node.ready().get(2, TimeUnit.MINUTES);
+    return node;
+  }
+
+  private static RaftHost<Counter> host(SimulatedDisk disk) throws IOException {
+    return RaftHost.builder("n1", group -> new Counter())
         .storage(FileHostStorage.open(disk.root().resolve("n1")))
         .transport(new MemoryNetwork().transport())
         .electionTimeout(TestCluster.ELECTION_TIMEOUT)

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -361,10 +362,8 @@ class ContractsCanFailTest {
     List<String> red() throws IOException {
       Map<String, ThrowingCallable> tests = new LinkedHashMap<>();
       tests.put("unchanged", this::deliversPacketsOfEveryKindUnchanged);
-      tests.put("sender", this::namesSender);
-      tests.put("once", this::refusesToJoinGroupTwice);
-      tests.put("closed link", this::closedLinkSendsAndReceivesNothing);
-      tests.put("closed transport", this::closedTransportSendsAndReceivesNothing);
+      tests.put("apart", this::keepsProcessesWithOneIdApart);
+      tests.put("once", this::startsOnlyOnce);
       Map<String, ThrowingCallable> separate = new LinkedHashMap<>();
       tests.forEach(
           (name, test) ->
@@ -403,43 +402,11 @@ class ContractsCanFailTest {
     UnaryOperator<Transport> swapping =
         inner ->
             new ForwardingTransport(inner) {
-              @Override
-              Link link(Link link) {
-                return new ForwardingLink(link) {
-                  @Override
-                  public boolean send(NodeId to, Packet packet) {
-                    return super.send(to, swapped(packet));
+              @Override public boolean send(ProcessId to, long channel, Packet packet) {
+                    return super.send(to, channel, swapped(packet));
                   }
-                };
-              }
             };
     assertThat(new Networks(swapping).red()).containsExactly("unchanged");
   }
 
-  @Test
-  void detectsUnclosedLink() throws IOException {
-    UnaryOperator<Transport> staying =
-        inner ->
-            new ForwardingTransport(inner) {
-              @Override
-              Link link(Link link) {
-                return new ForwardingLink(link) {
-                  @Override
-                  public void close() {}
-                };
-              }
-            };
-    assertThat(new Networks(staying).red()).containsExactly("closed link");
-  }
-
-  @Test
-  void detectsUnclosedTransport() throws IOException {
-    UnaryOperator<Transport> staying =
-        inner ->
-            new ForwardingTransport(inner) {
-              @Override
-              public void close() {}
-            };
-    assertThat(new Networks(staying).red()).containsExactly("closed transport");
-  }
 }

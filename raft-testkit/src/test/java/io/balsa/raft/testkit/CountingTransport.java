@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Transport;
@@ -22,16 +23,10 @@ final class CountingTransport extends ForwardingTransport {
     this.largest = largest;
   }
 
-  @Override
-  Link link(Link link) {
-    return new ForwardingLink(link) {
-      @Override
-      public boolean send(NodeId to, Packet packet) {
+  @Override public boolean send(ProcessId to, long channel, Packet packet) {
         messages.incrementAndGet();
-        return super.send(to, CodecRoundTrip.of(packet, CountingTransport.this::count));
+        return super.send(to, channel, CodecRoundTrip.of(packet, CountingTransport.this::count));
       }
-    };
-  }
 
   private void count(int size) {
     bytes.addAndGet(size);

@@ -212,16 +212,16 @@ class ErrorsOfUsersTest {
   void silentHostEndsLeadershipForListeners(String group) throws Exception {
     Breaking breaking = new Breaking(Decision.Appended.class, () -> {});
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-    try (RaftHost host =
-        RaftHost.builder("n1")
+    try (RaftHost<Counter> host =
+        RaftHost.builder("n1", name -> new Counter())
             .storage(FileHostStorage.open(dir.resolve("n1")))
             .transport(transport)
             .electionTimeout(TestCluster.ELECTION_TIMEOUT)
             .environment(ForwardingEnvironment.withObserver((d, view) -> breaking.onDecision(d)))
             .start()) {
       String member = "n1=" + transport.address();
-      RaftNode<?> resting = host.group("resting", new Counter()).members(member).start();
-      RaftNode<?> busy = host.group("busy", new Counter()).members(member).start();
+      RaftNode<?> resting = host.createGroup("resting", member);
+      RaftNode<?> busy = host.createGroup("busy", member);
       Await.until("the groups rest", () -> resting.isResting() && busy.isResting());
       endLeadershipBySilence(host.groups().get(group), busy, breaking);
     }

@@ -1,5 +1,10 @@
 package io.balsa.raft.testkit;
 
+import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import io.balsa.raft.spi.ProcessId;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeStatus;
@@ -30,7 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that proved its identity sends packets that no correct node sends. */
 class FaultyPeerTest {
-  private static final NodeId PEER = new NodeId("n2");
   private static final UUID[] IDS = {null, new UUID(1, 1), new UUID(2, 2)};
   private static final long[] NUMBERS = {0, 0, 1, 1, 2, 3, 7, -1, 1L << 41, Long.MAX_VALUE};
 
@@ -41,33 +45,57 @@ class FaultyPeerTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void invalidPacketsDoNotStopTheNode(long seed) throws Exception {
     random = new SplittableRandom(seed);
-    PlayedNetwork network = new PlayedNetwork();
-    try (RaftNode<Counter> node =
-        RaftNode.builder("n1", new Counter())
-            .members("n1=a:1", "n2=b:1")
-            .storage(FileStorage.open(dir))
-            .transport(network)
-            .start()) {
-      Transport.Receiver receiver = network.receiver("default");
-      receiver.peerIdentified(PEER, new UUID(1, 1), false);
+    MemoryNetwork network = new MemoryNetwork();
+    ForwardingTransport own = new ForwardingTransport(network.transport());
+    CompletableFuture<Consumer<Packet>> way = new CompletableFuture<>();
+    Transport other =
+        new ForwardingTransport(network.transport()) {
+          private ProcessId self;
+
+          @Override
+          public void start(ProcessId id, String scope, Receiver process) throws IOException {
+            self = id;
+            super.start(id, scope, process);
+          }
+
+          @Override
+          public boolean send(ProcessId to, long channel, Packet packet) {
+            if (channel == 0) {
+              return super.send(to, channel, packet);
+            }
+            way.complete(forged -> own.receiver().received(self, channel, forged));
+            return true;
+          }
+        };
+    try (RaftNode<Counter> node = start("n1", own);
+        RaftNode<Counter> peer = start("n2", other)) {
+      Consumer<Packet> sender = way.get(2, TimeUnit.MINUTES);
+      assertThat(peer.status().live().ok()).isTrue();
       for (int i = 0; i < 2000; i++) {
         Packet packet = (Packet) value(Packet.class);
         if (i % 20 == 0) {
           NodeStatus now = node.status();
           packet = new Packet.Raft(new Message.RequestVoteReply(now.term(), true));
-          receiver.received(
-              PEER, new Packet.Raft(new Message.PreVoteReply(now.term(), 1, true, false)));
-          receiver.received(
-              PEER,
-              new Packet.Raft(new Message.AppendEntriesAccepted(now.term(), 1, now.lastIndex())));
+          sender.accept(new Packet.Raft(new Message.PreVoteReply(now.term(), 1, true, false)));
+          sender.accept(              new Packet.Raft(new Message.AppendEntriesAccepted(now.term(), 1, now.lastIndex())));
         }
-        receiver.received(PEER, packet);
+        if (!(packet instanceof Packet.HostedGroups)) { // it would close the channel
+ sender.accept(packet);
+}
         if (i % 10 == 0) {
           node.snapshot().exceptionally(e -> null).join(); // the node has handled the packets
           assertThat(node.status().live().ok()).as("%d: %s", i, packet).isTrue();
         }
       }
     }
+  }
+
+  private RaftNode<Counter> start(String id, Transport transport) throws IOException {
+    return RaftNode.builder(id, new Counter())
+        .members("n1=a:1", "n2=b:1")
+        .storage(FileStorage.open(dir.resolve(id)))
+        .transport(transport)
+        .start();
   }
 
   private Object value(Type type) throws ReflectiveOperationException {

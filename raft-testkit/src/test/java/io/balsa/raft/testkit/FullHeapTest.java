@@ -121,14 +121,12 @@ class FullHeapTest {
             .start();
     NettyTransport shared = NettyTransport.insecure("127.0.0.1:0");
     RaftNode<?> resting =
-        RaftHost.builder("h1")
+        RaftHost.builder("h1", group -> new Counter())
+.configure(group -> group.requestTimeout(TIMEOUT))
             .storage(FileHostStorage.open(directory.resolve("h1")))
             .transport(shared)
             .start()
-            .group("g", new Counter())
-            .members("h1=" + shared.address())
-            .requestTimeout(TIMEOUT)
-            .start();
+            .createGroup("g", "h1=" + shared.address());
     RaftClient client = RaftClient.builder(own.address()).insecure().requestTimeout(TIMEOUT).open();
     Await.until("the group rests", resting::isResting);
     client.propose(TestCluster.bytes(1)).join();

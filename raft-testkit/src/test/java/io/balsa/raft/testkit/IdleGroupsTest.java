@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit;
 
+import java.util.function.Function;
+import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
@@ -44,12 +46,18 @@ import org.junit.jupiter.api.Test;
 /** Three hosts with groups that rest most of the time. The election timeout is a second. */
 class IdleGroupsTest {
   private static final int GROUPS = 12;
+  private static final String SPECIAL = "special";
+  private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
   private static final List<String> IDS = List.of("h1", "h2", "h3");
 
   private final TurnEnvironment turns = new TurnEnvironment();
   private final Map<String, SimulatedDisk> disks = new TreeMap<>();
-  private final Map<String, RaftHost> hosts = new TreeMap<>();
+  private final Map<String, RaftHost<Counter>> hosts = new TreeMap<>();
   private final MemoryNetwork network = new MemoryNetwork();
+
+  /** Returns the state machine of the group {@link #SPECIAL} for a host. */
+  private Function<String, Counter> special;
+
   private Predicate<Packet> isLost = packet -> false;
   private String hostWithoutClasses;
   private String hostWithHangingDisk;
@@ -61,20 +69,9 @@ class IdleGroupsTest {
       super(network.transport());
     }
 
-    @Override
-    Link link(Link link) {
-      return new ForwardingLink(link) {
-        @Override
-        public boolean send(NodeId to, Packet packet) {
-          return isLost.test(packet) || super.send(to, packet);
+    @Override public boolean send(ProcessId to, long channel, Packet packet) {
+          return isLost.test(packet) || super.send(to, channel, packet);
         }
-
-        @Override
-        public boolean send(long channel, NodeId to, Packet packet) {
-          return isLost.test(packet) || super.send(channel, to, packet);
-        }
-      };
-    }
   }
 
   @BeforeEach
@@ -83,6 +80,10 @@ class IdleGroupsTest {
       disks.put(id, new SimulatedDisk(new SplittableRandom(id.hashCode())));
       start(id);
     }
+    for (int i = 0; i < GROUPS; i++) {
+      hosts.get("h1").createGroup("g" + i, MEMBERS);
+    }
+    runFor(70); // the leaders spread
     turns.runUntil(this::allRest);
   }
 
@@ -136,9 +137,9 @@ class IdleGroupsTest {
         .walk(frames -> frames.anyMatch(frame -> frame.toString().contains(".NodeLoop.poll(")));
   }
 
-  private RaftHost startHost(String id) throws IOException {
-    RaftHost host =
-        RaftHost.builder(id)
+  private void start(String id) throws IOException {
+    RaftHost<Counter> host =
+        RaftHost.builder(id, group -> group.equals(SPECIAL) ? special.apply(id) : new Counter())
             .storage(
                 TestStorage.openHost(
                     disks.get(id).root().resolve("data"),
@@ -148,14 +149,13 @@ class IdleGroupsTest {
             .environment(environment(id))
             .start();
     hosts.put(id, host);
-    return host;
   }
 
-  private void start(String id) throws IOException {
-    RaftHost host = startHost(id);
-    for (int i = 0; i < GROUPS; i++) {
-      host.group("g" + i, new Counter()).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
-    }
+  private RaftNode<?> createSpecial(Function<String, Counter> counters) throws IOException {
+    special = counters;
+    RaftNode<?> node = hosts.get("h1").createGroup(SPECIAL, MEMBERS);
+    turns.runUntil(() -> node.status().configuration().voters().size() == 3 && node.isResting());
+    return node;
   }
 
   private boolean allRest() {
@@ -169,7 +169,7 @@ class IdleGroupsTest {
   }
 
   private RaftNode<?> node(String host, String group) {
-    return hosts.get(host).groups().get(group);
+    return hosts.get(host).group(group);
   }
 
   private String leader(String group) {
@@ -213,8 +213,7 @@ class IdleGroupsTest {
   @Test
   void manyDueTimersDoNotWaitForTicks() throws IOException {
     int[] fired = new int[1];
-    for (RaftHost host : hosts.values()) {
-      Counter counter =
+    createSpecial(id ->
           new Counter() {
             @Override
             public byte[] apply(CommandContext context, byte[] command) {
@@ -224,10 +223,8 @@ class IdleGroupsTest {
               fired[0] += command.length == 0 ? 1 : 0;
               return null;
             }
-          };
-      host.group("timers", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
-    }
-    turns.runUntil(node("h1", "timers").propose(new byte[10_000])::isDone);
+          });
+    turns.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
     runFor(0.8);
     assertThat(fired[0]).isEqualTo(3 * 10_000);
   }
@@ -235,8 +232,7 @@ class IdleGroupsTest {
   /** A timer entry follows at each tick, and checkpoints must not wait for a pause in them. */
   @Test
   void frequentTimersDoNotHideADivergence() throws IOException {
-    for (String id : IDS) {
-      Counter counter =
+    createSpecial(id ->
           new Counter() {
             @Override
             public byte[] apply(CommandContext context, byte[] command) {
@@ -249,39 +245,34 @@ class IdleGroupsTest {
             public long digest() {
               return value();
             }
-          };
-      hosts.get(id).group("timers", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
-    }
-    turns.runUntil(node("h1", "timers").propose(new byte[1])::isDone);
+          });
+    turns.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
     runFor(3);
-    node("h1", "timers").propose(new byte[2]);
+    node("h1", SPECIAL).propose(new byte[2]);
     runFor(5);
-    assertThat(node("h3", "timers").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
+    assertThat(node("h3", SPECIAL).status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
   }
 
   @Test
   void leaderNamesDifferentDigestsUntilTheMissingVoterDecides() throws IOException {
-    for (String id : IDS) {
-      startWithWrongStateOnH2(id);
-    }
+    createSpecial(IdleGroupsTest::wrongOnH2);
     runFor(3);
     hosts.remove("h3").close();
     runFor(3);
-    node("h1", "wrong").propose(new byte[1]);
+    node("h1", SPECIAL).propose(new byte[1]);
     runFor(20);
-    RaftNode<?> leader = node(leader("wrong"), "wrong");
+    RaftNode<?> leader = node(leader(SPECIAL), SPECIAL);
     assertThat(leader.status().health().has(NodeStatus.Condition.RESULTS_DIFFER)).isTrue();
     assertThat(leader.events()).filteredOn(e -> e.text().contains("RESULTS_DIFFER")).hasSize(1);
 
     start("h3");
-    startWithWrongStateOnH2("h3");
     runFor(10);
-    assertThat(node("h2", "wrong").status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
-    assertThat(node("h1", "wrong").status().health().conditions()).isEmpty();
+    assertThat(node("h2", SPECIAL).status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
+    assertThat(node("h1", SPECIAL).status().health().conditions()).isEmpty();
   }
 
-  private void startWithWrongStateOnH2(String id) throws IOException {
-    Counter counter =
+  private static Counter wrongOnH2(String id) {
+    return
         new Counter() {
           @Override
           public byte[] apply(CommandContext context, byte[] command) {
@@ -293,7 +284,6 @@ class IdleGroupsTest {
             return value();
           }
         };
-    hosts.get(id).group("wrong", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
   }
 
   /** The command itself succeeds, with a response that says only that the codec has failed. */
@@ -317,7 +307,7 @@ class IdleGroupsTest {
             return codec.execute(command, decoded -> decoded);
           }
         };
-    RaftNode<?> node = hosts.get("h1").group("typed", counter).members("h1=h1:1").start();
+    RaftNode<?> node = createSpecial(id -> counter);
     for (int i = 0; i < 10; i++) {
       codec.send(new byte[1], node::propose);
       runFor(1);
@@ -343,22 +333,19 @@ class IdleGroupsTest {
   @Test
   void groupKeepsEntriesInMemoryOnlyUntilItsFollowersHaveThem() throws IOException {
     List<WeakReference<byte[]>> commands = new ArrayList<>();
-    for (RaftHost host : hosts.values()) {
-      Counter counter =
+    createSpecial(id ->
           new Counter() {
             @Override
             public byte[] apply(CommandContext context, byte[] command) {
               commands.add(new WeakReference<>(command));
               return super.apply(context, command);
             }
-          };
-      host.group("cached", counter).members("h1=h1:1", "h2=h2:1", "h3=h3:1").start();
-    }
+          });
     runFor(1);
     List<Operation> reads = new ArrayList<>();
     disks.values().forEach(disk -> disk.intercept(reads::add));
     for (int i = 0; i < 100; i++) {
-      node("h1", "cached").propose(TestCluster.bytes(1));
+      node("h1", SPECIAL).propose(TestCluster.bytes(1));
       runFor(0.03);
     }
     turns.runUntil(this::allRest);
@@ -408,9 +395,10 @@ class IdleGroupsTest {
 
   private RaftNode<?> addLearner() throws IOException {
     disks.put("h4", new SimulatedDisk(new SplittableRandom(4)));
-    RaftNode<?> learner =
-        startHost("h4").group("g0", new Counter()).joinExistingCluster("h4:1").start();
+    start("h4");
     node("h1", "g0").changeConfiguration(c -> c.withLearner("h4=h4:1"));
+    turns.runUntil(() -> node("h4", "g0") != null);
+    RaftNode<?> learner = node("h4", "g0");
     turns.runUntil(() -> learner.status().ready().ok() && allRest());
     return learner;
   }
@@ -419,7 +407,7 @@ class IdleGroupsTest {
   @Test
   void learnerFindsTheLeaderAfterItsDiskHasRecovered() throws IOException {
     RaftNode<?> learner = addLearner();
-    RaftNode<?> other = hosts.get("h4").group("own", new Counter()).members("h4=h4:1").start();
+    RaftNode<?> other = hosts.get("h4").createGroup("own", "h4=h4:1");
     runFor(10);
     disks.get("h4").setReadOnly(true);
     other.propose(TestCluster.bytes(1));

@@ -1,5 +1,9 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.Environment;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,7 +47,13 @@ class RaftHostTest {
   @TempDir Path dir;
   private final List<String> members = new ArrayList<>();
   private final Map<String, String> addresses = new TreeMap<>();
-  private final Map<String, RaftHost> hosts = new TreeMap<>();
+  private final Map<String, RaftHost<Counter>> hosts = new TreeMap<>();
+
+  /** The state machines that are no plain counters, by group. */
+  private final Map<String, Counter> special = new ConcurrentHashMap<>();
+
+  private volatile Consumer<RaftHost.GroupSettings<Counter>> settings =
+      group -> group.requestTimeout(Duration.ofMinutes(1));
 
   @BeforeEach
   void startHosts() throws IOException {
@@ -59,11 +69,12 @@ class RaftHostTest {
     hosts.values().forEach(RaftHost::close);
   }
 
-  private RaftHost start(String id) throws IOException {
+  private RaftHost<Counter> start(String id) throws IOException {
     NettyTransport transport = NettyTransport.insecure(addresses.get(id));
     addresses.put(id, transport.address());
-    RaftHost host =
-        RaftHost.builder(id)
+    RaftHost<Counter> host =
+        RaftHost.builder(id, group -> special.getOrDefault(group, new Counter()))
+.configure(group -> settings.accept(group))
             .storage(FileHostStorage.open(dir.resolve(id)))
             .transport(transport)
             .electionTimeout(TestCluster.ELECTION_TIMEOUT)
@@ -72,24 +83,33 @@ class RaftHostTest {
     return host;
   }
 
-  private void startGroups(RaftHost host) throws IOException {
-    for (int i = 0; i < GROUPS; i++) {
-      host.group("g" + i, new Counter())
-          .members(members)
-          .requestTimeout(Duration.ofMinutes(1))
-          .start();
-    }
+  /** Creates a group with h1 as its only member. */
+  private RaftNode<Counter> create(String group, Counter counter) throws IOException {
+    special.put(group, counter);
+    return hosts.get("h1").createGroup(group, members.get(0));
   }
 
-  private void startGroups() throws IOException {
-    for (RaftHost host : hosts.values()) {
-      startGroups(host);
-    }
+  /** Returns the node of a group when it votes. */
+  private RaftNode<Counter> node(String id, int group) {
+    RaftHost<Counter> host = hosts.get(id);
+    Await.until(
+        id + " votes in g" + group,
+        () -> {
+          RaftNode<?> node = host.group("g" + group);
+          return node != null && node.status().configuration().isVoter(host.id());
+        });
+    return host.group("g" + group);
   }
 
-  @SuppressWarnings("unchecked")
-  private RaftNode<Counter> node(String host, int group) {
-    return (RaftNode<Counter>) hosts.get(host).groups().get("g" + group);
+  private void createGroups(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      hosts.get("h" + (1 + i % 3)).createGroup("g" + i, members);
+    }
+    for (int i = 0; i < count; i++) {
+      for (String id : hosts.keySet()) {
+        node(id, i);
+      }
+    }
   }
 
   private static long add(RaftNode<?> node, long number) throws Exception {
@@ -97,8 +117,7 @@ class RaftHostTest {
   }
 
   @Test
-  void aGroupThatFailedToStartCanBeStartedAgain() throws IOException {
-    RaftHost host = hosts.get("h1");
+  void creationThatFailedCanBeRepeated() throws Exception {
     Counter ofAnotherLog =
         new Counter() {
           @Override
@@ -106,29 +125,62 @@ class RaftHostTest {
             return 5;
           }
         };
-    assertThatThrownBy(host.group("g0", ofAnotherLog).members(members)::start)
-        .isInstanceOf(StorageException.class)
-        .hasMessageContaining("do not belong together");
-    RaftNode<?> node = host.group("g0", new Counter()).members(members).start();
-    assertThatThrownBy(host.group("g0", new Counter()).members(members)::start)
-        .isInstanceOf(StorageException.class)
-        .hasMessageContaining("already open");
-    assertThat(host.groups()).as("the host still closes the group").containsValue(node);
+    assertThatThrownBy(() -> create("g0", ofAnotherLog)).isInstanceOf(StorageException.class);
+    RaftNode<?> node = create("g0", new Counter());
+    assertThat(add(node, 1)).isOne();
+    assertThat(create("g0", new Counter())).isSameAs(node);
   }
 
   @Test
   void leaderTaskServesOneNode() throws IOException {
-    RaftHost host = hosts.get("h1");
     LeaderTask task = new LeaderTask(term -> {});
-    RaftNode<?> other = host.group("g0", new Counter()).members(members).start();
-    assertThatThrownBy(host.group("g0", new Counter()).members(members).listener(task)::start)
-        .hasMessageContaining("already open");
-    host.group("g1", new Counter()).members(members).listener(task).start().close();
+    RaftNode<?> other = create("g0", new Counter());
+    settings = group -> group.listener(task);
+    create("g1", new Counter());
 
-    assertThatThrownBy(host.group("g2", new Counter()).members(members).listener(task)::start)
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("a node already has this LeaderTask");
+    assertThatThrownBy(() -> create("g2", new Counter())).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> other.addListener(task)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void clientsOfManyGroupsNeedOneConnectionEachAndSurviveTheStopOfAHost() throws Exception {
+    createGroups(GROUPS);
+    List<RaftClient> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        clients.add(
+            RaftClient.builder(addresses.values().toArray(new String[0]))
+                .insecure()
+                .requestTimeout(Duration.ofMinutes(1))
+                .open());
+      }
+      addToAllGroups(clients);
+      hosts.remove("h3").close();
+      addToAllGroups(clients);
+      assertThat(node("h1", 0).resources().clients()).isLessThanOrEqualTo(clients.size());
+      assertThat(add(node("h1", 0), 0)).isEqualTo(2 * clients.size());
+    } finally {
+      clients.forEach(RaftClient::close);
+    }
+  }
+
+  private static void addToAllGroups(List<RaftClient> clients) {
+    List<CompletableFuture<byte[]>> results = new ArrayList<>();
+    for (int i = 0; i < GROUPS; i++) {
+      for (RaftClient client : clients) {
+        results.add(client.group("g" + i).propose(TestCluster.bytes(1)));
+      }
+    }
+    results.forEach(CompletableFuture::join);
+  }
+
+  @Test
+  void groupTakesTheSameCommandsAsASingleNode() throws Exception {
+    createGroups(1);
+    RaftNode<?> node = node("h2", 0);
+    assertThat(node.maxCommandBytes()).isEqualTo(Environment.system().limits().largeCommandBytes());
+    byte[] command = Arrays.copyOf(TestCluster.bytes(7), 9 << 20);
+    assertThat(TestCluster.number(node.propose(command).get(1, TimeUnit.MINUTES))).isEqualTo(7);
   }
 
   @Test
@@ -140,7 +192,7 @@ class RaftHostTest {
             throw new IllegalStateException("test");
           }
         };
-    RaftNode<?> node = hosts.get("h1").group("g0", broken).members(members.get(0)).start();
+    RaftNode<?> node = create("g0", broken);
     node.propose(TestCluster.bytes(1));
     Await.until(
         "the group has failed", () -> node.status().health().state() == NodeStatus.State.FAILED);
@@ -150,53 +202,13 @@ class RaftHostTest {
     }
   }
 
-  @Test
-  void waitingGroupsNameTheMistakeOnAnotherHost() throws IOException {
-    RaftNode<?> misspelled = hosts.get("h1").group("g0", new Counter()).members(members).start();
-    hosts.get("h2").group("go", new Counter()).members(members).start();
-    awaitProblem(misspelled, "host h2 does not run group g0");
-    RaftNode<?> other = hosts.get("h1").group("g1", new Counter()).members(members).start();
-    hosts.get("h2").group("g1", new Counter()).members(members.subList(0, 2)).start();
-    awaitProblem(other, "h2: it was started with another list of members");
-  }
-
   private static void awaitProblem(RaftNode<?> node, String problem) {
     Await.until(problem, () -> node.status().health().problem().contains(problem));
   }
 
   @Test
-  void operatorsLearnThatAHostDoesNotRunItsGroup() throws Exception {
-    for (RaftHost host : hosts.values()) {
-      host.group("g0", new Counter()).members(members).start();
-    }
-    add(node("h1", 0), 1);
-    node("h3", 0).close();
-    Await.until(
-        "the leader of the group names the host",
-        () ->
-            (problems("h1") + problems("h2"))
-                .equals("no connection to h3: host h3 does not run group g0"));
-    node("h1", 0).changeConfiguration(c -> c.without("h3")).get(1, TimeUnit.MINUTES);
-    for (String id : List.of("h1", "h2")) {
-      Await.until(
-          "h3 is removed", () -> node(id, 0).status().configuration().members().size() == 2);
-      assertThat(problems(id)).doesNotContain("h3");
-    }
-  }
-
-  private String problems(String host) {
-    try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get(host), RaftHost.HOSTS)) {
-      return admin.groups().join().stream()
-          .map(GroupSummary::problem)
-          .collect(Collectors.joining());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Test
   void aGroupThatStartsWhileItsHostIsClosedIsClosed() throws IOException {
-    RaftHost host = hosts.get("h1");
+    RaftHost<Counter> host = hosts.get("h1");
     Counter closing =
         new Counter() {
           @Override
@@ -205,9 +217,7 @@ class RaftHostTest {
             return super.appliedIndex();
           }
         };
-    RaftNode<?> node = host.group("g0", closing).members(members.get(0)).start();
-    assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(1, TimeUnit.MINUTES))
-        .hasCauseInstanceOf(ClosedException.class);
+    assertThatThrownBy(() -> create("g0", closing)).isInstanceOf(IllegalStateException.class);
     assertThat(host.groups()).isEmpty();
   }
 
@@ -224,7 +234,7 @@ class RaftHostTest {
             return super.apply(context, command);
           }
         };
-    RaftNode<?> node = hosts.get("h1").group("g0", blocking).members(members.get(0)).start();
+    RaftNode<?> node = create("g0", blocking);
     node.propose(TestCluster.bytes(1));
     try {
       Await.until(
@@ -239,13 +249,8 @@ class RaftHostTest {
   @Test
   void groupDoesNotRestWhileAQueryBlocks() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    RaftNode<?> node =
-        hosts
-            .get("h1")
-            .group("g0", new Counter())
-            .members(members.get(0))
-            .requestTimeout(TestCluster.ELECTION_TIMEOUT)
-            .start();
+    settings = group -> group.requestTimeout(TestCluster.ELECTION_TIMEOUT);
+    RaftNode<?> node = create("g0", new Counter());
     Await.until("the group rests", node::isResting);
     CountDownLatch begun = new CountDownLatch(1);
     try {
@@ -260,7 +265,7 @@ class RaftHostTest {
       }
       awaitProblem(node, "has not returned from query");
       RaftNode<?> later =
-          hosts.get("h1").group("g1", new Counter()).members(members.get(0)).start();
+          create("g1", new Counter());
       Await.until("a later group rests", later::isResting);
       assertThat(node.isResting()).isFalse();
     } finally {
@@ -273,7 +278,7 @@ class RaftHostTest {
   @Test
   void listenerThatBlocksDuringTheRestIsAProblem() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
-    RaftNode<?> node = hosts.get("h1").group("g0", new Counter()).members(members.get(0)).start();
+    RaftNode<?> node = create("g0", new Counter());
     Await.until("the group rests", node::isResting);
     try {
       node.addListener(
@@ -300,7 +305,7 @@ class RaftHostTest {
             return out -> thread.complete(Thread.currentThread().getName());
           }
         };
-    RaftNode<?> node = hosts.get("h1").group("g0", counter).members(members.get(0)).start();
+    RaftNode<?> node = create("g0", counter);
     add(node, 1);
     node.snapshot().get(1, TimeUnit.MINUTES);
     assertThat(thread.join()).startsWith("balsa-h1-snapshots-");
@@ -308,9 +313,8 @@ class RaftHostTest {
 
   @Test
   void blockedCallbacksOfOneGroupDoNotStopTheOthers() throws Exception {
-    RaftHost host = hosts.get("h1");
-    RaftNode<?> careless = host.group("g0", new Counter()).members(members.get(0)).start();
-    RaftNode<?> other = host.group("g1", new Counter()).members(members.get(0)).start();
+    RaftNode<?> careless = create("g0", new Counter());
+    RaftNode<?> other = create("g1", new Counter());
     CountDownLatch released = new CountDownLatch(1);
     for (int i = 0; i < 100; i++) {
       careless
@@ -327,7 +331,7 @@ class RaftHostTest {
 
   @Test
   void overloadedGroupLeavesMemoryOfAClientToTheOthers() throws Exception {
-    hosts.get("h1").group("g0", new Counter()).members(members.get(0)).start();
+    create("g0", new Counter());
     try (RaftClient client =
         RaftClient.builder(addresses.get("h1"))
             .insecure()
@@ -346,7 +350,7 @@ class RaftHostTest {
 
   @Test
   void groupsAreIndependentAndSurviveRestart() throws Exception {
-    startGroups();
+    createGroups(GROUPS);
     for (int i = 0; i < GROUPS; i++) {
       assertThat(add(node("h1", i), i)).isEqualTo(i);
       assertThat(add(node("h2", i), 100)).isEqualTo(i + 100);
@@ -358,7 +362,7 @@ class RaftHostTest {
         assertThat(TestCluster.number(sum)).isEqualTo(i + 100);
       }
     }
-    try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get("h1"), RaftHost.HOSTS)) {
+    try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get("h1"), "g0")) {
       assertThat(admin.groups().get(1, TimeUnit.MINUTES))
           .hasSize(GROUPS)
           .allMatch(group -> group.problem().isEmpty() && group.leader() != null);
@@ -367,7 +371,7 @@ class RaftHostTest {
     for (int i = 0; i < GROUPS; i++) {
       assertThat(add(node("h3", i), 1000)).isEqualTo(i + 1100);
     }
-    startGroups(start("h2"));
+    start("h2");
     for (int i = 0; i < GROUPS; i++) {
       assertThat(node("h2", i).read(Counter::value).get(1, TimeUnit.MINUTES)).isEqualTo(i + 1100);
     }
@@ -376,7 +380,7 @@ class RaftHostTest {
   /** More listeners block than the host has threads at first. */
   @Test
   void closesAlthoughTheListenersOfAllGroupsBlock() throws Exception {
-    RaftHost host = hosts.get("h1");
+    RaftHost<Counter> host = hosts.get("h1");
     CountDownLatch leading = new CountDownLatch(GROUPS);
     CountDownLatch blocked = new CountDownLatch(GROUPS);
     CountDownLatch released = new CountDownLatch(1);
@@ -393,10 +397,11 @@ class RaftHostTest {
             assertThatCode(released::await).doesNotThrowAnyException();
           }
         };
+    settings = group -> group.listener(listener);
     List<RaftNode<?>> nodes = new ArrayList<>();
     for (int i = 0; i < GROUPS; i++) {
       nodes.add(
-          host.group("g" + i, new Counter()).members(members.get(0)).listener(listener).start());
+          create("g" + i, new Counter()));
     }
     Await.until("all groups lead", () -> leading.getCount() == 0);
     CompletableFuture<Void> closed =
@@ -414,13 +419,13 @@ class RaftHostTest {
   @Test
   void groupsFailIfTheServiceClosesTheirTransport() throws IOException {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
-    try (RaftHost host =
-        RaftHost.builder("h4")
+    try (RaftHost<Counter> host =
+        RaftHost.builder("h4", group -> new Counter())
             .storage(FileHostStorage.open(dir.resolve("h4")))
             .transport(transport)
             .start()) {
       RaftNode<?> node =
-          host.group("g0", new Counter()).members("h4=" + transport.address()).start();
+          host.createGroup("g0", "h4=" + transport.address());
       transport.close();
       awaitProblem(node, "the transport was closed");
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The only node of a group of a host, which rests while it has no requests. */
 class RestingGroupTest {
-  private static final NodeId OTHER_HOST = new NodeId("h2");
+  private static final ProcessId OTHER_HOST = new ProcessId(new NodeId("h2"), 1);
   private static final int MIB = 1 << 20;
 
   private final TurnEnvironment turns = new TurnEnvironment();
@@ -82,7 +83,7 @@ class RestingGroupTest {
       };
 
   private PlayedNetwork network;
-  private RaftHost host;
+  private RaftHost<Alarm> host;
   private RaftNode<Alarm> node;
 
   /** Each command contains the seconds until its timer. The state has some mebibytes. */
@@ -124,12 +125,12 @@ class RestingGroupTest {
   void start() throws IOException {
     network = new PlayedNetwork();
     host =
-        RaftHost.builder("h1")
+        RaftHost.builder("h1", group -> group.equals("g") ? alarm : new Alarm())
             .storage(TestStorage.openHost(directory, 1 << 20))
             .transport(network)
             .environment(watchedClock)
             .start();
-    node = host.group("g", alarm).members("h1=h1:1").start();
+    node = host.createGroup("g", "h1=h1:1");
     turns.runUntil(() -> node.ready().isDone());
   }
 
@@ -164,9 +165,10 @@ class RestingGroupTest {
   /** Loses the connection to another host, whose node does not belong to the group. */
   private void loseOtherHost() {
     Packet.HostedGroup identity =
-        new Packet.HostedGroup("g", new UUID(1, 1), new UUID(2, 2), true, null);
-    Transport.Receiver hosts = network.receiver(RaftHost.HOSTS);
-    hosts.received(OTHER_HOST, new Packet.HostedGroups(List.of(identity)));
+        new Packet.HostedGroup("g", new UUID(1, 1), new UUID(2, 2), true, null, Packet.Standing.UNKNOWN, 0);
+    Transport.Receiver hosts = network.receiver;
+    hosts.connected(OTHER_HOST);
+    hosts.received(OTHER_HOST, 0, new Packet.HostedGroups(List.of(identity), false));
     hosts.disconnected(OTHER_HOST);
   }
 
@@ -254,7 +256,7 @@ class RestingGroupTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void noticesThatTheWriteOfAnotherGroupHasFailed(boolean rests) throws IOException {
-    RaftNode<Alarm> other = host.group("other", new Alarm()).members("h1=h1:1").start();
+    RaftNode<Alarm> other = host.createGroup("other", "h1=h1:1");
     turns.runUntil(() -> rests ? other.isResting() && node.isResting() : other.ready().isDone());
 
     disk.setReadOnly(true);
@@ -327,7 +329,7 @@ class RestingGroupTest {
   /** For example, the node has no file descriptor for the connection of the leader. */
   @Test
   void waitingNodeShowsTheWarningOfTheTransport() throws IOException {
-    RaftNode<Alarm> waiting = host.group("new", new Alarm()).members("h1=h1:1", "h2=h2:1").start();
+    RaftNode<Alarm> waiting = host.createGroup("new", "h1=h1:1", "h2=h2:1");
     network.problems = List.of(new Problem(Condition.CONNECTIONS, "test"));
     runFor(1);
     assertThat(waiting.status().health().state()).isEqualTo(NodeStatus.State.WAITING);
@@ -380,7 +382,7 @@ class RestingGroupTest {
 
   private CompletableFuture<ClientResponse> request(ClientRequest request) {
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    network.receiver("g").clientRequested("backup", request, response::complete);
+    network.receiver.clientRequested("backup", "g", request, response::complete);
     return response;
   }
 

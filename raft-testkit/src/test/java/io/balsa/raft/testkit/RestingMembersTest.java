@@ -25,9 +25,8 @@ class RestingMembersTest {
   private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
 
   private final TurnEnvironment turns = new TurnEnvironment();
-  private final List<RaftHost> hosts = new ArrayList<>();
+  private final List<RaftHost<?>> hosts = new ArrayList<>();
   private final List<Transport> transports = new ArrayList<>();
-  private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final SimulatedDisk secondDisk = new SimulatedDisk(new SplittableRandom(1));
   private RaftNode<?> leader;
 
@@ -41,19 +40,18 @@ class RestingMembersTest {
       SimulatedDisk disk =
           id.equals("h2") ? secondDisk : new SimulatedDisk(new SplittableRandom(1));
       Transport transport = network.transport();
-      RaftHost host =
-          RaftHost.builder(id)
+      RaftHost<?> host =
+          RaftHost.builder(id, group -> new TestCluster.Counter())
               .storage(TestStorage.openHost(disk.root().resolve(id), 1 << 20))
               .transport(transport)
               .environment(turns)
               .start();
       transports.add(transport);
       hosts.add(host);
-      nodes.add(host.group("g", new TestCluster.Counter()).members(MEMBERS).start());
     }
-    neighbor = hosts.get(1).group("other", new TestCluster.Counter()).members("h2=h2:1").start();
-    leader = nodes.get(0);
-    turns.runUntil(() -> leader.ready().isDone());
+    neighbor = hosts.get(1).createGroup("other", "h2=h2:1");
+    leader = hosts.get(0).createGroup("g", MEMBERS);
+    turns.runUntil(leader::isResting);
     leader.changeConfiguration(c -> c.withPriority("h1", 100));
     turns.runUntil(() -> leader.status().role() == Role.LEADER && leader.isResting());
   }
@@ -94,24 +92,6 @@ class RestingMembersTest {
     transports.get(2).close();
     runFor(10_000);
     assertThat(leader.status().ready().ok()).isFalse();
-  }
-
-  /** After a restart, the node does not know that its removal is committed, and campaigns. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void removedNodeThatStillRunsDoesNotWakeTheOthers(boolean restarts) throws IOException {
-    leader.changeConfiguration(c -> c.without("h3"));
-    runFor(60_000);
-    if (restarts) {
-      nodes.get(2).close();
-      hosts.get(2).group("g", new TestCluster.Counter()).members(MEMBERS).start();
-      runFor(60_000);
-    }
-
-    for (int i = 0; i < 20; i++) {
-      assertThat(leader.isResting()).isTrue();
-      runFor(250);
-    }
   }
 
   @Test

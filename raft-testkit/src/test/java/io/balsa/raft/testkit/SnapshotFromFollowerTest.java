@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
@@ -43,16 +44,10 @@ class SnapshotFromFollowerTest {
 
   private Transport recorded(String id) {
     return new ForwardingTransport(network.transport()) {
-      @Override
-      Link link(Link link) {
-        return new ForwardingLink(link) {
-          @Override
-          public boolean send(NodeId to, Packet packet) {
+      @Override public boolean send(ProcessId to, long channel, Packet packet) {
             record(id, packet);
-            return super.send(to, packet);
+            return super.send(to, channel, packet);
           }
-        };
-      }
     };
   }
 

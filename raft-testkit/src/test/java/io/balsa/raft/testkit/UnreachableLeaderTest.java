@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
@@ -19,15 +20,9 @@ import org.junit.jupiter.api.Test;
 class UnreachableLeaderTest {
   private static Transport mute(Transport real) {
     return new ForwardingTransport(real) {
-      @Override
-      Link link(Link link) {
-        return new ForwardingLink(link) {
-          @Override
-          public boolean send(NodeId to, Packet packet) {
-            return !packet.expectsOutcome() && super.send(to, packet);
+      @Override public boolean send(ProcessId to, long channel, Packet packet) {
+            return !packet.expectsOutcome() && super.send(to, channel, packet);
           }
-        };
-      }
     };
   }
 

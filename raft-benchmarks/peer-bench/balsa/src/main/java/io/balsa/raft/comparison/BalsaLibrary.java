@@ -1,5 +1,6 @@
 package io.balsa.raft.comparison;
 
+import java.util.function.Supplier;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -45,25 +46,26 @@ public final class BalsaLibrary implements RaftLibrary {
     }
   }
 
-  private record BalsaMember(RaftNode<Sum> node) implements Member {
+  private record BalsaMember(Supplier<RaftNode<Sum>> node) implements Member {
     @Override
     public boolean isLeader() {
-      return node.status().role() == Role.LEADER;
+      RaftNode<Sum> joined = node.get();
+      return joined != null && joined.status().role() == Role.LEADER && joined.ready().isDone();
     }
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
-      return node.propose(command);
+      return node.get().propose(command);
     }
 
     @Override
     public CompletableFuture<?> read() {
-      return node.read(Sum::bytes);
+      return node.get().read(Sum::bytes);
     }
 
     @Override
     public void kill() {
-      node.close();
+      node.get().close();
     }
   }
 
@@ -79,27 +81,32 @@ public final class BalsaLibrary implements RaftLibrary {
 
   @Override
   public List<Member> startGroups(Setup setup, int index) throws IOException {
-    RaftHost host =
-        RaftHost.builder("n" + index)
+    RaftHost<Sum> host =
+        RaftHost.builder("n" + index, group -> new Sum())
             .storage(FileHostStorage.open(setup.directory(index)))
             .transport(NettyTransport.insecure(address(setup, index)))
             .electionTimeout(Duration.ofMillis(Setup.ELECTION_TIMEOUT_MILLIS))
             .start();
     List<Member> started = new ArrayList<>();
     for (int i = 0; i < setup.groups(); i++) {
-      started.add(new BalsaMember(host.group("g" + i, new Sum()).members(members(setup)).start()));
+      String group = "g" + i;
+      if (i % setup.ports().size() == index) {
+        host.createGroup(group, members(setup));
+      }
+      started.add(new BalsaMember(() -> host.group(group)));
     }
     return started;
   }
 
   @Override
   public Member start(Setup setup, int index) throws IOException {
-    return new BalsaMember(
+    RaftNode<Sum> node =
         RaftNode.builder("n" + index, new Sum())
             .members(members(setup))
             .storage(FileStorage.open(setup.directory(index)))
             .transport(NettyTransport.insecure(address(setup, index)))
             .electionTimeout(Duration.ofMillis(Setup.ELECTION_TIMEOUT_MILLIS))
-            .start());
+            .start();
+    return new BalsaMember(() -> node);
   }
 }
