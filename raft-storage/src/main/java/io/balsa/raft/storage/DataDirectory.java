@@ -49,6 +49,10 @@ final class DataDirectory {
     return wal;
   }
 
+  Path departures() {
+    return path.resolve("departures");
+  }
+
   Path segment(long number) {
     return wal.resolve(WalFormat.fileName(number));
   }

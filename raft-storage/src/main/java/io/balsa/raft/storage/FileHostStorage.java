@@ -2,6 +2,8 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Departure;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Identity;
@@ -9,6 +11,7 @@ import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -38,9 +41,7 @@ public final class FileHostStorage implements HostStorage {
   /** Whether the directory is refused as a whole if its only group is corrupt. */
   private final boolean isOfNode;
 
-  /**
-   * The names of the groups whose stores are open. Its monitor is never held during a disk access.
-   */
+  /** The names of the groups whose stores are open. A store closes without the monitor. */
   private final Set<String> open = ConcurrentHashMap.newKeySet();
 
   /** The latest failure of a group to open the log again; null after a success. */
@@ -52,8 +53,8 @@ public final class FileHostStorage implements HostStorage {
   private DirectoryLock lock;
   private SharedLog log;
 
-  /** Whether no group has used the log lately. The next one reads and checks all data again. */
-  private volatile boolean isUnused;
+  /** The traces of the groups that have left; null before {@link #claim}. */
+  private DepartureFile departures;
 
   private Owner owner;
   private volatile boolean closed;
@@ -65,7 +66,7 @@ public final class FileHostStorage implements HostStorage {
   }
 
   /**
-   * Returns the storage for a directory. The first group creates the directory. This method changes
+   * Returns the storage for a directory. The host creates the directory when it starts. This method changes
    * no file.
    *
    * @param directory the data directory of the host; it need not exist
@@ -92,6 +93,43 @@ public final class FileHostStorage implements HostStorage {
   }
 
   @Override
+  public synchronized void claim(NodeId host) throws IOException {
+    boolean interrupted = Thread.interrupted(); // it would close the log of all groups
+    try {
+      log(host, false);
+      DepartureFile found = new DepartureFile(directory.departures());
+      found.repair();
+      departures = found;
+    } finally {
+      restore(interrupted);
+    }
+  }
+
+  @Override
+  public synchronized void addDeparture(Departure departure) throws IOException {
+    checkName(departure.group());
+    boolean interrupted = Thread.interrupted(); // it would close the file
+    try {
+      claimedDepartures().add(departure);
+    } finally {
+      restore(interrupted);
+    }
+  }
+
+  @Override
+  public synchronized List<Departure> departures() throws IOException {
+    return claimedDepartures().all();
+  }
+
+  private DepartureFile claimedDepartures() throws StorageException {
+    checkOpen();
+    if (departures == null) {
+      throw new IllegalStateException(directory.path() + " has no host. Call claim first");
+    }
+    return departures;
+  }
+
+  @Override
   public Storage group(String name) throws IOException {
     checkName(name);
     checkOpen();
@@ -114,9 +152,14 @@ public final class FileHostStorage implements HostStorage {
     }
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Needs no disk access and no copy while the log works. The set can reflect later changes.
+   */
   @Override
   public Set<String> groups() throws IOException {
-    SharedLog present = log(null);
+    SharedLog present = log(null, false);
     return present == null ? Set.of() : present.names();
   }
 
@@ -148,7 +191,7 @@ public final class FileHostStorage implements HostStorage {
   /** Deletes the records of a group. Returns the group, null if there is none. */
   synchronized GroupLog deleteInLog(String name) throws IOException {
     checkIsClosed(name);
-    SharedLog present = log(null);
+    SharedLog present = log(null, false);
     GroupLog group = present == null ? null : present.find(name);
     if (group != null) {
       present.delete(group);
@@ -193,10 +236,10 @@ public final class FileHostStorage implements HostStorage {
               directory.group(group.number()),
               snapshots,
               identity,
-              () -> endUse(name));
+              () -> open.remove(name));
       return store;
     } catch (Throwable e) {
-      endUse(name);
+      open.remove(name);
       throw e;
     }
   }
@@ -204,16 +247,7 @@ public final class FileHostStorage implements HostStorage {
   private synchronized void beginUse(String group) throws StorageException {
     checkOpen();
     checkIsClosed(group);
-    synchronized (open) {
-      open.add(group);
-    }
-  }
-
-  private void endUse(String group) {
-    synchronized (open) {
-      open.remove(group);
-      isUnused = open.isEmpty();
-    }
+    open.add(group);
   }
 
   /**
@@ -228,7 +262,8 @@ public final class FileHostStorage implements HostStorage {
     failure = null;
     informed.clear();
     try {
-      return log(node);
+      // The cause of its failure may concern the whole directory, and no other group is disturbed.
+      return log(node.nodeId(), again && open.size() == 1);
     } catch (CorruptDataException e) {
       throw e;
     } catch (StorageException e) {
@@ -242,9 +277,10 @@ public final class FileHostStorage implements HostStorage {
    * Returns a log that accepts writes.
    *
    * @param node must be the owner of the directory; null to accept any owner
+   * @param reread whether to read and check all data again, also if the log works
    * @return null if no node is given and the directory has no data
    */
-  private synchronized SharedLog log(Identity node) throws IOException {
+  private synchronized SharedLog log(NodeId node, boolean reread) throws IOException {
     checkOpen();
     try {
       if (log == null && node == null && !directory.isInUse()) {
@@ -255,19 +291,18 @@ public final class FileHostStorage implements HostStorage {
         directory
             .checkFileSystem(); // not before, because it hangs while the disk of the owner does
         Owner found = directory.owner();
-        owner = found == null ? Owner.create(node.nodeId(), environment.random()) : found;
+        owner = found == null ? Owner.create(node, environment.random()) : found;
       }
       if (node != null) {
-        owner.check(directory.path(), node.nodeId());
+        owner.check(directory.path(), node);
       }
       if (log == null) {
         log = SharedLog.open(directory, owner, environment, true, isOfNode);
-      } else if (!log.isUsable() || isUnused) {
+      } else if (!log.isUsable() || reread) {
         log.close();
         directory.checkIsStillOf(owner);
         log = SharedLog.open(directory, owner, environment, false, isOfNode);
       }
-      isUnused = false;
       return log;
     } catch (StorageException e) {
       throw e;

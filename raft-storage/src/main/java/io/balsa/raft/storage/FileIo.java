@@ -96,6 +96,16 @@ final class FileIo {
     syncDirectory(target.toAbsolutePath().getParent());
   }
 
+  /** Creates or replaces a small file, atomically and durably. */
+  static void replace(Path file, ByteBuffer content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
+    try (FileChannel channel = create(temporary)) {
+      write(channel, content, 0);
+      channel.force(true);
+    }
+    publish(temporary, file);
+  }
+
   /**
    * Removes a file that is no longer needed. A failure is logged; the file does no harm.
    *

@@ -12,7 +12,6 @@ import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,12 +126,7 @@ final class GroupLogStore implements LogStore {
       return;
     }
     FileIo.createDurably(diverged.getParent());
-    Path temporary = diverged.resolveSibling(DIVERGED + FileIo.TEMPORARY);
-    try (FileChannel channel = FileIo.create(temporary)) {
-      FileIo.write(channel, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)), 0);
-      channel.force(true);
-    }
-    FileIo.publish(temporary, diverged);
+    FileIo.replace(diverged, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override

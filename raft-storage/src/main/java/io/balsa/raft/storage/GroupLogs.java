@@ -4,12 +4,12 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +30,7 @@ final class GroupLogs {
   private static final String DAMAGED = "a record of the group is corrupt or missing";
 
   private final Map<Integer, GroupLog> groups = new TreeMap<>();
-  private final Map<String, GroupLog> names = new HashMap<>();
+  private final Map<String, GroupLog> names = new ConcurrentSkipListMap<>();
 
   /** The highest number that a group has ever had. */
   private int highest;
@@ -115,7 +115,9 @@ final class GroupLogs {
   private void remove(GroupLog group) {
     if (group != null) {
       groups.remove(group.number());
-      names.remove(group.name(), group);
+      if (group.name() != null) {
+        names.remove(group.name(), group);
+      }
     }
   }
 
@@ -230,9 +232,9 @@ final class GroupLogs {
     return names.get(name);
   }
 
-  /** Returns the names of all groups, sorted. */
+  /** Returns a sorted, thread-safe view of the names of all groups. */
   Set<String> names() {
-    return new TreeSet<>(names.keySet());
+    return Collections.unmodifiableSet(names.keySet());
   }
 
   Collection<GroupLog> all() {

@@ -79,6 +79,7 @@ public final class Inspection implements Closeable {
       for (InspectedGroup group : groups) {
         group.verify();
       }
+      new DepartureFile(directory.departures()); // verifies the file
     } catch (NewerFormatException e) {
       throw e;
     } catch (StorageException e) {

@@ -188,9 +188,9 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Returns the names of all groups, sorted. */
+  /** Returns a sorted view of the names of all groups. */
   Set<String> names() {
-    return locked(groups::names);
+    return groups.names();
   }
 
   /** Returns the log of a group, null if there is none. */
