@@ -5,7 +5,6 @@ import com.google.gson.GsonBuilder;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.GroupSummary;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.client.RaftAdmin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -133,7 +132,7 @@ public final class ClusterPage implements AutoCloseable {
   /** Returns the groups of the first host that responds; an empty list without hosts. */
   private List<String> groups() {
     for (String node : nodes) {
-      try (RaftAdmin admin = connector.apply(node, RaftHost.HOSTS)) {
+      try (RaftAdmin admin = connector.apply(node, group)) {
         return admin.groups().get(GROUPS_TIMEOUT_SECONDS, TimeUnit.SECONDS).stream()
             .map(GroupSummary::name)
             .toList();

@@ -4,7 +4,6 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.transport.netty.Tls;
@@ -127,7 +126,7 @@ final class Connection {
 
   /** Returns the groups of a host, or throws a {@link CompletionException}. */
   List<GroupSummary> groups(String address) {
-    try (RaftAdmin admin = open(address, RaftHost.HOSTS)) {
+    try (RaftAdmin admin = open(address)) {
       return admin.groups().join();
     }
   }
@@ -198,7 +197,7 @@ final class Connection {
 
   /** Returns whether a node has responded, but does not run the group. */
   static boolean lacksGroup(String reasons) {
-    return reasons.contains("is not in group");
+    return reasons.contains("does not run group");
   }
 
   private static String nextStep(String reasons) {

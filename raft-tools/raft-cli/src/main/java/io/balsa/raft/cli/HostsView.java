@@ -132,13 +132,13 @@ final class HostsView {
       return own.safeToStop().reason();
     }
     for (GroupSummary voter : voters) {
-      if (!voter.isReady() && !voter.node().equals(own.node())) {
+      if (!voter.ready().ok() && !voter.node().equals(own.node())) {
         return voter.node() + " is not ready: " + voter.problem();
       }
     }
-    return voters.size() < own.voters()
+    return voters.size() < own.configuration().voters().size()
         ? "it has %d voters, but only %d of them run on the hosts in --nodes"
-            .formatted(own.voters(), voters.size())
+            .formatted(own.configuration().voters().size(), voters.size())
         : null;
   }
 
@@ -149,7 +149,10 @@ final class HostsView {
   private Map<String, List<GroupSummary>> votersByGroup() {
     Set<List<Object>> seen = new HashSet<>(); // two addresses may lead to the same host
     return all()
-        .filter(group -> group.isVoter() && seen.add(List.of(group.name(), group.node())))
+        .filter(
+            group ->
+                group.configuration().isVoter(group.node())
+                    && seen.add(List.of(group.name(), group.node())))
         .collect(Collectors.groupingBy(GroupSummary::name));
   }
 
@@ -157,13 +160,16 @@ final class HostsView {
   private List<String> warnings(List<GroupSummary> groups, Map<String, List<GroupSummary>> voters) {
     long incomplete =
         groups.stream()
-            .filter(group -> voters.getOrDefault(group.name(), List.of()).size() < group.voters())
+            .filter(
+                group ->
+                    voters.getOrDefault(group.name(), List.of()).size()
+                        < group.configuration().voters().size())
             .count();
     String missing =
         incomplete > 0 && isHealthy()
             ? "voters of " + incomplete + " groups are on hosts that are not in --nodes"
             : "";
-    return Stream.concat(Stream.of(missing), groups.stream().map(GroupSummary::warning))
+    return Stream.concat(Stream.of(missing), groups.stream().map(group -> group.health().warning()))
         .filter(warning -> !warning.isEmpty())
         .distinct()
         .toList();

@@ -117,13 +117,13 @@ class ClusterPageTest {
   void offersTheGroupsOfHost() throws Exception {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     String address = transport.address();
-    try (RaftHost host =
-        RaftHost.builder("h1")
+    try (RaftHost<?> host =
+        RaftHost.builder("h1", name -> new LocalCluster.Register())
             .storage(FileHostStorage.open(directory.resolve("host")))
             .transport(transport)
             .start()) {
       for (String group : List.of("books", "cars")) {
-        host.group(group, new LocalCluster.Register()).members("h1=" + address).start();
+        host.createGroup(group, "h1=" + address);
       }
       List<String> nodes = List.of("127.0.0.1:1", address); // the first host does not run
       try (ClusterPage page = ClusterPage.open(nodes, "books", ClusterPageTest::connect, 0)) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands that cover all groups of three hosts. */
 class HostsTest {
   @TempDir Path directory;
-  private final List<RaftHost> hosts = new ArrayList<>();
+  private final List<RaftHost<?>> hosts = new ArrayList<>();
   private final List<String> members = new ArrayList<>();
 
   @BeforeEach
@@ -31,7 +31,7 @@ class HostsTest {
       NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
       members.add(id + "=" + transport.address());
       hosts.add(
-          RaftHost.builder(id)
+          RaftHost.builder(id, name -> new LocalCluster.Register())
               .storage(FileHostStorage.open(directory.resolve(id)))
               .transport(transport)
               .start());
@@ -40,14 +40,12 @@ class HostsTest {
   }
 
   private void startEverywhere(String group) throws IOException {
-    for (RaftHost host : hosts) {
-      start(host, group, members);
-    }
+    start(hosts.get(0), group, members);
   }
 
-  private static RaftNode<?> start(RaftHost host, String group, List<String> members)
+  private static RaftNode<?> start(RaftHost<?> host, String group, List<String> members)
       throws IOException {
-    return host.group(group, new LocalCluster.Register()).members(members).start();
+    return host.createGroup(group, members);
   }
 
   @AfterEach
@@ -116,15 +114,12 @@ class HostsTest {
     assertThat(run(ExitCode.OK, "status --wait=120")).doesNotContain("warning");
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     members.add("h4=" + transport.address());
-    RaftHost h4 =
-        RaftHost.builder("h4")
+    RaftHost<?> h4 =
+        RaftHost.builder("h4", name -> new LocalCluster.Register())
             .storage(FileHostStorage.open(directory.resolve("h4")))
             .transport(transport)
             .start();
     hosts.add(h4);
-    h4.group("orders", new LocalCluster.Register())
-        .joinExistingCluster(transport.address())
-        .start();
     run(ExitCode.OK, "can-stop h1 --wait=30");
     run(ExitCode.OK, "members add " + members.get(3) + " --learner --group=orders");
     h4.close();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.HashSet;
@@ -25,7 +27,18 @@ class HostsViewTest {
     NodeStatus.Check yes = new NodeStatus.Check(true, "");
     return List.of(
         new GroupSummary(
-            "g", Role.FOLLOWER, null, false, "", new NodeId(host), true, yes, 3, "", true));
+            "g",
+            new NodeId(host),
+            Role.FOLLOWER,
+            null,
+            false,
+            new NodeStatus.Health(NodeStatus.State.OK, ""),
+            yes,
+            yes,
+            1,
+            Configuration.of(
+                List.of(
+                    Member.parse("h1=h1:1"), Member.parse("h2=h2:1"), Member.parse("h3=h3:1")))));
   }
 
   private NodeStatus.Check canStopH1(String... hosts) {

@@ -139,17 +139,13 @@ class TlsTest {
   @Test
   void statusOfHostsNamesTheirWarnings() throws IOException {
     NettyTransport transport = transportWithOldCertificate();
-    try (RaftHost host =
-        RaftHost.builder("n1")
+    try (RaftHost<?> host =
+        RaftHost.builder("n1", name -> new LocalCluster.Register())
             .storage(FileHostStorage.open(file("data")))
             .transport(transport)
             .start()) {
       for (String group : List.of("a", "b")) {
-        host.group(group, new LocalCluster.Register())
-            .members("n1=" + transport.address())
-            .start()
-            .ready()
-            .join();
+        host.createGroup(group, "n1=" + transport.address()).ready().join();
       }
       assertThat(balsa("ops", transport.address(), "status", "--wait=200")).isEqualTo(ExitCode.OK);
       assertThat(output.toString(UTF_8)).containsOnlyOnce("- warning: n1: CERTIFICATE: ");
