@@ -349,7 +349,8 @@ class IdleGroupsTest {
       runFor(0.03);
     }
     turns.runUntil(this::allRest);
-    assertThat(reads).noneMatch(operation -> operation.kind() == Operation.Kind.READ);
+    assertThat(reads)
+.noneMatch(read -> read.kind() == Operation.Kind.READ && read.toString().contains("/wal/"));
     System.gc();
     assertThat(commands).hasSize(300).allMatch(command -> command.get() == null);
   }

@@ -52,7 +52,7 @@ class RestingMembersTest {
     neighbor = hosts.get(1).createGroup("other", "h2=h2:1");
     leader = hosts.get(0).createGroup("g", MEMBERS);
     turns.runUntil(leader::isResting);
-    leader.changeConfiguration(c -> c.withPriority("h1", 100));
+    turns.runUntil(leader.changeConfiguration(c -> c.withPriority("h1", 100))::isDone);
     turns.runUntil(() -> leader.status().role() == Role.LEADER && leader.isResting());
   }
 

@@ -47,6 +47,8 @@ public final class Campaign {
   private long installs;
   private long configurations;
   private long corruptLogsRefused;
+  private long groupsMoved;
+  private long groupsDeleted;
   private long events;
 
   /** The parsed command line. */
@@ -166,6 +168,8 @@ public final class Campaign {
     installs += result.counts().installs();
     configurations += result.counts().configurations();
     corruptLogsRefused += result.counts().corruptLogsRefused();
+    groupsMoved += result.counts().groupsMoved();
+    groupsDeleted += result.counts().groupsDeleted();
     events += result.events();
     result
         .counts()
@@ -191,7 +195,7 @@ public final class Campaign {
         "%d seeds, %.1f a second, %.1f simulated hours, %d requests, %d answered, %d messages, %d"
             + " refused, %d events, a leader in %.0f %% of the fault periods, %d elections, %d"
             + " truncations, %d compactions, %d installs, %d configurations, %d corrupt logs"
-            + " refused, %d faults, %d failed; go on with --first %d%n",
+            + " refused, %d groups moved, %d deleted, %d faults, %d failed; go on with --first %d%n",
         done,
         done / seconds,
         nanos / 3.6e12,
@@ -207,6 +211,8 @@ public final class Campaign {
         installs,
         configurations,
         corruptLogsRefused,
+        groupsMoved,
+        groupsDeleted,
         faults.values().stream().mapToLong(Long::longValue).sum(),
         failed.size(),
         Math.min(next.get(), end));

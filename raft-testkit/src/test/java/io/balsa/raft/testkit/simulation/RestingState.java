@@ -53,11 +53,16 @@ final class RestingState {
           // the groups of a host, and their members on other hosts
           "HostLink.channels",
           "HostLink.groups",
-          "HostLink.hosts",
+          "HostLink.addresses",
+          "GroupLifecycle.nodes",
+          "SharedLink.own",
           "HostLink.processes",
-          "HostLink.silentTicks",
           "SharedLink.peers",
           "SharedLink.remotes",
+          // the groups that have left a host
+          "DepartureFile.departures",
+          "Departures.moved",
+          "Departures.tombstones",
           // the state machine and its decorators
           "RaftNode.modules",
           "ReplicatedStateMachine.modules",
