@@ -66,8 +66,8 @@ public final class FileHostStorage implements HostStorage {
   }
 
   /**
-   * Returns the storage for a directory. The host creates the directory when it starts. This method changes
-   * no file.
+   * Returns the storage for a directory. The host creates the directory when it starts. This method
+   * changes no file.
    *
    * @param directory the data directory of the host; it need not exist
    * @return the storage, to be passed to the builder of a host

@@ -121,7 +121,10 @@ public final class HostMetrics implements MeterBinder {
   }
 
   private void gauge(
-      MeterRegistry registry, String name, String description, ToDoubleFunction<RaftHost<?>> value) {
+      MeterRegistry registry,
+      String name,
+      String description,
+      ToDoubleFunction<RaftHost<?>> value) {
     Gauge.builder(PREFIX + name, host, value)
         .description(description)
         .baseUnit("groups")
