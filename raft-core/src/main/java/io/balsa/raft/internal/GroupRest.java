@@ -43,6 +43,7 @@ final class GroupRest {
   private final LogClock clock;
   private final OpenRequests requests;
   private final HealthMonitor health;
+  private final Membership membership;
   private final int electionTicks;
   private final long tickNanos;
 
@@ -59,7 +60,8 @@ final class GroupRest {
 
   private boolean isForbidden;
 
-  GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health) {
+  GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health, Membership membership) {
+    this.membership = membership;
     this.context = context;
     this.clock = clock;
     this.requests = requests;
@@ -120,6 +122,7 @@ final class GroupRest {
   private boolean isQuiet(OpenLog log) {
     return !isForbidden
         && log.isQuiet()
+        && !membership.hasFormerMembers()
         && requests.needNoTicks()
         && context.sessions().isEmpty()
         && context.callbacks().isIdle()

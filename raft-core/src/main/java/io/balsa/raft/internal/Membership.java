@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 final class Membership {
   private static final String FOUNDING =
       "the group is being created, and accepts no request until a majority of its members has joined."
-          + " If the host that created it is lost, delete the group, and create it again";
+          + " If its creator is lost and all other members report this, delete the group, and create it again";
 
   static final String REMOVED =
       "this node was removed from the cluster: shut it down, or add it again";
@@ -302,6 +302,11 @@ final class Membership {
   /** Returns whether the configuration in force belongs to a later release of the library. */
   boolean hasUnknownRoles() {
     return hasUnknownRoles;
+  }
+
+  /** Returns whether this node still connects to removed members, for some more ticks. */
+  boolean hasFormerMembers() {
+    return !former.isEmpty();
   }
 
   /** Returns whether the committed configuration no longer contains this node. */

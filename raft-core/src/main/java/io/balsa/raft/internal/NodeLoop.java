@@ -141,7 +141,7 @@ public final class NodeLoop {
             context.disk(),
             context.link()::problems,
             options.electionTicks());
-    rest = new GroupRest(context, clock, requests.openRequests, health);
+    rest = new GroupRest(context, clock, requests.openRequests, health, membership);
     leader = new LeaderTracker(events, measurements);
     status = new StatusPublisher(context, listeners, rest, mailbox);
     closing = new ClosingNotice(context);

@@ -58,6 +58,9 @@ final class SimulatedCluster<M extends StateMachine> {
   private Throwable failure;
   private boolean isFounded;
 
+  /** Whether all intended members of the main group have become voters. */
+  private boolean hasBeenComplete;
+
   SimulatedCluster(SimulationSettings<M> settings, long seed, Consumer<String> lines) {
     this(settings, new SplittableRandom(seed), RunParameters::draw, lines);
   }
@@ -231,6 +234,7 @@ final class SimulatedCluster<M extends StateMachine> {
         nodesWithLog.add(id);
       }
       isFounded |= view.commitIndex() > 0 && !view.configuration().isFounding();
+      hasBeenComplete = hasBeenComplete || isComplete(view);
       if (view.start().index() > 0) {
         compactedNodes.add(id);
       }
@@ -243,12 +247,20 @@ final class SimulatedCluster<M extends StateMachine> {
     }
   }
 
+  private static boolean isComplete(RaftView view) {
+    Configuration members = view.configuration();
+    return view.commitIndex() >= Math.max(1, view.configurationIndex())
+        && members.isSimple()
+        && !members.isFounding()
+        && members.learners().stream().noneMatch(learner -> members.isRejoining(learner.id()));
+  }
+
   /**
    * Returns whether each node has received entries of a leader. Bootstrapping needs all members
    * with their original directories.
    */
   boolean isBootstrapped() {
-    return nodesWithLog.size() == hosts.size() && isFounded;
+    return nodesWithLog.size() == hosts.size() && hasBeenComplete;
   }
 
   /** Returns whether the creation of the main group has ended, if hosts run it. */
