@@ -1,9 +1,9 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.MessageStream;
@@ -56,7 +56,7 @@ final class HostConnection implements MessageStream.Handler {
     Consumer<Welcome> onAccepted =
         accepted -> {
           welcome = accepted;
-          stream.establish(this, context.reactor().limits().frameBytes());
+          stream.establish(this, context.reactor().limits().messageBytes());
           forEachChannel(receiver -> receiver.onConnected(accepted));
         };
     new OutboundHandshake(
@@ -77,8 +77,8 @@ final class HostConnection implements MessageStream.Handler {
   }
 
   @Override
-  public void onMessage(ByteBuf message) throws MalformedFrameException {
-    ClientFrame.Response received = RecordCodec.read(ClientFrame.Response.class, message);
+  public void onMessage(ByteBuf message) throws MalformedDataException {
+    ClientMessage.Response received = RecordCodec.read(ClientMessage.Response.class, message);
     tell(received.channel(), receiver -> receiver.onResponse(received.id(), received.response()));
   }
 
@@ -154,7 +154,7 @@ final class HostConnection implements MessageStream.Handler {
     }
 
     void send(long messageId, ClientRequest request, String toGroup) {
-      connection.stream.send(new ClientFrame.Request(messageId, request, channel, toGroup));
+      connection.stream.send(new ClientMessage.Request(messageId, request, channel, toGroup));
     }
 
     @Override

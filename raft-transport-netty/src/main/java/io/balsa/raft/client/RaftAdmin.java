@@ -14,7 +14,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public final class RaftAdmin implements AutoCloseable {
   private static RaftAdmin open(String address, String group, @Nullable Tls tls)
       throws IOException {
     HostPort.parse(address); // throws if it is invalid
-    ClientFrame.checkGroup(group);
+    ClientMessage.checkGroup(group);
     NettyClientThread thread = new NettyClientThread(tls);
     var connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
     thread.whenEnded(() -> connection.close("the connection is closed"));
@@ -158,7 +158,7 @@ public final class RaftAdmin implements AutoCloseable {
    * @throws IllegalArgumentException if the name is empty or too long
    */
   public RaftAdmin group(String name) {
-    return new RaftAdmin(thread, connection, ClientFrame.checkGroup(name));
+    return new RaftAdmin(thread, connection, ClientMessage.checkGroup(name));
   }
 
   /**

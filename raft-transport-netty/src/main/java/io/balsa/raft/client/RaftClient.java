@@ -17,7 +17,7 @@ import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +105,7 @@ public final class RaftClient implements AutoCloseable {
     if (!isOpen() && !groups.groups().containsKey(name)) {
       throw new IllegalStateException(groups.thread().failure());
     }
-    return new RaftClient(groups, groups.group(ClientFrame.checkGroup(name)), clock);
+    return new RaftClient(groups, groups.group(ClientMessage.checkGroup(name)), clock);
   }
 
   /**
@@ -436,7 +436,7 @@ public final class RaftClient implements AutoCloseable {
      * @throws IllegalArgumentException if the name is empty or too long
      */
     public Builder group(String name) {
-      group = ClientFrame.checkGroup(name);
+      group = ClientMessage.checkGroup(name);
       return this;
     }
 

@@ -9,7 +9,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.RawConnection;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import java.net.InetAddress;
@@ -43,10 +43,10 @@ class HostConnectionTest {
         client.send(Welcome.accepted(1, new ProcessId(self.id(), 1))).message();
         var status =
             new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self)));
-        client.send(new ClientFrame.Response(1, status, 1)).message();
+        client.send(new ClientMessage.Response(1, status, 1)).message();
         byte[] response =
             RawConnection.bytes(
-                new ClientFrame.Response(2, new ClientResponse.Value(new byte[1 << 20], 1), 1));
+                new ClientMessage.Response(2, new ClientResponse.Value(new byte[1 << 20], 1), 1));
 
         for (int at = 0; at < response.length; at += 100_000) {
           now.addAndGet(LeaderConnection.MAX_SILENCE.toNanos());

@@ -176,7 +176,7 @@ class BadInputTest {
 
   static Stream<Arguments> badFrames() {
     return Stream.of(
-        Arguments.of("over the limit", BadInput.length(TestNode.LIMITS.frameBytes() + 1)),
+        Arguments.of("over the limit", BadInput.length(TestNode.LIMITS.messageBytes() + 1)),
         Arguments.of("of length -1", BadInput.hex("ffffffff")),
         Arguments.of(
             "of rubbish",

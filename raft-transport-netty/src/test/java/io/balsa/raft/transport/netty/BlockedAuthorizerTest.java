@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
@@ -90,7 +90,7 @@ class BlockedAuthorizerTest {
       ClientRequest transfer = new ClientRequest.Execute(new Operation.TransferLeadership(null));
       client.send(RawConnection.request(1, "g", new ClientRequest.TakeSnapshot()));
       client.send(RawConnection.request(2, "g", transfer));
-      ClientFrame.Response first = client.response();
+      ClientMessage.Response first = client.response();
       assertThat(first.id()).isEqualTo(1);
       assertThat(secondAsked).isCompletedWithValue(true);
     }

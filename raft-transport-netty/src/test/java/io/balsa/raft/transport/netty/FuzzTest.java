@@ -6,10 +6,10 @@ import com.sun.management.ThreadMXBean;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.testkit.records.RandomRecords;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
-import io.balsa.raft.transport.netty.codec.FrameDecoder;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
+import io.balsa.raft.transport.netty.codec.PacketDecoder;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.netty.buffer.ByteBuf;
@@ -58,14 +58,14 @@ class FuzzTest {
       List<byte[]> clientFrames = clientFrames(seed);
       for (int i = 0; i < ROUNDS_PER_SEED; i++) {
         byte[] bytes = corrupted(any(packets, random), packets, random);
-        boolean accepted = survives(FrameDecoder::decode, bytes, seed);
+        boolean accepted = survives(PacketDecoder::decode, bytes, seed);
         read += accepted ? 1 : 0;
         refused += accepted ? 0 : 1;
         survives(in -> RecordCodec.read(Hello.class, in), bytes, seed);
         survives(in -> RecordCodec.read(Welcome.class, in), bytes, seed);
         byte[] clientFrame = corrupted(any(clientFrames, random), packets, random);
-        survives(in -> RecordCodec.read(ClientFrame.Request.class, in), clientFrame, seed);
-        survives(in -> RecordCodec.read(ClientFrame.Response.class, in), clientFrame, seed);
+        survives(in -> RecordCodec.read(ClientMessage.Request.class, in), clientFrame, seed);
+        survives(in -> RecordCodec.read(ClientMessage.Response.class, in), clientFrame, seed);
       }
     }
     assertThat(read).as("some are still good").isPositive();
@@ -73,9 +73,9 @@ class FuzzTest {
   }
 
   private static List<byte[]> clientFrames(long seed) {
-    return Stream.of(ClientFrame.Request.class, ClientFrame.Response.class)
+    return Stream.of(ClientMessage.Request.class, ClientMessage.Response.class)
         .flatMap(type -> RandomRecords.each(type, seed).stream())
-        .map(frame -> RecordCodec.toFrame(frame).skipBytes(OutboundFrame.LENGTH_BYTES))
+        .map(frame -> RecordCodec.encode(frame).skipBytes(OutboundPacket.LENGTH_BYTES))
         .map(ByteBufUtil::getBytes)
         .toList();
   }
@@ -150,14 +150,14 @@ class FuzzTest {
   void tr06_memoryForAFrameIsBounded() {
     Packet.Proposal empty = new Packet.Proposal(0, EntryType.COMMAND, new byte[0]);
     Packet proposals = new Packet.Proposals(java.util.Collections.nCopies(1_000_000, empty));
-    assertThat(survives(FrameDecoder::decode, PacketBytes.of(0, proposals), 0)).isTrue();
+    assertThat(survives(PacketDecoder::decode, PacketBytes.of(0, proposals), 0)).isTrue();
     Packet entries = TestNode.entries(1, 1_000_000, 0);
-    assertThat(survives(FrameDecoder::decode, PacketBytes.of(0, entries), 0)).isTrue();
+    assertThat(survives(PacketDecoder::decode, PacketBytes.of(0, entries), 0)).isTrue();
     Packet tooMany = new Packet.Proposals(java.util.Collections.nCopies(1_100_000, empty));
-    assertThat(survives(FrameDecoder::decode, PacketBytes.of(0, tooMany), 0)).isFalse();
+    assertThat(survives(PacketDecoder::decode, PacketBytes.of(0, tooMany), 0)).isFalse();
     byte[] unknown = HexFormat.of().parseHex("78".repeat(1) + "01" + "7801".repeat(1_000_000));
-    survives(FrameDecoder::decode, unknown, 0);
+    survives(PacketDecoder::decode, unknown, 0);
     byte[] promise = HexFormat.of().parseHex("3286808001" + "0801" + "32808080" + "01" + "1a7f");
-    assertThat(survives(FrameDecoder::decode, promise, 0)).isFalse();
+    assertThat(survives(PacketDecoder::decode, promise, 0)).isFalse();
   }
 }

@@ -10,7 +10,7 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.internal.SendQueue;
 import java.io.IOException;
@@ -202,14 +202,14 @@ class NettyTransportTest {
     try (TestNode a = TestNode.named("n1");
         TestNode b = TestNode.named("n2")) {
       TestNode.connect(a, b);
-      long around = new OutboundFrame(0, TestNode.proposal(1, 0)).maxSize() + SendQueue.OVERHEAD;
+      long around = new OutboundPacket(0, TestNode.proposal(1, 0)).maxSize() + SendQueue.OVERHEAD;
       int largest = TestNode.LIMITS.bulkQueueBytes() - (int) around;
 
       TestNode.until(() -> a.send(b.id(), TestNode.proposal(1, largest)));
       Packet.Proposals received = (Packet.Proposals) b.inbox.next().packet();
       assertThat(received.proposals().get(0).command()).hasSize(largest);
       assertThat(a.send(b.id(), TestNode.proposal(1, largest + 1))).isFalse();
-      assertThat(a.send(b.id(), TestNode.proposal(1, TestNode.LIMITS.frameBytes()))).isFalse();
+      assertThat(a.send(b.id(), TestNode.proposal(1, TestNode.LIMITS.messageBytes()))).isFalse();
     }
   }
 

@@ -72,7 +72,7 @@ class NetworkTransportTest {
     TransportLimits d = TransportLimits.DEFAULT;
     Duration hour = Duration.ofHours(1);
     return new TransportLimits(
-        d.frameBytes(),
+        d.messageBytes(),
         d.consensusQueueBytes(),
         d.bulkQueueBytes(),
         d.totalQueueBytes(),

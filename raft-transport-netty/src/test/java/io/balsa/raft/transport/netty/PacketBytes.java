@@ -1,13 +1,12 @@
 package io.balsa.raft.transport.netty;
 
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.transport.netty.codec.FrameDecoder;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
+import io.balsa.raft.transport.netty.codec.PacketDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -18,8 +17,8 @@ public final class PacketBytes {
 
   /** The frame with its length in front. */
   static byte[] withLength(long channel, Packet packet) {
-    List<OutboundFrame> frame = List.of(new OutboundFrame(channel, packet));
-    ByteBuf bytes = OutboundFrame.encode(frame, UnpooledByteBufAllocator.DEFAULT);
+    List<OutboundPacket> frame = List.of(new OutboundPacket(channel, packet));
+    ByteBuf bytes = OutboundPacket.encode(frame);
     try {
       return ByteBufUtil.getBytes(bytes);
     } finally {
@@ -30,19 +29,19 @@ public final class PacketBytes {
   public static byte[] of(long channel, Packet packet) {
     byte[] bytes = withLength(channel, packet);
     int length = ByteBuffer.wrap(bytes).getInt();
-    if (length != bytes.length - OutboundFrame.LENGTH_BYTES) {
+    if (length != bytes.length - OutboundPacket.LENGTH_BYTES) {
       throw new AssertionError("length " + length + " of " + bytes.length);
     }
-    return Arrays.copyOfRange(bytes, OutboundFrame.LENGTH_BYTES, bytes.length);
+    return Arrays.copyOfRange(bytes, OutboundPacket.LENGTH_BYTES, bytes.length);
   }
 
-  public static FrameDecoder.Frame decode(byte[] frame) throws MalformedFrameException {
-    return FrameDecoder.decode(Unpooled.wrappedBuffer(frame));
+  public static PacketDecoder.Decoded decode(byte[] frame) throws MalformedDataException {
+    return PacketDecoder.decode(Unpooled.wrappedBuffer(frame));
   }
 
-  public static FrameDecoder.Frame decodeDirect(byte[] frame) throws MalformedFrameException {
+  public static PacketDecoder.Decoded decodeDirect(byte[] frame) throws MalformedDataException {
     ByteBuffer direct = ByteBuffer.allocateDirect(frame.length);
     direct.put(frame).flip();
-    return FrameDecoder.decode(Unpooled.wrappedBuffer(direct));
+    return PacketDecoder.decode(Unpooled.wrappedBuffer(direct));
   }
 }

@@ -2,7 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.MessageAssembler;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
@@ -60,7 +60,7 @@ public final class RawConnection implements AutoCloseable {
 
   /** Returns a message after its length. */
   public static byte[] bytes(Record message) {
-    return ByteBufUtil.getBytes(RecordCodec.toFrame(message));
+    return ByteBufUtil.getBytes(RecordCodec.encode(message));
   }
 
   private static byte[] seal(FrameSequence frames, byte[] data) {
@@ -90,8 +90,8 @@ public final class RawConnection implements AutoCloseable {
     return send(bytes(message));
   }
 
-  public static ClientFrame.Request request(long id, String group, ClientRequest request) {
-    return new ClientFrame.Request(id, request, 1, group);
+  public static ClientMessage.Request request(long id, String group, ClientRequest request) {
+    return new ClientMessage.Request(id, request, 1, group);
   }
 
   /** Sends a request, and returns the next response. */
@@ -99,8 +99,8 @@ public final class RawConnection implements AutoCloseable {
     return send(request(1, group, request)).response().response();
   }
 
-  public ClientFrame.Response response() throws IOException {
-    return RecordCodec.read(ClientFrame.Response.class, Unpooled.wrappedBuffer(message()));
+  public ClientMessage.Response response() throws IOException {
+    return RecordCodec.read(ClientMessage.Response.class, Unpooled.wrappedBuffer(message()));
   }
 
   public static byte[] framed(byte[] frame) {

@@ -2,7 +2,6 @@ package io.balsa.raft.transport.netty.codec;
 
 import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -17,12 +16,12 @@ public final class CodecRoundTrip {
 
   /** Encodes and decodes a packet, and reports its size with the length field. */
   public static Packet of(Packet packet, IntConsumer size) {
-    List<OutboundFrame> frames = List.of(new OutboundFrame(0, packet));
-    ByteBuf frame = OutboundFrame.encode(frames, PooledByteBufAllocator.DEFAULT);
+    List<OutboundPacket> frames = List.of(new OutboundPacket(0, packet));
+    ByteBuf frame = OutboundPacket.encode(frames);
     try {
       size.accept(frame.readableBytes());
-      return FrameDecoder.decode(frame.skipBytes(OutboundFrame.LENGTH_BYTES)).packet();
-    } catch (MalformedFrameException e) {
+      return PacketDecoder.decode(frame.skipBytes(OutboundPacket.LENGTH_BYTES)).packet();
+    } catch (MalformedDataException e) {
       throw new AssertionError(e);
     } finally {
       frame.release();

@@ -77,9 +77,9 @@ public final class FrameSequence {
   }
 
   /** Checks the next frame of the other side, and processes its header. */
-  public void check(byte[] frame) throws MalformedFrameException {
+  public void check(byte[] frame) throws MalformedDataException {
     ByteBuffer header = ByteBuffer.wrap(frame);
-    MalformedFrameException.require(
+    MalformedDataException.require(
         frame.length >= HEADER_BYTES
             && frame.length <= MAX_BYTES
             && header.getInt(0) == checksum(frame) + received++,
@@ -87,7 +87,7 @@ public final class FrameSequence {
     int acknowledgement = header.getInt(8);
     while (hasReceived && receivedAcknowledgement != acknowledgement) {
       Sent oldest = unacknowledged.poll();
-      MalformedFrameException.require(oldest != null, "acknowledgement of an unknown frame");
+      MalformedDataException.require(oldest != null, "acknowledgement of an unknown frame");
       receivedAcknowledgement = oldest.tag;
       unacknowledgedBytes -= oldest.weight;
     }

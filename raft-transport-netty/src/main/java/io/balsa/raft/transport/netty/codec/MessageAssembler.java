@@ -11,7 +11,7 @@ public final class MessageAssembler {
 
   /** Processes a message, which is valid only during the call. */
   public interface Receiver {
-    void onMessage(ByteBuf message) throws MalformedFrameException;
+    void onMessage(ByteBuf message) throws MalformedDataException;
   }
 
   private int maxBytes = TransportLimits.HANDSHAKE_BYTES;
@@ -35,10 +35,10 @@ public final class MessageAssembler {
   }
 
   /** Adds the data of a frame, and passes on the messages that are complete. */
-  public void add(byte[] frame, Receiver receiver) throws MalformedFrameException {
+  public void add(byte[] frame, Receiver receiver) throws MalformedDataException {
     ByteBuffer in = append(frame);
     while (hasMessage(in)) {
-      int start = in.position() + OutboundFrame.LENGTH_BYTES;
+      int start = in.position() + OutboundPacket.LENGTH_BYTES;
       in.position(start + length);
       receiver.onMessage(Unpooled.wrappedBuffer(in.array(), start, length));
     }
@@ -60,11 +60,11 @@ public final class MessageAssembler {
     return ByteBuffer.wrap(rest, 0, size + more);
   }
 
-  private boolean hasMessage(ByteBuffer in) throws MalformedFrameException {
-    int available = in.remaining() - OutboundFrame.LENGTH_BYTES;
+  private boolean hasMessage(ByteBuffer in) throws MalformedDataException {
+    int available = in.remaining() - OutboundPacket.LENGTH_BYTES;
     length = available < 0 ? 0 : in.getInt(in.position());
     if (length < 0 || length > maxBytes) {
-      throw new MalformedFrameException(
+      throw new MalformedDataException(
           "message must have at most " + maxBytes + " bytes: " + length);
     }
     return available >= length;

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
  *       since 1970.
  *   <li>Numbers that are 0, empty values and null are not written. A missing {@link NodeId} or
  *       {@link UUID} is read as null, and a missing record as one whose components are all missing.
- *   <li>Lists, texts and configurations have limits, so that no frame keeps a thread busy for long.
+ *   <li>Lists, texts and configurations have limits, so that no message keeps a thread busy for
+ *       long.
  *   <li>The constructor of a record rejects invalid values with an exception.
  * </ul>
  */
@@ -113,8 +114,8 @@ public final class RecordCodec {
 
   private RecordCodec() {}
 
-  /** Returns a frame with its length field. */
-  public static ByteBuf toFrame(Record message) {
+  /** Returns a message with its length field, in a buffer that needs no release. */
+  public static ByteBuf encode(Record message) {
     MessageWriter out = new MessageWriter();
     write(out, message);
     out.fixed32(out.size());
@@ -186,10 +187,10 @@ public final class RecordCodec {
     return (Long) value;
   }
 
-  /** Reads a frame without its length field. */
-  public static <R extends Record> R read(Class<R> type, ByteBuf frame)
-      throws MalformedFrameException {
-    return decode(frame, in -> type.cast(read(type, in)));
+  /** Reads a message without its length field. */
+  public static <R extends Record> R read(Class<R> type, ByteBuf message)
+      throws MalformedDataException {
+    return decode(message, in -> type.cast(read(type, in)));
   }
 
   /** Reads a message from untrusted bytes. */
@@ -197,16 +198,16 @@ public final class RecordCodec {
     T decode(CodedInputStream in) throws IOException;
   }
 
-  /** Reads all bytes of a frame. Memory is allocated only for bytes that have arrived. */
-  static <T> T decode(ByteBuf frame, Decoder<T> decoder) throws MalformedFrameException {
-    CodedInputStream in = CodedInputStream.newInstance(frame.nioBuffer());
+  /** Reads all bytes of a message. Memory is allocated only for bytes that have arrived. */
+  static <T> T decode(ByteBuf message, Decoder<T> decoder) throws MalformedDataException {
+    CodedInputStream in = CodedInputStream.newInstance(message.nioBuffer());
     try {
-      in.pushLimit(frame.readableBytes());
+      in.pushLimit(message.readableBytes());
       return decoder.decode(in);
-    } catch (MalformedFrameException e) {
+    } catch (MalformedDataException e) {
       throw e;
     } catch (IOException | IllegalArgumentException e) {
-      throw new MalformedFrameException(Wire.printable(Wire.describe(e)));
+      throw new MalformedDataException(Wire.printable(Wire.describe(e)));
     }
   }
 
@@ -218,7 +219,7 @@ public final class RecordCodec {
   /** Skips a field that this version does not know. */
   static void skip(CodedInputStream in, int tag) throws IOException {
     boolean isGroup = (tag & 7) == 3;
-    MalformedFrameException.require(!isGroup && in.skipField(tag), "unsupported wire type");
+    MalformedDataException.require(!isGroup && in.skipField(tag), "unsupported wire type");
   }
 
   private static byte[] rest(CodedInputStream in) throws IOException {
@@ -239,7 +240,7 @@ public final class RecordCodec {
       } else if (component.isList) {
         values[position] = add(values[position], readBytes(component.type, in));
       } else {
-        MalformedFrameException.require(!present[position], "a field occurs twice");
+        MalformedDataException.require(!present[position], "a field occurs twice");
         present[position] = true;
         values[position] =
             component.isNumber
@@ -256,7 +257,7 @@ public final class RecordCodec {
       return schema.constructor.newInstance(values);
     } catch (ReflectiveOperationException e) {
       throwIfError(e);
-      throw new MalformedFrameException(Wire.printable(Wire.describe(e.getCause())));
+      throw new MalformedDataException(Wire.printable(Wire.describe(e.getCause())));
     }
   }
 
@@ -272,9 +273,9 @@ public final class RecordCodec {
   }
 
   @SuppressWarnings("unchecked")
-  private static Object add(Object items, Object item) throws MalformedFrameException {
+  private static Object add(Object items, Object item) throws MalformedDataException {
     List<Object> all = items == null ? new ArrayList<>() : (List<Object>) items;
-    MalformedFrameException.require(
+    MalformedDataException.require(
         all.size() < MAX_LIST_ITEMS, "a list exceeds " + MAX_LIST_ITEMS + " items");
     all.add(item);
     return all;
@@ -300,7 +301,7 @@ public final class RecordCodec {
     if (type == byte[].class) {
       return rest(in);
     } else if (type == String.class) {
-      MalformedFrameException.require(
+      MalformedDataException.require(
           in.getBytesUntilLimit() <= MAX_TEXT_BYTES, "a text exceeds " + MAX_TEXT_BYTES + " bytes");
       return CONTROL.matcher(new String(rest(in), StandardCharsets.UTF_8)).replaceAll(" ");
     } else if (type == NodeId.class) {
@@ -315,8 +316,8 @@ public final class RecordCodec {
     return type.isRecord() ? read(type, in) : readChoice(type, in, RecordCodec::read);
   }
 
-  private static UUID uuid(ByteBuffer bytes) throws MalformedFrameException {
-    MalformedFrameException.require(
+  private static UUID uuid(ByteBuffer bytes) throws MalformedDataException {
+    MalformedDataException.require(
         bytes.remaining() == 2 * Long.BYTES, "a UUID must have 16 bytes");
     return new UUID(bytes.getLong(), bytes.getLong());
   }
@@ -336,7 +337,7 @@ public final class RecordCodec {
       int position = (tag >>> 3) - 1;
       if ((tag & 7) == MessageWriter.LENGTH_DELIMITED && position < choices.size()) {
         if (value != null) {
-          throw new MalformedFrameException("two messages in one " + type.getSimpleName());
+          throw new MalformedDataException("two messages in one " + type.getSimpleName());
         }
         int outer = enter(in);
         value = type.cast(reader.read(choices.get(position), in));
@@ -347,16 +348,16 @@ public final class RecordCodec {
       }
     }
     if (value == null && !isUnknown) {
-      throw new MalformedFrameException("missing " + type.getSimpleName());
+      throw new MalformedDataException("missing " + type.getSimpleName());
     }
     return value;
   }
 
-  private static Object ofNumber(Class<?> type, long number) throws MalformedFrameException {
+  private static Object ofNumber(Class<?> type, long number) throws MalformedDataException {
     if (type == long.class) {
       return number;
     } else if (type == int.class) {
-      MalformedFrameException.require(number >>> Integer.SIZE == 0, "a number exceeds 32 bits");
+      MalformedDataException.require(number >>> Integer.SIZE == 0, "a number exceeds 32 bits");
       return (int) number;
     } else if (type == boolean.class) {
       return number != 0;
@@ -368,7 +369,7 @@ public final class RecordCodec {
     return constant(type, number);
   }
 
-  private static Object constant(Class<?> type, long position) throws MalformedFrameException {
+  private static Object constant(Class<?> type, long position) throws MalformedDataException {
     Object[] constants = type.getEnumConstants();
     if (position >= 0 && position < constants.length) {
       return constants[(int) position];
@@ -378,7 +379,7 @@ public final class RecordCodec {
         return constant;
       }
     }
-    throw new MalformedFrameException(
+    throw new MalformedDataException(
         "the node has a later release, which uses a "
             + type.getSimpleName()
             + " that this program does not know: upgrade this program");

@@ -8,8 +8,8 @@ import java.time.Duration;
  * Limits for unauthenticated connections are low, because each connection needs memory and a file
  * descriptor.
  *
- * @param frameBytes the maximum length of a frame after the handshake, with room for the largest
- *     command or snapshot piece
+ * @param messageBytes the maximum length of a message after the handshake, with room for the
+ *     largest command or snapshot piece
  * @param consensusQueueBytes the maximum size of the send queue of a peer's consensus lane, and the
  *     reserved part of its bulk lane; room for about ten thousand acknowledgements
  * @param bulkQueueBytes the maximum size of the send queue of a peer's bulk lane
@@ -33,7 +33,7 @@ import java.time.Duration;
  * @param lastRetry the longest backoff
  */
 public record TransportLimits(
-    int frameBytes,
+    int messageBytes,
     int consensusQueueBytes,
     int bulkQueueBytes,
     long totalQueueBytes,
@@ -51,11 +51,11 @@ public record TransportLimits(
     Duration firstRetry,
     Duration lastRetry) {
 
-  private static final int FRAME_BYTES = 16 << 20;
+  private static final int MESSAGE_BYTES = 16 << 20;
 
   public static final TransportLimits DEFAULT =
       new TransportLimits(
-          FRAME_BYTES,
+          MESSAGE_BYTES,
           1 << 20,
           16 << 20,
           128L << 20,
@@ -73,15 +73,15 @@ public record TransportLimits(
           Duration.ofMillis(50),
           Duration.ofSeconds(1));
 
-  /** The maximum length of a handshake frame, in bytes. */
+  /** The maximum length of a handshake message, and of the first inbound frame, in bytes. */
   public static final int HANDSHAKE_BYTES = 4096;
 
   /**
-   * Returns a quarter of the given memory, but at least the size of two frames with the maximum
+   * Returns a quarter of the given memory, but at least the size of two messages with the maximum
    * length.
    */
   public static long clientBytes(long memory) {
-    return Math.max(2 * FRAME_BYTES, memory / 4);
+    return Math.max(2 * MESSAGE_BYTES, memory / 4);
   }
 
   /** Returns the smaller of direct memory and heap, since all bytes pass through both. */

@@ -6,8 +6,8 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
-import io.balsa.raft.transport.netty.codec.ClientFrame;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.ClientMessage;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
@@ -36,7 +36,7 @@ final class ClientConnection implements MessageStream.Handler {
   private static final int OVERHEAD = 256;
 
   private record Waiting(
-      ClientFrame.Request asked, CompletableFuture<Boolean> permission, int bytes) {}
+      ClientMessage.Request asked, CompletableFuture<Boolean> permission, int bytes) {}
 
   private final LocalProcess local;
   private final Reactor reactor;
@@ -45,7 +45,7 @@ final class ClientConnection implements MessageStream.Handler {
   private final String client;
   private final ClientMemoryBudget.Share memory;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
-  private final Queue<ClientFrame.Response> responses = new ConcurrentLinkedQueue<>();
+  private final Queue<ClientMessage.Response> responses = new ConcurrentLinkedQueue<>();
 
   /** Ends the connection unless a request is permitted before; null afterwards. */
   private Future<?> probation;
@@ -66,7 +66,7 @@ final class ClientConnection implements MessageStream.Handler {
 
   void start() {
     probation = reactor.schedule(this::endProbation, reactor.limits().handshakeTimeout());
-    stream.establish(this, Math.min(MAX_REQUEST_BYTES, reactor.limits().frameBytes()));
+    stream.establish(this, Math.min(MAX_REQUEST_BYTES, reactor.limits().messageBytes()));
   }
 
   /** A principal without permissions must not hold a place. */
@@ -81,9 +81,9 @@ final class ClientConnection implements MessageStream.Handler {
 
   /** Asks at once, because slow calls one after the other would outlast their decisions. */
   @Override
-  public void onMessage(ByteBuf message) throws MalformedFrameException {
+  public void onMessage(ByteBuf message) throws MalformedDataException {
     int bytes = message.readableBytes() + OVERHEAD;
-    ClientFrame.Request asked = RecordCodec.read(ClientFrame.Request.class, message);
+    ClientMessage.Request asked = RecordCodec.read(ClientMessage.Request.class, message);
     ClientRequest request = asked.request();
     if (request == null
         || request instanceof ClientRequest.Execute e && e.operation() == null
@@ -123,7 +123,7 @@ final class ClientConnection implements MessageStream.Handler {
     stream.requestSending();
   }
 
-  private void handle(ClientFrame.Request asked, boolean isPermitted) {
+  private void handle(ClientMessage.Request asked, boolean isPermitted) {
     if (!isPermitted) {
       refuse(asked, "%s %s: %s".formatted(principal, denial(asked), Authorizations.REFUSAL));
       return;
@@ -140,7 +140,7 @@ final class ClientConnection implements MessageStream.Handler {
   }
 
   /** Reveals no group that the client has not named. */
-  private static String denial(ClientFrame.Request asked) {
+  private static String denial(ClientMessage.Request asked) {
     if (asked.request() instanceof ClientRequest.Status) {
       return "may neither read nor write in group " + asked.group();
     }
@@ -150,7 +150,7 @@ final class ClientConnection implements MessageStream.Handler {
         + (isList ? " to list the groups" : " in group " + asked.group());
   }
 
-  private void refuse(ClientFrame.Request asked, String reason) {
+  private void refuse(ClientMessage.Request asked, String reason) {
     local.context.log().warn("refused a request of a client: {}", reason);
     respond(asked, new ClientResponse.Failed(Failure.REFUSED, reason));
   }
@@ -173,9 +173,9 @@ final class ClientConnection implements MessageStream.Handler {
         : Authorizer.Action.CLIENT_WRITE;
   }
 
-  private void respond(ClientFrame.Request asked, ClientResponse response) {
+  private void respond(ClientMessage.Request asked, ClientResponse response) {
     if (!stream.isClosed()) {
-      responses.add(new ClientFrame.Response(asked.id(), response, asked.channel()));
+      responses.add(new ClientMessage.Response(asked.id(), response, asked.channel()));
       stream.requestSending();
     }
   }
@@ -183,7 +183,7 @@ final class ClientConnection implements MessageStream.Handler {
   @Override
   public void onSending() {
     handleWaiting();
-    for (ClientFrame.Response next; !stream.isClosed() && (next = responses.poll()) != null; ) {
+    for (ClientMessage.Response next; !stream.isClosed() && (next = responses.poll()) != null; ) {
       ByteBuf message = encode(next);
       stream.write(message);
       if (!stream.isWritable()) { // many large responses must not be encoded before the check
@@ -192,9 +192,9 @@ final class ClientConnection implements MessageStream.Handler {
     }
   }
 
-  private ByteBuf encode(ClientFrame.Response response) {
-    ByteBuf message = RecordCodec.toFrame(response);
-    int limit = reactor.limits().frameBytes();
+  private ByteBuf encode(ClientMessage.Response response) {
+    ByteBuf message = RecordCodec.encode(response);
+    int limit = reactor.limits().messageBytes();
     if (message.readableBytes() <= limit) {
       return message;
     }
@@ -203,7 +203,8 @@ final class ClientConnection implements MessageStream.Handler {
     boolean isExecuted = response.response() instanceof ClientResponse.Executed;
     var failed =
         new ClientResponse.Failed(isExecuted ? Failure.RESPONSE_LOST : Failure.REFUSED, reason);
-    return RecordCodec.toFrame(new ClientFrame.Response(response.id(), failed, response.channel()));
+    return RecordCodec.encode(
+        new ClientMessage.Response(response.id(), failed, response.channel()));
   }
 
   @Override

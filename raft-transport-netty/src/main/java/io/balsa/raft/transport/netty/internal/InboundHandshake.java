@@ -5,7 +5,7 @@ import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Lane;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.Welcome;
@@ -69,9 +69,9 @@ final class InboundHandshake implements MessageStream.Handler {
   }
 
   @Override
-  public void onMessage(ByteBuf message) throws MalformedFrameException {
+  public void onMessage(ByteBuf message) throws MalformedDataException {
     if (hello != null) {
-      throw new MalformedFrameException("the other side has not waited for the response");
+      throw new MalformedDataException("the other side has not waited for the response");
     }
     hello = RecordCodec.read(Hello.class, message);
     if (!hello.isOfClient() && (hello.role() != Hello.PEER || hello.lane() == Lane.UNKNOWN)) {

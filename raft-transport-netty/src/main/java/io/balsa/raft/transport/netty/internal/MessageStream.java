@@ -3,7 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.MessageAssembler;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
@@ -37,7 +37,7 @@ public final class MessageStream implements Network.Listener {
   /** The user of a stream. After the handshake, another one takes its place. */
   public interface Handler {
     /** Processes a message, which is valid only during the call. */
-    void onMessage(ByteBuf message) throws MalformedFrameException;
+    void onMessage(ByteBuf message) throws MalformedDataException;
 
     /**
      * Called once, at the end of the stream.
@@ -67,7 +67,7 @@ public final class MessageStream implements Network.Listener {
   }
 
   private interface Step {
-    void run() throws MalformedFrameException;
+    void run() throws MalformedDataException;
   }
 
   private final Reactor reactor;
@@ -200,8 +200,8 @@ public final class MessageStream implements Network.Listener {
       if (!isClosed) {
         step.run();
       }
-    } catch (MalformedFrameException e) {
-      close("malformed frame: " + e.getMessage(), true);
+    } catch (MalformedDataException e) {
+      close("malformed data: " + e.getMessage(), true);
     } catch (RuntimeException e) {
       LOG.debug("exception of a connection", e);
       close(Wire.printable(e.toString()), true);
@@ -232,7 +232,7 @@ public final class MessageStream implements Network.Listener {
           });
     } else if (waitingBytes.get() - weight
         <= maxWaitingBytes) { // once, and later frames are dropped
-      closed(new MalformedFrameException("the other side sends more than its window"));
+      closed(new MalformedDataException("the other side sends more than its window"));
     }
   }
 
@@ -244,7 +244,7 @@ public final class MessageStream implements Network.Listener {
             close(failure == null ? "connection closed by peer" : Wire.describe(failure), isFault));
   }
 
-  private void onFrame(byte[] frame) throws MalformedFrameException {
+  private void onFrame(byte[] frame) throws MalformedDataException {
     if (!reactor.isRunning()) {
       return;
     }
@@ -257,7 +257,7 @@ public final class MessageStream implements Network.Listener {
     reportMemory();
   }
 
-  private void onMessage(ByteBuf message) throws MalformedFrameException {
+  private void onMessage(ByteBuf message) throws MalformedDataException {
     if (!isClosed) {
       handler.onMessage(message);
     }
@@ -276,7 +276,7 @@ public final class MessageStream implements Network.Listener {
 
   /** Sends a message soon, together with others. */
   public void send(Record message) {
-    write(RecordCodec.toFrame(message));
+    write(RecordCodec.encode(message));
     sending.request();
   }
 

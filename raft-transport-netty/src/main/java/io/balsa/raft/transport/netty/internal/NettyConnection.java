@@ -3,7 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -121,8 +121,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Netw
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext ctx, Object message)
-      throws MalformedFrameException {
+  public void channelRead(ChannelHandlerContext ctx, Object message) throws MalformedDataException {
     if (!isProtected) {
       protect();
       ctx.pipeline().fireChannelRead(message);
@@ -145,22 +144,22 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Netw
   }
 
   /** Detects another protocol at its first byte, before any byte is read as a length. */
-  private void checkMagic(byte next) throws MalformedFrameException {
+  private void checkMagic(byte next) throws MalformedDataException {
     if (next != MAGIC[magicBytes++]) {
-      throw new MalformedFrameException(
+      throw new MalformedDataException(
           magicBytes == 1 && (next == TLS_HANDSHAKE || next == TLS_ALERT)
               ? "the other side uses TLS, this transport does not"
               : "the other side is no node or client of Balsa. Check the port");
     }
   }
 
-  private void readLength(int next) throws MalformedFrameException {
+  private void readLength(int next) throws MalformedDataException {
     length = length << Byte.SIZE | next;
     if (++lengthBytes % Integer.BYTES == 0) {
       int most =
           isOutbound || hasReceived ? FrameSequence.MAX_BYTES : TransportLimits.HANDSHAKE_BYTES;
       if (length < 1 || length > most) {
-        throw new MalformedFrameException("frame must have 1 to " + most + " bytes: " + length);
+        throw new MalformedDataException("frame must have 1 to " + most + " bytes: " + length);
       }
       frame = new byte[length];
       frameBytes = 0;

@@ -2,7 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.codec.Welcome;
@@ -61,7 +61,7 @@ public final class OutboundHandshake implements MessageStream.Handler {
   }
 
   @Override
-  public void onMessage(ByteBuf message) throws MalformedFrameException {
+  public void onMessage(ByteBuf message) throws MalformedDataException {
     Welcome welcome = RecordCodec.read(Welcome.class, message);
     if (welcome.isRefusal()) {
       stream.close("connection refused by the node: " + welcome.reason(), true);

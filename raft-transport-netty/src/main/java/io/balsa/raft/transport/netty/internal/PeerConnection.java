@@ -1,10 +1,10 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.transport.netty.codec.FrameDecoder;
 import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.MalformedFrameException;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.MalformedDataException;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
+import io.balsa.raft.transport.netty.codec.PacketDecoder;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -57,8 +57,8 @@ final class PeerConnection implements MessageStream.Handler {
   }
 
   /** Queues a packet. Returns false if the packet is dropped. */
-  boolean offer(OutboundFrame frame) {
-    if (stream.isClosed() || !queue.offer(frame)) {
+  boolean offer(OutboundPacket packet) {
+    if (stream.isClosed() || !queue.offer(packet)) {
       return false;
     }
     stream.requestSending();
@@ -71,18 +71,18 @@ final class PeerConnection implements MessageStream.Handler {
   @Override
   public void onSending() {
     if (stream.isWritable()) {
-      List<OutboundFrame> batch = queue.poll(MessageStream.BATCH_BYTES);
+      List<OutboundPacket> batch = queue.poll(MessageStream.BATCH_BYTES);
       if (!batch.isEmpty()) {
-        stream.write(OutboundFrame.encode(batch, null));
+        stream.write(OutboundPacket.encode(batch));
       }
     }
   }
 
   @Override
-  public void onMessage(ByteBuf message) throws MalformedFrameException {
-    FrameDecoder.Frame frame = FrameDecoder.decode(message);
-    if (frame.packet() != null) {
-      local.peers().onPacket(peer, frame.channel(), frame.packet());
+  public void onMessage(ByteBuf message) throws MalformedDataException {
+    PacketDecoder.Decoded decoded = PacketDecoder.decode(message);
+    if (decoded.packet() != null) {
+      local.peers().onPacket(peer, decoded.channel(), decoded.packet());
     }
   }
 

@@ -7,7 +7,7 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Lane;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -82,7 +82,7 @@ public final class Peers {
 
   void add(PeerConnection connection) {
     connections.computeIfAbsent(connection.peer, peer -> new ArrayList<>()).add(connection);
-    connection.stream.establish(connection, local.context.reactor().limits().frameBytes());
+    connection.stream.establish(connection, local.context.reactor().limits().messageBytes());
     updateRoute(connection.peer);
   }
 
@@ -124,8 +124,8 @@ public final class Peers {
     if (route == null) {
       return false;
     }
-    OutboundFrame frame = new OutboundFrame(channel, packet);
-    return (frame.lane() == Lane.BULK ? route.bulk : route.consensus).offer(frame);
+    OutboundPacket outbound = new OutboundPacket(channel, packet);
+    return (outbound.lane() == Lane.BULK ? route.bulk : route.consensus).offer(outbound);
   }
 
   /** See {@link io.balsa.raft.spi.Transport#unreachablePeers}. */

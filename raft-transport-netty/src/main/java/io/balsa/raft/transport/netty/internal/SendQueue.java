@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -8,20 +8,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The queue of the frames that wait for one connection to one peer. Thread-safe.
+ * The queue of the packets that wait for one connection to one peer. Thread-safe.
  *
  * <ul>
- *   <li>The total weight of all frames in a queue does not exceed the limit of the queue.
+ *   <li>The total weight of all packets in a queue does not exceed the limit of the queue.
  *   <li>A second limit applies to the total of all queues of a transport. Each queue has a reserved
  *       part that does not count towards the second limit, so a slow peer cannot block other peers.
- *   <li>The weight of a frame is its maximum size on the wire plus {@link #OVERHEAD}.
+ *   <li>The weight of a packet is its maximum size on the wire plus {@link #OVERHEAD}.
  * </ul>
  */
 public final class SendQueue {
-  /** The estimated memory of the objects around a frame, in bytes. */
+  /** The estimated memory of the objects around a packet, in bytes. */
   public static final int OVERHEAD = 64;
 
-  private final Queue<OutboundFrame> frames = new ConcurrentLinkedQueue<>();
+  private final Queue<OutboundPacket> packets = new ConcurrentLinkedQueue<>();
   private final AtomicLong weight = new AtomicLong();
   private final AtomicLong weightOfAll;
   private final long limit;
@@ -35,14 +35,14 @@ public final class SendQueue {
     this.limitOfAll = limitOfAll;
   }
 
-  /** Adds a frame. Returns false if there is no room. */
-  boolean offer(OutboundFrame frame) {
-    long more = weightOf(frame);
+  /** Adds a packet. Returns false if there is no room. */
+  boolean offer(OutboundPacket packet) {
+    long more = weightOf(packet);
     if (!reserve(more)) {
       add(-more);
       return false;
     }
-    return frames.add(frame);
+    return packets.add(packet);
   }
 
   private boolean reserve(long more) {
@@ -57,25 +57,25 @@ public final class SendQueue {
     return now;
   }
 
-  /** Returns the total weight of the frames; thread-safe. */
+  /** Returns the total weight of the packets; thread-safe. */
   long weight() {
     return weight.get();
   }
 
-  /** Removes the oldest frame. Returns null if the queue is empty. */
-  OutboundFrame poll() {
-    OutboundFrame frame = frames.poll();
-    if (frame != null) {
-      add(-weightOf(frame));
+  /** Removes the oldest packet. Returns null if the queue is empty. */
+  OutboundPacket poll() {
+    OutboundPacket packet = packets.poll();
+    if (packet != null) {
+      add(-weightOf(packet));
     }
-    return frame;
+    return packet;
   }
 
-  /** Removes the oldest frames: one, and further ones until they have the given size together. */
-  List<OutboundFrame> poll(long bytes) {
-    List<OutboundFrame> batch = new ArrayList<>();
+  /** Removes the oldest packets: one, and further ones until they have the given size together. */
+  List<OutboundPacket> poll(long bytes) {
+    List<OutboundPacket> batch = new ArrayList<>();
     long size = 0;
-    OutboundFrame next = poll();
+    OutboundPacket next = poll();
     while (next != null) {
       batch.add(next);
       size += next.maxSize();
@@ -85,13 +85,13 @@ public final class SendQueue {
   }
 
   void clear() {
-    OutboundFrame dropped = poll();
+    OutboundPacket dropped = poll();
     while (dropped != null) {
       dropped = poll();
     }
   }
 
-  private static long weightOf(OutboundFrame frame) {
-    return frame.maxSize() + OVERHEAD;
+  private static long weightOf(OutboundPacket packet) {
+    return packet.maxSize() + OVERHEAD;
   }
 }

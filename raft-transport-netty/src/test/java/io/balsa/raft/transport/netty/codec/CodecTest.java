@@ -19,7 +19,7 @@ import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.PacketBytes;
-import io.balsa.raft.transport.netty.generated.Frame;
+import io.balsa.raft.transport.netty.generated.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelException;
@@ -71,7 +71,8 @@ class CodecTest {
   void skipsUnknownFields() throws IOException {
     for (int seed = 0; seed < 100; seed++) {
       for (Packet packet : RandomRecords.each(Packet.class, seed)) {
-        Message frame = DynamicMessage.parseFrom(Frame.getDescriptor(), PacketBytes.of(1, packet));
+        Message frame =
+            DynamicMessage.parseFrom(PeerMessage.getDescriptor(), PacketBytes.of(1, packet));
         Packet read = PacketBytes.decode(withUnknownFields(frame).toByteArray()).packet();
         assertThat(RandomRecords.text(read)).isEqualTo(RandomRecords.text(packet));
       }
@@ -95,9 +96,9 @@ class CodecTest {
   void readsRequestAndResponseOfLaterRelease() throws IOException {
     ByteBuf frame =
         Unpooled.wrappedBuffer(HexFormat.of().parseHex("0805" + "1203" + "fa0700" + "220167"));
-    assertThat(RecordCodec.read(ClientFrame.Request.class, frame))
-        .isEqualTo(new ClientFrame.Request(5, null, 0, "g"));
-    ClientFrame.Response response = RecordCodec.read(ClientFrame.Response.class, frame);
+    assertThat(RecordCodec.read(ClientMessage.Request.class, frame))
+        .isEqualTo(new ClientMessage.Request(5, null, 0, "g"));
+    ClientMessage.Response response = RecordCodec.read(ClientMessage.Response.class, frame);
     assertThat(((ClientResponse.Failed) response.response()).failure()).isEqualTo(Failure.UNKNOWN);
   }
 
@@ -123,7 +124,7 @@ class CodecTest {
       strings = {"120a" + "0a08" + "0801" + "32040801107f", "1a06" + "1204" + "0a02" + "107f"})
   void rejectionOfLaterEntryTypeNamesTheWayOut(String hex) {
     assertThatThrownBy(() -> PacketBytes.decode(HexFormat.of().parseHex(hex)))
-        .isInstanceOf(MalformedFrameException.class)
+        .isInstanceOf(MalformedDataException.class)
         .hasMessageContaining("entry type 127")
         .hasMessageContaining("upgrade this node");
   }
@@ -136,7 +137,7 @@ class CodecTest {
         new Packet.Raft(
             new io.balsa.raft.model.Message.AppendEntries(
                 1, 1, LogPosition.ZERO, 0, List.of(entry), false));
-    assertThatThrownBy(() -> new OutboundFrame(0, gap))
+    assertThatThrownBy(() -> new OutboundPacket(0, gap))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("3@1");
   }
@@ -149,7 +150,7 @@ class CodecTest {
             new Hello(1, 2, 1, Lane.BULK, N2, "h:1", N1, 77),
             Welcome.accepted(1, new ProcessId(N1, 77)),
             Welcome.refused(Refusal.FULL, "because"))) {
-      ByteBuf frame = RecordCodec.toFrame(message).skipBytes(OutboundFrame.LENGTH_BYTES);
+      ByteBuf frame = RecordCodec.encode(message).skipBytes(OutboundPacket.LENGTH_BYTES);
       assertThat(RecordCodec.read(message.getClass(), frame)).isEqualTo(message);
     }
   }
@@ -184,9 +185,9 @@ class CodecTest {
       })
   void rejects(String hex) {
     byte[] frame = HexFormat.of().parseHex(hex);
-    assertThatThrownBy(() -> PacketBytes.decode(frame)).isInstanceOf(MalformedFrameException.class);
+    assertThatThrownBy(() -> PacketBytes.decode(frame)).isInstanceOf(MalformedDataException.class);
     assertThatThrownBy(() -> PacketBytes.decodeDirect(frame))
-        .isInstanceOf(MalformedFrameException.class)
+        .isInstanceOf(MalformedDataException.class)
         .hasNoCause();
   }
 
@@ -208,9 +209,9 @@ class CodecTest {
                 assertThatThrownBy(
                         () ->
                             RecordCodec.read(
-                                ClientFrame.Request.class,
+                                ClientMessage.Request.class,
                                 Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
-                    .isInstanceOf(MalformedFrameException.class)
+                    .isInstanceOf(MalformedDataException.class)
                     .hasMessageContaining(reason));
   }
 
@@ -224,9 +225,9 @@ class CodecTest {
     return content.toByteArray();
   }
 
-  private static ClientRequest request(byte[] frame) throws MalformedFrameException {
+  private static ClientRequest request(byte[] frame) throws MalformedDataException {
     byte[] group = HexFormat.of().parseHex("220167");
-    return RecordCodec.read(ClientFrame.Request.class, Unpooled.wrappedBuffer(frame, group))
+    return RecordCodec.read(ClientMessage.Request.class, Unpooled.wrappedBuffer(frame, group))
         .request();
   }
 
@@ -239,10 +240,10 @@ class CodecTest {
     }
     ByteString target = ByteString.copyFromUtf8(members.toString());
     assertThatThrownBy(() -> request(nested(target, 2, 9, 1, 1, 2)))
-        .isInstanceOf(MalformedFrameException.class)
+        .isInstanceOf(MalformedDataException.class)
         .hasMessageContaining("4000");
     assertThatThrownBy(() -> PacketBytes.decode(nested(target, 3, 4, 2, 1, 2)))
-        .isInstanceOf(MalformedFrameException.class)
+        .isInstanceOf(MalformedDataException.class)
         .hasMessageContaining("4000");
   }
 
@@ -252,7 +253,7 @@ class CodecTest {
     assertThat(request(nested(ByteString.copyFromUtf8(longest), 2, 13, 1)))
         .isEqualTo(new ClientRequest.EndSessions(longest));
     assertThatThrownBy(() -> request(nested(ByteString.copyFromUtf8(longest + "a"), 2, 13, 1)))
-        .isInstanceOf(MalformedFrameException.class);
+        .isInstanceOf(MalformedDataException.class);
   }
 
   @Test
@@ -263,7 +264,7 @@ class CodecTest {
     assertThat(PacketBytes.decode(PacketBytes.of(0, longest)).packet()).isEqualTo(longest);
     Packet tooLong = new Packet.HostedGroups(Collections.nCopies((1 << 16) + 1, item), false);
     assertThatThrownBy(() -> PacketBytes.decode(PacketBytes.of(0, tooLong)))
-        .isInstanceOf(MalformedFrameException.class);
+        .isInstanceOf(MalformedDataException.class);
   }
 
   @Test
@@ -273,7 +274,7 @@ class CodecTest {
       for (int length = 0; length < frame.length; length++) {
         byte[] cut = Arrays.copyOf(frame, length);
         assertThatThrownBy(() -> PacketBytes.decode(cut))
-            .isInstanceOf(MalformedFrameException.class);
+            .isInstanceOf(MalformedDataException.class);
       }
     }
   }
@@ -284,7 +285,7 @@ class CodecTest {
     Set<Class<?>> large = Set.of(Packet.Raft.class, Packet.Proposals.class, Packet.Outcomes.class);
     for (Packet packet : RandomRecords.each(Packet.class, 11)) {
       if (!large.contains(packet.getClass())) {
-        assertThat(new OutboundFrame(0, packet).lane())
+        assertThat(new OutboundPacket(0, packet).lane())
             .isEqualTo(packet instanceof Packet.SnapshotPiece ? Lane.BULK : Lane.CONSENSUS);
       }
     }
@@ -294,7 +295,7 @@ class CodecTest {
   @Test
   void shortensLongTexts() throws IOException {
     ClientResponse failed = new ClientResponse.Failed(Failure.BUSY, "a".repeat(1 << 20));
-    ByteBuf frame = RecordCodec.toFrame(new ClientFrame.Response(1, failed, 1));
+    ByteBuf frame = RecordCodec.encode(new ClientMessage.Response(1, failed, 1));
     assertThat(frame.readableBytes()).isLessThan(5_000);
   }
 
@@ -303,7 +304,7 @@ class CodecTest {
     ByteBuf frame =
         Unpooled.wrappedBuffer(
             HexFormat.of().parseHex("1206" + "2a04" + "1202" + "0a00" + "220167"));
-    ClientFrame.Request read = RecordCodec.read(ClientFrame.Request.class, frame);
+    ClientMessage.Request read = RecordCodec.read(ClientMessage.Request.class, frame);
     assertThat(((ClientRequest.Read) read.request()).query()).isEmpty();
   }
 

@@ -13,12 +13,12 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.PacketBytes;
-import io.balsa.raft.transport.netty.generated.Frame;
 import io.balsa.raft.transport.netty.generated.Hello;
 import io.balsa.raft.transport.netty.generated.Outcomes;
+import io.balsa.raft.transport.netty.generated.PeerMessage;
 import io.balsa.raft.transport.netty.generated.Proposals;
-import io.balsa.raft.transport.netty.generated.RequestFrame;
-import io.balsa.raft.transport.netty.generated.ResponseFrame;
+import io.balsa.raft.transport.netty.generated.RequestMessage;
+import io.balsa.raft.transport.netty.generated.ResponseMessage;
 import io.balsa.raft.transport.netty.generated.Welcome;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -43,10 +43,12 @@ class WireFormatTest {
   void recordsHaveTheFieldsOfTheSpecification() {
     compare(io.balsa.raft.transport.netty.codec.Hello.class, Hello.getDescriptor());
     compare(io.balsa.raft.transport.netty.codec.Welcome.class, Welcome.getDescriptor());
-    compare(ClientFrame.Request.class, RequestFrame.getDescriptor());
-    compare(ClientFrame.Response.class, ResponseFrame.getDescriptor());
-    compare(io.balsa.raft.model.Message.class, field(Frame.getDescriptor(), OutboundFrame.MESSAGE));
-    compare(Packet.class, field(Frame.getDescriptor(), OutboundFrame.PACKET));
+    compare(ClientMessage.Request.class, RequestMessage.getDescriptor());
+    compare(ClientMessage.Response.class, ResponseMessage.getDescriptor());
+    compare(
+        io.balsa.raft.model.Message.class,
+        field(PeerMessage.getDescriptor(), OutboundPacket.MESSAGE));
+    compare(Packet.class, field(PeerMessage.getDescriptor(), OutboundPacket.PACKET));
     compare(Packet.Proposals.class, Proposals.getDescriptor());
     compare(Packet.Outcomes.class, Outcomes.getDescriptor());
   }
@@ -159,11 +161,11 @@ class WireFormatTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       for (Packet packet : RandomRecords.each(Packet.class, seed)) {
         byte[] frame = PacketBytes.of(seed, packet);
-        check(frame, Frame.getDescriptor());
-        FrameDecoder.Frame read = PacketBytes.decode(frame);
+        check(frame, PeerMessage.getDescriptor());
+        PacketDecoder.Decoded read = PacketBytes.decode(frame);
         assertThat(read.channel()).isEqualTo(seed);
         assertThat(RandomRecords.text(read.packet())).isEqualTo(RandomRecords.text(packet));
-        FrameDecoder.Frame direct = PacketBytes.decodeDirect(frame);
+        PacketDecoder.Decoded direct = PacketBytes.decodeDirect(frame);
         assertThat(RandomRecords.text(direct.packet())).isEqualTo(RandomRecords.text(packet));
       }
     }
@@ -172,21 +174,22 @@ class WireFormatTest {
   @Test
   void framesOfClientsMatchProtobuf() throws Exception {
     for (int seed = 0; seed < SEEDS; seed++) {
-      for (ClientFrame.Request request : RandomRecords.each(ClientFrame.Request.class, seed)) {
-        check(bytes(request), RequestFrame.getDescriptor());
-        assertThat(RandomRecords.text(read(bytes(request), ClientFrame.Request.class)))
+      for (ClientMessage.Request request : RandomRecords.each(ClientMessage.Request.class, seed)) {
+        check(bytes(request), RequestMessage.getDescriptor());
+        assertThat(RandomRecords.text(read(bytes(request), ClientMessage.Request.class)))
             .isEqualTo(RandomRecords.text(request));
       }
-      for (ClientFrame.Response response : RandomRecords.each(ClientFrame.Response.class, seed)) {
-        check(bytes(response), ResponseFrame.getDescriptor());
-        assertThat(RandomRecords.text(read(bytes(response), ClientFrame.Response.class)))
+      for (ClientMessage.Response response :
+          RandomRecords.each(ClientMessage.Response.class, seed)) {
+        check(bytes(response), ResponseMessage.getDescriptor());
+        assertThat(RandomRecords.text(read(bytes(response), ClientMessage.Response.class)))
             .isEqualTo(RandomRecords.text(response));
       }
     }
   }
 
   private static byte[] bytes(Record message) {
-    ByteBuf frame = RecordCodec.toFrame(message);
+    ByteBuf frame = RecordCodec.encode(message);
     assertThat(frame.readInt()).isEqualTo(frame.readableBytes());
     return ByteBufUtil.getBytes(frame);
   }

@@ -85,7 +85,7 @@ class ClientMemoryBudgetTest {
   void refusesResponsesThatAreTooLarge() throws IOException {
     try (TestNode node = node(MIB, Duration.ofMinutes(10));
         RaftClient client = honest(node)) {
-      new EchoService(node).resultBytes = TransportLimits.DEFAULT.frameBytes();
+      new EchoService(node).resultBytes = TransportLimits.DEFAULT.messageBytes();
       assertThat(client.withTimeout(Duration.ofMinutes(2)).read(new byte[1]))
           .failsWithin(Duration.ofMinutes(2))
           .withThrowableThat()
@@ -117,7 +117,7 @@ class ClientMemoryBudgetTest {
     TransportLimits d = TransportLimits.DEFAULT;
     TransportLimits limits =
         new TransportLimits(
-            d.frameBytes(),
+            d.messageBytes(),
             d.consensusQueueBytes(),
             d.bulkQueueBytes(),
             d.totalQueueBytes(),
@@ -203,7 +203,7 @@ class ClientMemoryBudgetTest {
     for (int id = 1; id <= count; id++) {
       ClientRequest read = new ClientRequest.Read(new byte[1]);
       requests.writeBytes(
-          ByteBufUtil.getBytes(RecordCodec.toFrame(RawConnection.request(id, "g", read))));
+          ByteBufUtil.getBytes(RecordCodec.encode(RawConnection.request(id, "g", read))));
     }
     return requests.toByteArray();
   }
@@ -247,7 +247,7 @@ class ClientMemoryBudgetTest {
     ClientRequest command =
         new ClientRequest.Propose(new SessionKey(1, 1), 1, 1, new byte[4 * MIB]);
     byte[] request =
-        ByteBufUtil.getBytes(RecordCodec.toFrame(RawConnection.request(1, "g", command)));
+        ByteBufUtil.getBytes(RecordCodec.encode(RawConnection.request(1, "g", command)));
     List<RawConnection> clients = new ArrayList<>();
     try (TestNode node = node(64 * MIB, Duration.ofSeconds(30))) {
       new EchoService(node).resultBytes = MIB;

@@ -241,7 +241,7 @@ class ConnectionLimiterTest {
     TransportLimits q = TestNode.LIMITS;
     TransportLimits few =
         new TransportLimits(
-            q.frameBytes(),
+            q.messageBytes(),
             q.consensusQueueBytes(),
             q.bulkQueueBytes(),
             q.totalQueueBytes(),

@@ -3,7 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.transport.netty.TestNode;
-import io.balsa.raft.transport.netty.codec.OutboundFrame;
+import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** TR-03: the exact limits. */
 class SendQueueTest {
-  private static OutboundFrame frameOf(long weight) {
-    OutboundFrame empty = new OutboundFrame(0, TestNode.proposal(1, 1000));
+  private static OutboundPacket frameOf(long weight) {
+    OutboundPacket empty = new OutboundPacket(0, TestNode.proposal(1, 1000));
     int overhead = (int) empty.maxSize() + SendQueue.OVERHEAD - 1000;
-    OutboundFrame frame = new OutboundFrame(0, TestNode.proposal(1, (int) weight - overhead));
+    OutboundPacket frame = new OutboundPacket(0, TestNode.proposal(1, (int) weight - overhead));
     assertThat(frame.maxSize() + SendQueue.OVERHEAD).isEqualTo(weight);
     return frame;
   }

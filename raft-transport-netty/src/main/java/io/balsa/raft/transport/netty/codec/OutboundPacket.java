@@ -4,7 +4,6 @@ import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,14 +13,14 @@ import java.util.List;
  * connection sends them, so that their data is copied once. All other packets are encoded in
  * advance.
  */
-public final class OutboundFrame {
-  /** The size of the length field before a frame, in bytes. */
+public final class OutboundPacket {
+  /** The size of the length field before a packet, in bytes. */
   public static final int LENGTH_BYTES = 4;
 
-  /** The field of a frame with a message of the algorithm. */
+  /** The field of a PeerMessage with a message of the algorithm. */
   static final int MESSAGE = 2;
 
-  /** The field of a frame with any other packet. */
+  /** The field of a PeerMessage with any other packet. */
   static final int PACKET = 3;
 
   /** The maximum size of all fields around the items. */
@@ -37,18 +36,18 @@ public final class OutboundFrame {
   private final long maxSize;
 
   /**
-   * Creates the frame for a packet.
+   * Prepares a packet.
    *
    * @param channel the channel of the packet, 0 for none
    * @throws IllegalArgumentException if its entries are not consecutive
    */
-  public OutboundFrame(long channel, Packet packet) {
+  public OutboundPacket(long channel, Packet packet) {
     this.channel = channel;
     this.packet = packet;
     this.items = itemsOf(packet);
     if (items.isEmpty()) {
       MessageWriter out = new MessageWriter();
-      writeFrame(out);
+      writeMessage(out);
       encoded = out.written();
       maxSize = encoded.remaining();
     } else {
@@ -71,7 +70,7 @@ public final class OutboundFrame {
     return packet instanceof Packet.Outcomes o ? o.outcomes() : List.of();
   }
 
-  /** The receiver numbers the entries, because a frame does not contain their indexes. */
+  /** The receiver numbers the entries, because a packet does not contain their indexes. */
   private static void requireConsecutive(long index, List<Entry> entries) {
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).index() != index + i + 1) {
@@ -99,39 +98,39 @@ public final class OutboundFrame {
         : Lane.BULK;
   }
 
-  /** Returns the size of the frame with its length field, or slightly more. */
+  /** Returns the size of the packet with its length field, or slightly more. */
   public long maxSize() {
     return maxSize;
   }
 
-  /** Encodes frames with their length fields, one after the other. */
-  public static ByteBuf encode(List<OutboundFrame> frames, ByteBufAllocator allocator) {
+  /** Encodes packets with their length fields, into a buffer that needs no release. */
+  public static ByteBuf encode(List<OutboundPacket> packets) {
     int size = 0;
-    for (OutboundFrame frame : frames) {
-      size = Math.toIntExact(size + frame.maxSize);
+    for (OutboundPacket packet : packets) {
+      size = Math.toIntExact(size + packet.maxSize);
     }
     MessageWriter out = new MessageWriter(ByteBuffer.allocate(size));
-    for (int i = frames.size() - 1; i >= 0; i--) {
-      frames.get(i).writeTo(out);
+    for (int i = packets.size() - 1; i >= 0; i--) {
+      packets.get(i).writeTo(out);
     }
     return Unpooled.wrappedBuffer(out.written());
   }
 
   private void writeTo(MessageWriter out) {
     if (encoded == null) {
-      writeFrame(out);
+      writeMessage(out);
     } else {
       out.bytes(encoded);
     }
   }
 
-  private void writeFrame(MessageWriter out) {
+  private void writeMessage(MessageWriter out) {
     int end = out.size();
     if (packet instanceof Packet.Raft raft) {
-      RecordCodec.writeChoice(out, Message.class, (Record) raft.message(), OutboundFrame::write);
+      RecordCodec.writeChoice(out, Message.class, (Record) raft.message(), OutboundPacket::write);
       out.head(MESSAGE, end);
     } else {
-      RecordCodec.writeChoice(out, Packet.class, (Record) packet, OutboundFrame::write);
+      RecordCodec.writeChoice(out, Packet.class, (Record) packet, OutboundPacket::write);
       out.head(PACKET, end);
     }
     out.number(1, channel);

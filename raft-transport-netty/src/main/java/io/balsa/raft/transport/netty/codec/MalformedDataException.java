@@ -3,16 +3,16 @@ package io.balsa.raft.transport.netty.codec;
 import java.io.IOException;
 
 /** Thrown for received bytes that the wire format does not allow. */
-public final class MalformedFrameException extends IOException {
+public final class MalformedDataException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  public MalformedFrameException(String reason) {
+  public MalformedDataException(String reason) {
     super(reason);
   }
 
-  static void require(boolean condition, String reason) throws MalformedFrameException {
+  static void require(boolean condition, String reason) throws MalformedDataException {
     if (!condition) {
-      throw new MalformedFrameException(reason);
+      throw new MalformedDataException(reason);
     }
   }
 

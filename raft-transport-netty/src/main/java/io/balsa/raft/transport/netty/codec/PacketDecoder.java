@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.codec;
 
-import static io.balsa.raft.transport.netty.codec.MalformedFrameException.require;
+import static io.balsa.raft.transport.netty.codec.MalformedDataException.require;
 
 import com.google.protobuf.CodedInputStream;
 import io.balsa.raft.model.Entry;
@@ -16,28 +16,28 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Decodes frames between nodes. {@link RecordCodec} reads most packets, and special code reads the
- * frequent ones: entries, their acknowledgements, proposals and outcomes.
+ * Decodes messages between nodes. {@link RecordCodec} reads most packets, and special code reads
+ * the frequent ones: entries, their acknowledgements, proposals and outcomes.
  *
  * <ul>
- *   <li>For a malformed frame, the decoder throws a {@link MalformedFrameException} and never
+ *   <li>For a malformed message, the decoder throws a {@link MalformedDataException} and never
  *       another exception. The algorithm checks terms and indexes.
- *   <li>The memory of the decoded objects is at most a small multiple of the size of the frame.
+ *   <li>The memory of the decoded objects is at most a small multiple of the size of the message.
  * </ul>
  */
-public final class FrameDecoder {
+public final class PacketDecoder {
   private static final Failure[] FAILURES = Failure.values();
 
-  /** The maximum number of entries, proposals or outcomes in one frame. */
+  /** The maximum number of entries, proposals or outcomes in one message. */
   public static final int MAX_ITEMS = 1 << 20;
 
   /**
-   * A decoded frame.
+   * A decoded message.
    *
    * @param channel the channel of the packet, 0 for none
    * @param packet its packet, or null if this version does not know its type
    */
-  public record Frame(long channel, Packet packet) {}
+  public record Decoded(long channel, Packet packet) {}
 
   private static final byte[] EMPTY = {};
 
@@ -48,30 +48,30 @@ public final class FrameDecoder {
 
   private byte[] data = EMPTY;
 
-  private FrameDecoder(CodedInputStream in) {
+  private PacketDecoder(CodedInputStream in) {
     this.in = in;
   }
 
-  /** Decodes a frame of at least one byte, without its length field. */
-  public static Frame decode(ByteBuf frame) throws MalformedFrameException {
-    return RecordCodec.decode(frame, in -> new FrameDecoder(in).frame());
+  /** Decodes a message of at least one byte, without its length field. */
+  public static Decoded decode(ByteBuf bytes) throws MalformedDataException {
+    return RecordCodec.decode(bytes, in -> new PacketDecoder(in).read());
   }
 
-  private Frame frame() throws IOException {
+  private Decoded read() throws IOException {
     long channel = 0;
     Packet packet = null;
     boolean isEmpty = true;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (tag) {
         case 1 << 3 | MessageWriter.VARINT -> channel = in.readRawVarint64();
-        case OutboundFrame.MESSAGE << 3 | MessageWriter.LENGTH_DELIMITED -> {
-          require(packet == null, "two packets in one frame");
+        case OutboundPacket.MESSAGE << 3 | MessageWriter.LENGTH_DELIMITED -> {
+          require(packet == null, "two packets in one message");
           Message message = choice(Message.class);
           packet = message == null ? null : new Packet.Raft(message);
           isEmpty = false;
         }
-        case OutboundFrame.PACKET << 3 | MessageWriter.LENGTH_DELIMITED -> {
-          require(packet == null, "two packets in one frame");
+        case OutboundPacket.PACKET << 3 | MessageWriter.LENGTH_DELIMITED -> {
+          require(packet == null, "two packets in one message");
           packet = choice(Packet.class);
           isEmpty = false;
         }
@@ -81,8 +81,8 @@ public final class FrameDecoder {
         }
       }
     }
-    require(!isEmpty, "frame without a packet");
-    return new Frame(channel, packet);
+    require(!isEmpty, "message without a packet");
+    return new Decoded(channel, packet);
   }
 
   private <C> C choice(Class<C> type) throws IOException {
@@ -166,10 +166,10 @@ public final class FrameDecoder {
   }
 
   /** A sender that keeps the rules of docs/releasing.md never sends an unknown type. */
-  private static EntryType entryType(long code) throws MalformedFrameException {
+  private static EntryType entryType(long code) throws MalformedDataException {
     EntryType known = code >>> 31 == 0 ? EntryType.ofCode((int) code) : null;
     if (known == null) { // no text is built for each entry
-      throw new MalformedFrameException(
+      throw new MalformedDataException(
           "unknown entry type %d: this release knows only 0 to %d, so upgrade this node"
               .formatted(code, EntryType.values().length - 1));
     }
@@ -178,7 +178,7 @@ public final class FrameDecoder {
 
   /** Creates an item from the fields that were read. */
   private interface ItemReader<T> {
-    T read() throws MalformedFrameException;
+    T read() throws MalformedDataException;
   }
 
   private <T> List<T> items(ItemReader<T> reader) throws IOException {
@@ -195,10 +195,10 @@ public final class FrameDecoder {
     return items;
   }
 
-  private Packet.Proposal proposal() throws MalformedFrameException {
+  private Packet.Proposal proposal() throws MalformedDataException {
     EntryType type = entryType(numbers[2]);
     if (type != EntryType.COMMAND && type != EntryType.SESSION) {
-      throw new MalformedFrameException("invalid type of a proposal: " + type);
+      throw new MalformedDataException("invalid type of a proposal: " + type);
     }
     return new Packet.Proposal(numbers[1], type, data);
   }

@@ -6,10 +6,10 @@ import io.balsa.raft.spi.Failure;
 import java.nio.charset.StandardCharsets;
 
 /** The messages between a client and a node. {@link RecordCodec} encodes them. */
-public final class ClientFrame {
+public final class ClientMessage {
   private static final int MAX_GROUP_BYTES = 255;
 
-  private ClientFrame() {}
+  private ClientMessage() {}
 
   /**
    * Returns the name of a group.
