@@ -6,9 +6,12 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestLimits;
+import io.balsa.raft.transport.netty.internal.LoopTask;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Sends the requests of a client to one group, and has the sessions of the client there.
@@ -21,11 +24,19 @@ final class GroupClient implements ProcessSessions.Access {
   /** Resolution of deadlines and backoffs. */
   private static final Duration TICK = Duration.ofMillis(10);
 
+  /** Other tasks run after this many new requests. */
+  private static final int BATCH = 1024;
+
   private final Map<String, GroupClient> groups;
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
   private final RequestLimits limits;
   private final ProcessSessions sessions;
+
+  /** The requests on their way to the thread, which takes many in one task. */
+  private final Queue<PendingRequest> submitted = new ConcurrentLinkedQueue<>();
+
+  private final LoopTask submitting;
   private boolean isTickScheduled;
 
   /** The failure of a request that no node has seen, until the next tick logs it. */
@@ -34,6 +45,7 @@ final class GroupClient implements ProcessSessions.Access {
   GroupClient(String group, ClientGroups client) {
     groups = client.groups();
     thread = client.thread();
+    submitting = new LoopTask(thread::execute, this::submit);
     limits = client.limits().share();
     sessions =
         new ProcessSessions(
@@ -80,15 +92,28 @@ final class GroupClient implements ProcessSessions.Access {
   /** Returns a future that completes on the client's thread. */
   CompletableFuture<ClientResponse> execute(ClientRequest request, long deadline) {
     PendingRequest pending = new PendingRequest(request, deadline);
-    if (!thread.execute(() -> submit(pending))) {
-      pending.response.completeExceptionally(closedException());
-    }
+    submitted.add(pending);
+    requestSubmission();
     return pending.response;
   }
 
-  private void submit(PendingRequest request) {
-    dispatcher.submit(request);
+  private void submit() {
+    PendingRequest next;
+    for (int i = 0; i < BATCH && (next = submitted.poll()) != null; i++) {
+      dispatcher.submit(next);
+    }
     scheduleTick();
+    if (!submitted.isEmpty()) {
+      requestSubmission();
+    }
+  }
+
+  private void requestSubmission() {
+    if (!submitting.request()) {
+      for (PendingRequest late; (late = submitted.poll()) != null; ) {
+        late.response.completeExceptionally(closedException());
+      }
+    }
   }
 
   private ClosedException closedException() {

@@ -1,10 +1,10 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.MessageStream;
 import io.balsa.raft.transport.netty.internal.OutboundHandshake;
@@ -35,6 +35,7 @@ final class HostConnection implements MessageStream.Handler {
   private final String address;
   private final Map<String, HostConnection> all;
   private final MessageStream stream;
+  private final ClientCodec codec = new ClientCodec();
   private final Map<Long, ResponseReceiver> channels = new LinkedHashMap<>();
 
   /** The channels that wait until the connection is writable. They take turns. */
@@ -78,7 +79,7 @@ final class HostConnection implements MessageStream.Handler {
 
   @Override
   public void onMessage(ByteBuf message) throws MalformedDataException {
-    ClientMessage.Response received = RecordCodec.read(ClientMessage.Response.class, message);
+    ClientMessage.Response received = ClientCodec.decodeResponse(message);
     tell(received.channel(), receiver -> receiver.onResponse(received.id(), received.response()));
   }
 
@@ -154,7 +155,8 @@ final class HostConnection implements MessageStream.Handler {
     }
 
     void send(long messageId, ClientRequest request, String toGroup) {
-      connection.stream.send(new ClientMessage.Request(messageId, request, channel, toGroup));
+      var message = new ClientMessage.Request(messageId, request, channel, toGroup);
+      connection.stream.send(connection.codec.encode(message));
     }
 
     @Override

@@ -27,6 +27,9 @@ final class PendingRequest {
   /** Position in the order in which requests were submitted. */
   long number;
 
+  /** Position in the list of all pending requests, or -1. */
+  int place = -1;
+
   /** Id of the message that carries the request on the current connection, or 0. */
   long messageId;
 

@@ -1,11 +1,16 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.RequestClock;
+import io.balsa.raft.transport.netty.codec.ClientCodec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The requests of a client that have no response yet. A pending request is either queued or in
@@ -13,10 +18,23 @@ import java.util.TreeSet;
  * response to any of them completes all.
  */
 final class PendingRequests {
-  /** Leaves room for waiting queries and keep-alives within the limit of a connection. */
-  private static final int MAX_IN_FLIGHT = 512;
 
-  private final TreeSet<PendingRequest> all = new TreeSet<>(PendingRequest.BY_DEADLINE);
+  /** The maximum size of the requests in flight and of their expected responses. */
+  static final int WINDOW_BYTES = 8 << 20;
+
+  /** The least that a response counts. So a node holds at most 4,096 requests of a client. */
+  private static final int MIN_RESPONSE_BYTES = 2 << 10;
+
+  /** The expected size of a response: the latest large one, which shrinks with each smaller one. */
+  private int responseBytes = 16 << 10;
+
+  private long requestBytes;
+
+  /** All requests, each at its {@link PendingRequest#place}. */
+  private final List<PendingRequest> all = new ArrayList<>();
+
+  /** No request has an earlier deadline. */
+  private long firstDeadline;
 
   /**
    * The requests by their age. Waiting queries precede the others, because they have their own room
@@ -40,11 +58,14 @@ final class PendingRequests {
   private int waitingInFlight;
   private long lastNumber;
 
-  /** Adds a request to the queue. */
+  /** Adds a request, which the caller then queues or sends. */
   void add(PendingRequest request) {
+    if (all.isEmpty() || request.deadline - firstDeadline < 0) {
+      firstDeadline = request.deadline;
+    }
     request.number = ++lastNumber;
+    request.place = all.size();
     all.add(request);
-    enqueue(request);
   }
 
   void enqueue(PendingRequest request) {
@@ -62,8 +83,20 @@ final class PendingRequests {
     return all.stream().anyMatch(pending -> !(pending.request instanceof ClientRequest.KeepAlive));
   }
 
+  /** Waiting queries do not count, because they may wait for long. */
   boolean isFull() {
-    return inFlight.size() - waitingInFlight >= MAX_IN_FLIGHT;
+    return requestBytes + (long) responseBytes * (inFlight.size() - waitingInFlight)
+        >= WINDOW_BYTES;
+  }
+
+  boolean hasQueued() {
+    return !queue.isEmpty();
+  }
+
+  /** Adapts the window, because a node disconnects a client with too many unread responses. */
+  void onResult(ClientResponse response) {
+    int bytes = Math.max(MIN_RESPONSE_BYTES, ClientCodec.payloadBytes(response));
+    responseBytes = Math.max(bytes, responseBytes - responseBytes / 256);
   }
 
   boolean hasInFlight() {
@@ -71,15 +104,28 @@ final class PendingRequests {
   }
 
   List<PendingRequest> all() {
-    return List.copyOf(all);
+    return sorted(request -> true);
+  }
+
+  private List<PendingRequest> sorted(Predicate<PendingRequest> filter) {
+    return all.stream().filter(filter).sorted(PendingRequest.BY_DEADLINE).toList();
   }
 
   List<PendingRequest> statusRequests() {
-    return all.stream().filter(r -> r.request instanceof ClientRequest.Status).toList();
+    return sorted(pending -> pending.request instanceof ClientRequest.Status);
   }
 
+  /** Returns the requests whose deadlines have passed. The caller removes them. */
   List<PendingRequest> expired(long now) {
-    return all.stream().takeWhile(request -> request.deadline - now <= 0).toList();
+    if (now - firstDeadline < 0) {
+      return List.of();
+    }
+    long nextIn = RequestClock.LONGEST.toNanos();
+    for (PendingRequest request : all) {
+      nextIn = Math.min(nextIn, request.deadline - now);
+    }
+    firstDeadline = now + nextIn;
+    return sorted(request -> request.deadline - now <= 0);
   }
 
   /**
@@ -113,7 +159,15 @@ final class PendingRequests {
   void sent(PendingRequest request, long messageId) {
     request.messageId = messageId;
     inFlight.put(messageId, request);
-    waitingInFlight += request.waits() ? 1 : 0;
+    count(request, 1);
+  }
+
+  private void count(PendingRequest request, int change) {
+    if (request.waits()) {
+      waitingInFlight += change;
+    } else {
+      requestBytes += (long) change * ClientCodec.payloadBytes(request.request);
+    }
   }
 
   /** Returns the request that a response belongs to, which is then no longer in flight, or null. */
@@ -121,7 +175,7 @@ final class PendingRequests {
     PendingRequest request = inFlight.remove(messageId);
     if (request != null) {
       request.messageId = 0;
-      waitingInFlight -= request.waits() ? 1 : 0;
+      count(request, -1);
     }
     return request;
   }
@@ -135,9 +189,16 @@ final class PendingRequests {
     }
   }
 
+  /** Idempotent. */
   void remove(PendingRequest request) {
-    all.remove(request);
-    dequeue(request);
-    responded(request.messageId);
+    if (request.place >= 0) {
+      PendingRequest last = all.get(all.size() - 1);
+      all.set(request.place, last);
+      last.place = request.place;
+      all.remove(all.size() - 1);
+      request.place = -1;
+      dequeue(request);
+      responded(request.messageId);
+    }
   }
 }

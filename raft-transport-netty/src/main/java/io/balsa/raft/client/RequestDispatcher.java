@@ -82,10 +82,15 @@ final class RequestDispatcher implements ResponseReceiver {
       request.response.fail(closedBy);
       return;
     }
-    quietAt = requests.isEmpty() ? nanoTime.getAsLong() : quietAt;
+    long now = nanoTime.getAsLong();
+    quietAt = requests.isEmpty() ? now : quietAt;
     requests.add(request);
-
-    advance();
+    if (leader.isReady() && !requests.hasQueued() && !requests.isFull() && maySend(now)) {
+      send(request, now);
+    } else {
+      requests.enqueue(request);
+      advance();
+    }
   }
 
   /** Returns whether there is no request, no probe and no warning. */
@@ -238,6 +243,7 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.enqueue(request); // the query has no result yet, so the client asks again
     } else {
       pause.reset();
+      requests.onResult(response);
       complete(request, response);
     }
   }
@@ -298,27 +304,25 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** Connects or sends if possible. */
   private void advance() {
-    long now = nanoTime.getAsLong();
-    if (leader.isReady()) {
-      sendQueued(now);
-    } else if (!requests.isEmpty()) {
-      leader.connect(now);
+    if (leader.isReady() && requests.hasQueued()) {
+      long now = nanoTime.getAsLong();
+      for (PendingRequest next; (next = requests.poll(!maySend(now))) != null; ) {
+        send(next, now);
+      }
+    } else if (!leader.isReady() && !requests.isEmpty()) {
+      leader.connect(nanoTime.getAsLong());
     }
   }
 
-  private void sendQueued(long now) {
-    PendingRequest next;
-    while ((next = requests.poll(!pause.isOver(now) || !leader.isWritable())) != null) {
-      if (next.request instanceof ClientRequest.Status) {
-        leader.probe();
-      } else {
-        send(next, now);
-      }
-    }
+  private boolean maySend(long now) {
+    return pause.isOver(now) && leader.isWritable();
   }
 
   private void send(PendingRequest request, long now) {
-    if (request.request instanceof ClientRequest.Read
+    if (request.request instanceof ClientRequest.Status) {
+      leader.probe();
+      return;
+    } else if (request.request instanceof ClientRequest.Read
         || request.request instanceof ClientRequest.OpenSession) {
       leader.checkCluster(now); // the secret of a session protects the other requests
     }

@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.testkit.records.RandomRecords;
+import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.OutboundPacket;
@@ -64,8 +65,8 @@ class FuzzTest {
         survives(in -> RecordCodec.read(Hello.class, in), bytes, seed);
         survives(in -> RecordCodec.read(Welcome.class, in), bytes, seed);
         byte[] clientFrame = corrupted(any(clientFrames, random), packets, random);
-        survives(in -> RecordCodec.read(ClientMessage.Request.class, in), clientFrame, seed);
-        survives(in -> RecordCodec.read(ClientMessage.Response.class, in), clientFrame, seed);
+        survives(in -> new ClientCodec().decodeRequest(in), clientFrame, seed);
+        survives(in -> ClientCodec.decodeResponse(in), clientFrame, seed);
       }
     }
     assertThat(read).as("some are still good").isPositive();

@@ -5,7 +5,7 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import java.nio.charset.StandardCharsets;
 
-/** The messages between a client and a node. {@link RecordCodec} encodes them. */
+/** The messages between a client and a node. {@link ClientCodec} encodes them. */
 public final class ClientMessage {
   private static final int MAX_GROUP_BYTES = 255;
 
@@ -35,7 +35,9 @@ public final class ClientMessage {
    */
   public record Request(long id, ClientRequest request, long channel, String group) {
     public Request {
-      checkGroup(group);
+      if (group.isEmpty() || group.length() > MAX_GROUP_BYTES / 3) { // else it is valid
+        checkGroup(group);
+      }
     }
   }
 

@@ -301,9 +301,7 @@ public final class RecordCodec {
     if (type == byte[].class) {
       return rest(in);
     } else if (type == String.class) {
-      MalformedDataException.require(
-          in.getBytesUntilLimit() <= MAX_TEXT_BYTES, "a text exceeds " + MAX_TEXT_BYTES + " bytes");
-      return CONTROL.matcher(new String(rest(in), StandardCharsets.UTF_8)).replaceAll(" ");
+      return text(rest(in));
     } else if (type == NodeId.class) {
       return in.getBytesUntilLimit() == 0
           ? null
@@ -314,6 +312,12 @@ public final class RecordCodec {
       return in.getBytesUntilLimit() == 0 ? Configuration.NONE : Configuration.fromBytes(rest(in));
     }
     return type.isRecord() ? read(type, in) : readChoice(type, in, RecordCodec::read);
+  }
+
+  static String text(byte[] bytes) throws MalformedDataException {
+    MalformedDataException.require(
+        bytes.length <= MAX_TEXT_BYTES, "a text exceeds " + MAX_TEXT_BYTES + " bytes");
+    return CONTROL.matcher(new String(bytes, StandardCharsets.UTF_8)).replaceAll(" ");
   }
 
   private static UUID uuid(ByteBuffer bytes) throws MalformedDataException {

@@ -6,9 +6,9 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
+import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -44,6 +44,7 @@ final class ClientConnection implements MessageStream.Handler {
   private final Principal principal;
   private final String client;
   private final ClientMemoryBudget.Share memory;
+  private final ClientCodec codec = new ClientCodec();
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final Queue<ClientMessage.Response> responses = new ConcurrentLinkedQueue<>();
 
@@ -83,7 +84,7 @@ final class ClientConnection implements MessageStream.Handler {
   @Override
   public void onMessage(ByteBuf message) throws MalformedDataException {
     int bytes = message.readableBytes() + OVERHEAD;
-    ClientMessage.Request asked = RecordCodec.read(ClientMessage.Request.class, message);
+    ClientMessage.Request asked = codec.decodeRequest(message);
     ClientRequest request = asked.request();
     if (request == null
         || request instanceof ClientRequest.Execute e && e.operation() == null
@@ -193,7 +194,7 @@ final class ClientConnection implements MessageStream.Handler {
   }
 
   private ByteBuf encode(ClientMessage.Response response) {
-    ByteBuf message = RecordCodec.encode(response);
+    ByteBuf message = ClientCodec.encode(response);
     int limit = reactor.limits().messageBytes();
     if (message.readableBytes() <= limit) {
       return message;
@@ -203,7 +204,7 @@ final class ClientConnection implements MessageStream.Handler {
     boolean isExecuted = response.response() instanceof ClientResponse.Executed;
     var failed =
         new ClientResponse.Failed(isExecuted ? Failure.RESPONSE_LOST : Failure.REFUSED, reason);
-    return RecordCodec.encode(
+    return ClientCodec.encode(
         new ClientMessage.Response(response.id(), failed, response.channel()));
   }
 

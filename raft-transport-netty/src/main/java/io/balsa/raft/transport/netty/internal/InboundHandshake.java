@@ -134,14 +134,14 @@ final class InboundHandshake implements MessageStream.Handler {
 
   private void accept(LocalProcess local) {
     onAuthenticated.run();
-    stream.send(Welcome.accepted(hello.commonVersion(), local.id()));
+    stream.send(RecordCodec.encode(Welcome.accepted(hello.commonVersion(), local.id())));
   }
 
   private void refuse(Refusal refusal, String reason) {
     if (refusal != Refusal.STARTING) {
       context.log().warn("refused {} at {}: {}", hello.senderForLog(), host, reason);
     }
-    stream.send(Welcome.refused(refusal, reason));
+    stream.send(RecordCodec.encode(Welcome.refused(refusal, reason)));
     stream.finish(reason);
   }
 

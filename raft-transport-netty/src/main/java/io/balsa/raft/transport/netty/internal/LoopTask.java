@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 public final class LoopTask {
   private final Predicate<Runnable> loop;
   private final Runnable run;
+  private volatile boolean hasEnded;
   private final AtomicBoolean isScheduled = new AtomicBoolean();
 
   /**
@@ -30,10 +31,13 @@ public final class LoopTask {
   /** Runs the task soon. Returns false if the event loop has ended. */
   public boolean request() {
     if (isScheduled.get() || !isScheduled.compareAndSet(false, true)) {
-      return true;
+      return !hasEnded;
     }
     try {
-      return loop.test(run);
+      if (!loop.test(run)) {
+        hasEnded = true;
+      }
+      return !hasEnded;
     } catch (Throwable e) {
       isScheduled.set(false); // the other groups of a host still need the task
       throw e;

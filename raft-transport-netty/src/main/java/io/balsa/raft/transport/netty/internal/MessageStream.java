@@ -5,7 +5,6 @@ import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.MessageAssembler;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
@@ -274,9 +273,9 @@ public final class MessageStream implements Network.Listener {
     return unsentBytes < BATCH_BYTES;
   }
 
-  /** Sends a message soon, together with others. */
-  public void send(Record message) {
-    write(RecordCodec.encode(message));
+  /** Sends an encoded message soon, together with others. The buffer needs no release. */
+  public void send(ByteBuf message) {
+    write(message);
     sending.request();
   }
 

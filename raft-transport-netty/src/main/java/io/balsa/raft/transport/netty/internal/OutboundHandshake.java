@@ -56,7 +56,7 @@ public final class OutboundHandshake implements MessageStream.Handler {
   public void onOpened() {
     if (!isOpen && (hello.target() == null || isNode(hello.target()))) {
       isOpen = true;
-      stream.send(hello);
+      stream.send(RecordCodec.encode(hello));
     }
   }
 

@@ -96,9 +96,9 @@ class CodecTest {
   void readsRequestAndResponseOfLaterRelease() throws IOException {
     ByteBuf frame =
         Unpooled.wrappedBuffer(HexFormat.of().parseHex("0805" + "1203" + "fa0700" + "220167"));
-    assertThat(RecordCodec.read(ClientMessage.Request.class, frame))
+    assertThat(new ClientCodec().decodeRequest(frame))
         .isEqualTo(new ClientMessage.Request(5, null, 0, "g"));
-    ClientMessage.Response response = RecordCodec.read(ClientMessage.Response.class, frame);
+    ClientMessage.Response response = ClientCodec.decodeResponse(frame);
     assertThat(((ClientResponse.Failed) response.response()).failure()).isEqualTo(Failure.UNKNOWN);
   }
 
@@ -208,9 +208,9 @@ class CodecTest {
             (hex, reason) ->
                 assertThatThrownBy(
                         () ->
-                            RecordCodec.read(
-                                ClientMessage.Request.class,
-                                Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
+                            new ClientCodec()
+                                .decodeRequest(
+                                    Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
                     .isInstanceOf(MalformedDataException.class)
                     .hasMessageContaining(reason));
   }
@@ -227,8 +227,7 @@ class CodecTest {
 
   private static ClientRequest request(byte[] frame) throws MalformedDataException {
     byte[] group = HexFormat.of().parseHex("220167");
-    return RecordCodec.read(ClientMessage.Request.class, Unpooled.wrappedBuffer(frame, group))
-        .request();
+    return new ClientCodec().decodeRequest(Unpooled.wrappedBuffer(frame, group)).request();
   }
 
   /** The thread of all groups decodes a request before the Authorizer can refuse it. */
@@ -304,7 +303,7 @@ class CodecTest {
     ByteBuf frame =
         Unpooled.wrappedBuffer(
             HexFormat.of().parseHex("1206" + "2a04" + "1202" + "0a00" + "220167"));
-    ClientMessage.Request read = RecordCodec.read(ClientMessage.Request.class, frame);
+    ClientMessage.Request read = new ClientCodec().decodeRequest(frame);
     assertThat(((ClientRequest.Read) read.request()).query()).isEmpty();
   }
 

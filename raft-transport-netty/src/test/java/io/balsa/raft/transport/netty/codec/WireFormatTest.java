@@ -189,12 +189,18 @@ class WireFormatTest {
   }
 
   private static byte[] bytes(Record message) {
-    ByteBuf frame = RecordCodec.encode(message);
+    ByteBuf frame =
+        message instanceof ClientMessage.Request request
+            ? new ClientCodec().encode(request)
+            : ClientCodec.encode((ClientMessage.Response) message);
     assertThat(frame.readInt()).isEqualTo(frame.readableBytes());
     return ByteBufUtil.getBytes(frame);
   }
 
-  private static <R extends Record> R read(byte[] frame, Class<R> type) throws Exception {
-    return RecordCodec.read(type, Unpooled.wrappedBuffer(frame));
+  private static Record read(byte[] frame, Class<?> type) throws Exception {
+    ByteBuf bytes = Unpooled.wrappedBuffer(frame);
+    return type == ClientMessage.Request.class
+        ? new ClientCodec().decodeRequest(bytes)
+        : ClientCodec.decodeResponse(bytes);
   }
 }

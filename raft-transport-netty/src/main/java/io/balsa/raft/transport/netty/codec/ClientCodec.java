@@ -1,0 +1,187 @@
+package io.balsa.raft.transport.netty.codec;
+
+import com.google.protobuf.CodedInputStream;
+import io.balsa.raft.model.SessionKey;
+import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.spi.ClientResponse;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Encodes and decodes the messages of one connection of a client. It has the same format as {@link
+ * RecordCodec}, but needs no reflection for commands, queries and their results.
+ */
+public final class ClientCodec {
+  private static final byte[] EMPTY = {};
+
+  /** Room for the fields around a command, query or result, in bytes. */
+  private static final int HEAD_BYTES = 96;
+
+  /** The group of the latest request, which the next one probably has, too. */
+  private String group = "";
+
+  private byte[] groupBytes = EMPTY;
+
+  /** Returns a request with its length field, in a buffer that needs no release. */
+  public ByteBuf encode(ClientMessage.Request message) {
+    if (!message.group().equals(group)) {
+      group = message.group();
+      groupBytes = group.getBytes(StandardCharsets.UTF_8);
+    }
+    MessageWriter out = writer(message.request(), groupBytes.length);
+    out.data(4, groupBytes);
+    return finish(
+        out, message.id(), ClientRequest.class, (Record) message.request(), message.channel());
+  }
+
+  /** Returns a response with its length field, in a buffer that needs no release. */
+  public static ByteBuf encode(ClientMessage.Response message) {
+    MessageWriter out = writer(message.response(), 0);
+    return finish(
+        out, message.id(), ClientResponse.class, (Record) message.response(), message.channel());
+  }
+
+  /** Returns the size of the command, query or result of a request or response, or else 0. */
+  public static int payloadBytes(Object content) {
+    if (content instanceof ClientRequest.Propose propose) {
+      return propose.command().length;
+    } else if (content instanceof ClientRequest.Read read) {
+      return read.query().length;
+    } else if (content instanceof ClientResponse.Executed executed) {
+      return executed.response().length;
+    }
+    return content instanceof ClientResponse.Value value ? value.value().length : 0;
+  }
+
+  private static MessageWriter writer(Object content, int more) {
+    return new MessageWriter(ByteBuffer.allocate(HEAD_BYTES + payloadBytes(content) + more));
+  }
+
+  private static ByteBuf finish(
+      MessageWriter out, long id, Class<?> type, Record content, long channel) {
+    out.number(3, channel);
+    int end = out.size();
+    RecordCodec.writeChoice(out, type, content, ClientCodec::write);
+    out.head(2, end);
+    out.number(1, id);
+    out.fixed32(out.size());
+    return Unpooled.wrappedBuffer(out.written());
+  }
+
+  private static void write(MessageWriter out, Record content) {
+    if (content instanceof ClientRequest.Propose p) {
+      out.number(6, p.size());
+      out.number(5, p.offset());
+      out.data(4, p.command());
+      out.number(3, p.completedBelow());
+      out.number(2, p.sequence());
+      int end = out.size();
+      out.number(2, p.session().secret());
+      out.number(1, p.session().id());
+      out.head(1, end);
+    } else if (content instanceof ClientRequest.Read read) {
+      int end = out.size();
+      RecordCodec.writeChoice(
+          out, ClientRequest.Consistency.class, (Record) read.consistency(), RecordCodec::write);
+      out.head(2, end);
+      out.data(1, read.query());
+    } else if (content instanceof ClientResponse.Executed executed) {
+      out.data(2, executed.response());
+      out.number(1, executed.index());
+    } else if (content instanceof ClientResponse.Value value) {
+      out.number(4, value.entries());
+      out.number(3, value.ageMicros());
+      out.number(2, value.index());
+      out.data(1, value.value());
+    } else {
+      RecordCodec.write(out, content);
+    }
+  }
+
+  /** Reads a request without its length field. */
+  public ClientMessage.Request decodeRequest(ByteBuf bytes) throws MalformedDataException {
+    Fields f = RecordCodec.decode(bytes, in -> new Fields(in, 4, 2, ClientRequest.class));
+    if (!Arrays.equals(f.data, groupBytes)) {
+      group = RecordCodec.text(f.data);
+      groupBytes = f.data;
+    }
+    try {
+      return new ClientMessage.Request(f.numbers[1], (ClientRequest) f.nested, f.numbers[3], group);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedDataException(e.getMessage());
+    }
+  }
+
+  /** Reads a response without its length field. */
+  public static ClientMessage.Response decodeResponse(ByteBuf bytes) throws MalformedDataException {
+    Fields f = RecordCodec.decode(bytes, in -> new Fields(in, 0, 2, ClientResponse.class));
+    return new ClientMessage.Response(f.numbers[1], (ClientResponse) f.nested, f.numbers[3]);
+  }
+
+  private static Object read(Class<?> type, CodedInputStream in) throws IOException {
+    if (type.isInterface()) {
+      return RecordCodec.readChoice(type, in, ClientCodec::read);
+    } else if (type == ClientRequest.Propose.class) {
+      Fields f = new Fields(in, 4, 1, SessionKey.class);
+      long[] n = f.numbers;
+      MalformedDataException.require(
+          (n[5] | n[6]) >>> Integer.SIZE == 0, "a number exceeds 32 bits");
+      return new ClientRequest.Propose(
+          (SessionKey) f.nested, n[2], n[3], f.data, (int) n[5], (int) n[6]);
+    } else if (type == SessionKey.class) {
+      long[] n = new Fields(in, 0, 0, null).numbers;
+      return new SessionKey(n[1], n[2]);
+    } else if (type == ClientRequest.Read.class) {
+      Fields f = new Fields(in, 1, 2, ClientRequest.Consistency.class);
+      return new ClientRequest.Read(f.data, (ClientRequest.Consistency) f.nested);
+    } else if (type == ClientRequest.Latest.class && in.isAtEnd()) {
+      return new ClientRequest.Latest();
+    } else if (type == ClientResponse.Executed.class) {
+      Fields f = new Fields(in, 2, 0, null);
+      return new ClientResponse.Executed(f.numbers[1], f.data);
+    } else if (type == ClientResponse.Value.class) {
+      Fields f = new Fields(in, 1, 0, null);
+      return new ClientResponse.Value(f.data, f.numbers[2], f.numbers[3], f.numbers[4]);
+    }
+    return RecordCodec.read(type, in);
+  }
+
+  /** A message with some numbers, at most one array, and at most one nested message. */
+  private static final class Fields {
+    final long[] numbers = new long[7];
+    byte[] data = EMPTY;
+    Object nested;
+
+    /** Reads the message. The field number 0 stands for none. */
+    Fields(CodedInputStream in, int dataField, int nestedField, Class<?> type) throws IOException {
+      int seen = 0;
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        int field = tag >>> 3;
+        boolean isNumber = field != dataField && field != nestedField;
+        int wireType = isNumber ? MessageWriter.VARINT : MessageWriter.LENGTH_DELIMITED;
+        if (field >= numbers.length || (tag & 7) != wireType) {
+          RecordCodec.skip(in, tag);
+          continue;
+        }
+        MalformedDataException.require((seen & 1 << field) == 0, "a field occurs twice");
+        seen |= 1 << field;
+        if (isNumber) {
+          numbers[field] = in.readRawVarint64();
+        } else if (field == dataField) {
+          data = in.readByteArray();
+        } else {
+          int outer = RecordCodec.enter(in);
+          nested = read(type, in);
+          in.popLimit(outer);
+        }
+      }
+      if (type != null && (seen & 1 << nestedField) == 0) {
+        nested = read(type, in); // no bytes are left, as for an empty message
+      }
+    }
+  }
+}
