@@ -57,7 +57,7 @@ final class HostConnection implements MessageStream.Handler {
     Consumer<Welcome> onAccepted =
         accepted -> {
           welcome = accepted;
-          stream.establish(this, context.reactor().limits().messageBytes());
+          stream.establish(this, context.reactor().limits().messageBytes(), 0);
           forEachChannel(receiver -> receiver.onConnected(accepted));
         };
     new OutboundHandshake(

@@ -1208,4 +1208,22 @@ class RequestDispatcherTest {
     respond(new ClientResponse.Executed(8, new byte[0]));
     assertThat(results).singleElement().isInstanceOf(byte[].class);
   }
+
+  /** A node disconnects a client whose unread responses need too much memory. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1 << 20})
+  void windowDependsOnTheSizeOfTheResponses(int resultBytes) {
+    read(TIMEOUT);
+    connect("a");
+    for (int i = 0; i < 1000; i++) {
+      respond(new ClientResponse.Value(new byte[i == 999 ? resultBytes : 1], 1));
+      read(TIMEOUT);
+    }
+
+    for (int i = 1; i < 2000; i++) {
+      read(TIMEOUT);
+    }
+
+    assertThat(connector.sent).hasSize(Math.min(2000, PendingRequests.WINDOW_BYTES / resultBytes));
+  }
 }

@@ -18,7 +18,8 @@ public final class PacketBytes {
   /** The frame with its length in front. */
   static byte[] withLength(long channel, Packet packet) {
     List<OutboundPacket> frame = List.of(new OutboundPacket(channel, packet));
-    ByteBuf bytes = OutboundPacket.encode(frame);
+    ByteBuf bytes =
+        OutboundPacket.encode(frame, ByteBuffer.allocate(OutboundPacket.maxSize(frame)));
     try {
       return ByteBufUtil.getBytes(bytes);
     } finally {

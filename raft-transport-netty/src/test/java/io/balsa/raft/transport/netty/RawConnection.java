@@ -36,7 +36,7 @@ public final class RawConnection implements AutoCloseable {
 
   public RawConnection(Socket socket) throws IOException {
     this.socket = socket;
-    assembler.limit(Integer.MAX_VALUE / 2);
+    assembler.limit(Integer.MAX_VALUE / 2, 0);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(120_000);
   }

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.codec;
 
 import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -17,7 +18,7 @@ public final class CodecRoundTrip {
   /** Encodes and decodes a packet, and reports its size with the length field. */
   public static Packet of(Packet packet, IntConsumer size) {
     List<OutboundPacket> frames = List.of(new OutboundPacket(0, packet));
-    ByteBuf frame = OutboundPacket.encode(frames);
+    ByteBuf frame = OutboundPacket.encode(frames, ByteBuffer.allocate(0));
     try {
       size.accept(frame.readableBytes());
       return PacketDecoder.decode(frame.skipBytes(OutboundPacket.LENGTH_BYTES)).packet();

@@ -15,6 +15,7 @@ public final class MessageAssembler {
   }
 
   private int maxBytes = TransportLimits.HANDSHAKE_BYTES;
+  private int keptBytes;
 
   /** The beginning of a message, of which {@code size} bytes have arrived. */
   private byte[] rest = EMPTY;
@@ -24,9 +25,15 @@ public final class MessageAssembler {
   /** The length of that message, or 0 if it is not known yet. */
   private int length;
 
-  /** Sets the maximum length of the next messages. */
-  public void limit(int bytes) {
-    maxBytes = bytes;
+  /**
+   * Sets the limits for the next messages.
+   *
+   * @param messageBytes their maximum length
+   * @param bufferBytes the largest buffer that is kept for the next message, to save garbage
+   */
+  public void limit(int messageBytes, int bufferBytes) {
+    maxBytes = messageBytes;
+    keptBytes = bufferBytes;
   }
 
   /** Returns the memory of the incomplete message, in bytes. */
@@ -44,7 +51,10 @@ public final class MessageAssembler {
     }
     size = in.remaining();
     if (in.position() > 0) {
-      rest = size == 0 ? EMPTY : Arrays.copyOfRange(in.array(), in.position(), in.limit());
+      if (size > rest.length || rest.length > keptBytes) {
+        rest = size == 0 ? EMPTY : new byte[size];
+      }
+      System.arraycopy(in.array(), in.position(), rest, 0, size);
     }
   }
 

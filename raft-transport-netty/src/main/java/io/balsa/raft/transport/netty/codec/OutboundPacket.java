@@ -103,13 +103,22 @@ public final class OutboundPacket {
     return maxSize;
   }
 
-  /** Encodes packets with their length fields, into a buffer that needs no release. */
-  public static ByteBuf encode(List<OutboundPacket> packets) {
+  /** Returns the size of packets with their length fields, or slightly more. */
+  public static int maxSize(List<OutboundPacket> packets) {
     int size = 0;
     for (OutboundPacket packet : packets) {
       size = Math.toIntExact(size + packet.maxSize);
     }
-    MessageWriter out = new MessageWriter(ByteBuffer.allocate(size));
+    return size;
+  }
+
+  /**
+   * Encodes packets with their length fields. The result needs no release.
+   *
+   * @param buffer holds the result, unless it is too small
+   */
+  public static ByteBuf encode(List<OutboundPacket> packets, ByteBuffer buffer) {
+    MessageWriter out = new MessageWriter(buffer);
     for (int i = packets.size() - 1; i >= 0; i--) {
       packets.get(i).writeTo(out);
     }

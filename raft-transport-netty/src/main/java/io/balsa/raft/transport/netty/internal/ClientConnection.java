@@ -67,7 +67,7 @@ final class ClientConnection implements MessageStream.Handler {
 
   void start() {
     probation = reactor.schedule(this::endProbation, reactor.limits().handshakeTimeout());
-    stream.establish(this, Math.min(MAX_REQUEST_BYTES, reactor.limits().messageBytes()));
+    stream.establish(this, Math.min(MAX_REQUEST_BYTES, reactor.limits().messageBytes()), 0);
   }
 
   /** A principal without permissions must not hold a place. */

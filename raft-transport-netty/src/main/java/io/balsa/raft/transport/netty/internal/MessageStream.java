@@ -112,10 +112,13 @@ public final class MessageStream implements Network.Listener {
     guard(() -> connection = network.connect(address, this));
   }
 
-  /** Ends the handshake: messages can be longer, and both sides send keep-alives. */
-  public void establish(Handler next, int maxMessageBytes) {
+  /**
+   * Ends the handshake: messages can be longer, and both sides send keep-alives. See {@link
+   * MessageAssembler#limit}.
+   */
+  public void establish(Handler next, int maxMessageBytes, int keptBytes) {
     handler = next;
-    assembler.limit(maxMessageBytes);
+    assembler.limit(maxMessageBytes, keptBytes);
     maxWaitingBytes = 2 * FrameSequence.WINDOW;
     receivedAt = System.nanoTime();
     sentAt = receivedAt;
@@ -267,6 +270,10 @@ public final class MessageStream implements Network.Listener {
   }
 
   // ---- sending
+
+  boolean hasUnsent() {
+    return unsentBytes > 0;
+  }
 
   /** Returns whether the stream has sent nearly all its messages. */
   public boolean isWritable() {

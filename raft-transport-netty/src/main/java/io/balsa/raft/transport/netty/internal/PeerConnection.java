@@ -7,6 +7,7 @@ import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import io.balsa.raft.transport.netty.codec.PacketDecoder;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -15,12 +16,16 @@ import java.util.function.Consumer;
  * Everything else runs on the loop's thread.
  */
 final class PeerConnection implements MessageStream.Handler {
+  /** The largest buffer that a connection keeps for the next packets, in each direction. */
+  static final int KEPT_BYTES = 512 << 10;
+
   final MessageStream stream;
   final ProcessId peer;
   final Hello hello;
   private final LocalProcess local;
   private final Consumer<String> onLost;
   private final SendQueue queue;
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
 
   /**
    * Creates the connection.
@@ -68,12 +73,18 @@ final class PeerConnection implements MessageStream.Handler {
     return true;
   }
 
+  /** Waits until the stream has sent the previous batch, whose buffer it uses again. */
   @Override
   public void onSending() {
-    if (stream.isWritable()) {
+    if (!stream.hasUnsent() && queue.weight() > 0) {
       List<OutboundPacket> batch = queue.poll(MessageStream.BATCH_BYTES);
-      if (!batch.isEmpty()) {
-        stream.write(OutboundPacket.encode(batch));
+      int size = OutboundPacket.maxSize(batch);
+      if (size > buffer.capacity() && size <= KEPT_BYTES) {
+        buffer = ByteBuffer.allocate(Math.min(2 * size, KEPT_BYTES));
+      }
+      ByteBuffer target = size <= buffer.capacity() ? buffer : ByteBuffer.allocate(size);
+      if (size > 0) {
+        stream.write(OutboundPacket.encode(batch, target));
       }
     }
   }

@@ -82,7 +82,8 @@ public final class Peers {
 
   void add(PeerConnection connection) {
     connections.computeIfAbsent(connection.peer, peer -> new ArrayList<>()).add(connection);
-    connection.stream.establish(connection, local.context.reactor().limits().messageBytes());
+    connection.stream.establish(
+        connection, local.context.reactor().limits().messageBytes(), PeerConnection.KEPT_BYTES);
     updateRoute(connection.peer);
   }
 
