@@ -1,7 +1,8 @@
 package io.balsa.raft.spi;
 
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shares {
   private final String unit;
-  private final Map<String, Long> taken = new HashMap<>();
-  private long free;
+  private final Map<String, AtomicLong> taken = new ConcurrentHashMap<>();
+  private final AtomicLong free;
 
   /**
    * Creates a resource that is free.
@@ -21,7 +22,7 @@ public final class Shares {
    * @param unit the name of the unit in plural, for messages
    */
   public Shares(long size, String unit) {
-    free = size;
+    free = new AtomicLong(size);
     this.unit = unit;
   }
 
@@ -33,13 +34,19 @@ public final class Shares {
    * @return null, or the reason for a refusal
    */
   public synchronized @Nullable String take(String client, long amount) {
-    long own = taken.getOrDefault(client, 0L);
-    if (own + amount > free) {
+    AtomicLong share = taken.get(client);
+    long own = share == null ? 0 : share.get();
+    long available = free.get();
+    if (own + amount > available) {
       return "%s has %d %s, and gets no more because only %d are free"
-          .formatted(client, own, unit, free);
+          .formatted(client, own, unit, available);
     }
-    taken.put(client, own + amount);
-    free -= amount;
+    if (share == null) {
+      taken.put(client, new AtomicLong(amount));
+    } else {
+      share.addAndGet(amount);
+    }
+    free.addAndGet(-amount);
     return null;
   }
 
@@ -49,8 +56,15 @@ public final class Shares {
    * @param client the client that has taken it
    * @param amount the size of the part
    */
-  public synchronized void release(String client, long amount) {
-    taken.computeIfPresent(client, (c, own) -> own == amount ? null : own - amount);
-    free += amount;
+  public void release(String client, long amount) {
+    free.addAndGet(amount);
+    AtomicLong share = taken.get(client);
+    if (share != null && share.addAndGet(-amount) == 0) {
+      synchronized (this) { // only here: a busy client's requests begin and end on two threads
+        if (share.get() == 0) {
+          taken.remove(client, share);
+        }
+      }
+    }
   }
 }
