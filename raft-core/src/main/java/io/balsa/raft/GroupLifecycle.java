@@ -17,7 +17,6 @@ import io.balsa.raft.spi.Packet.HostedGroup;
 import io.balsa.raft.spi.Runner;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -93,10 +92,10 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   private final SortedMap<String, FailedStart> failures = new ConcurrentSkipListMap<>();
 
   /** The nodes that join, with the latest time at which each has known a leader. */
-  private final Map<String, Long> joining = new TreeMap<>();
+  private final Map<String, Long> joining = new ConcurrentSkipListMap<>();
 
   /** The latest reports of other hosts, by group, kind and cluster. They are repeated. */
-  private final ConcurrentSkipListMap<String, HostedGroup> reports = new ConcurrentSkipListMap<>();
+  private final Map<String, HostedGroup> reports = new ConcurrentSkipListMap<>();
 
   /** These wait an election timeout, because the caller of the change may use the removed node. */
   private final Map<String, Removal> removals = new TreeMap<>();
@@ -170,12 +169,15 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
       node = openStored(group);
     }
     if (node == null && departures.movedCluster(group) != null) {
-      throw new IllegalStateException(
-          ("group %s has moved away from host %s, so another one with this name would split its"
-                  + " clients. To reuse the name, call deleteGroup on all its hosts and on this one")
-              .formatted(group, id));
+      throw new IllegalStateException(hasMoved(group));
     }
     return node == null ? start(group, members.foundedBy(id), NO_CLUSTER) : node;
+  }
+
+  private String hasMoved(String group) {
+    return ("group %s has moved away from host %s, so a new one with this name would split its"
+            + " clients. To use the name again, delete the group on all its hosts and on this one")
+        .formatted(group, id);
   }
 
   /** Returns null if the data belongs to no cluster, and is now deleted. */
@@ -237,10 +239,12 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   }
 
   private void onInvited(String group, UUID cluster, boolean isFounding) throws IOException {
+    if (failures.containsKey(group) || departures.isDeleted(group, cluster)) {
+      return;
+    }
     UUID moved = departures.movedCluster(group);
-    if (failures.containsKey(group)
-        || departures.isDeleted(group, cluster)
-        || isFounding && moved != null && !moved.equals(cluster)) {
+    if (isFounding && moved != null && !moved.equals(cluster) && !nodes.containsKey(group)) {
+      failures.put(group, new FailedStart(hasMoved(group), environment.nanoTime(), false, false));
       return;
     }
     RaftNode<M> node = nodes.get(group);
@@ -278,15 +282,13 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   synchronized void deleteGroup(String group) throws IOException {
     checkOpen();
     RaftNode<M> node = nodes.get(group);
-    boolean isMember =
-        node != null
-            && node.clusterId() != null
-            && node.status().configuration().member(id) != null;
+    Configuration members = node == null ? Configuration.NONE : node.status().configuration();
+    UUID cluster = members.member(id) == null ? NO_CLUSTER : members.clusterId();
     if (node != null
         || failures.containsKey(group)
         || departures.movedCluster(group) != null
         || storage.groups().contains(group)) {
-      remove(group, new Departure(group, isMember ? node.clusterId() : NO_CLUSTER, true));
+      remove(group, new Departure(group, cluster, true));
       log(Level.INFO, group, "deleted the group");
     }
   }
@@ -385,7 +387,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     for (Runnable request = requests.poll(); request != null; request = requests.poll()) {
       request.run();
     }
-    for (String key : new ArrayList<>(reports.keySet())) {
+    for (String key : reports.keySet()) {
       HostedGroup report = reports.remove(key);
       attempt(report.name(), () -> handle(report));
     }
@@ -403,14 +405,14 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
   }
 
-  private synchronized void checkDeadlines(long now) {
+  private void checkDeadlines(long now) {
     for (Removal removal : List.copyOf(removals.values())) {
       if (now - removal.at >= electionNanos) {
         removals.remove(key(removal.report));
         attempt(removal.report.name(), () -> onRemoved(removal.report));
       }
     }
-    for (String group : List.copyOf(joining.keySet())) {
+    for (String group : joining.keySet()) {
       attempt(group, () -> checkJoin(group, now));
     }
     failures.forEach(

@@ -62,6 +62,7 @@ class ReadmeTest {
     assertContains("state-machines.md", "../raft-testkit/" + tests + "PresenceRulesTest.java");
     assertContains(
         "upgrading.md", "../raft-testkit/src/test/java/io/balsa/raft/testkit/JsonUpgradeTest.java");
+    assertContains("groups.md", tests + "GroupsGuideTest.java");
     assertContains("client.md", "src/main/java/io/balsa/raft/examples/Locks.java");
     assertContains("client.md", tests + "LocksFromOutsideTest.java");
     assertContains("coordination.md", tests + "ScheduledJobTest.java");

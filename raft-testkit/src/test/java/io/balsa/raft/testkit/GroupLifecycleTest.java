@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.spi.Packet;
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,6 +48,19 @@ class GroupLifecycleTest {
 
   private final List<String> deletions = new ArrayList<>();
 
+  private Predicate<Packet> isLost = packet -> false;
+
+  private final class LossyTransport extends ForwardingTransport {
+    LossyTransport() {
+      super(network.transport());
+    }
+
+    @Override
+    public boolean send(ProcessId to, long channel, Packet packet) {
+      return isLost.test(packet) || super.send(to, channel, packet);
+    }
+  }
+
   @AfterEach
   void close() {
     hosts.values().forEach(RaftHost::close);
@@ -63,7 +79,7 @@ class GroupLifecycleTest {
           id,
           RaftHost.builder("h" + id, group -> refusing.contains(id) ? null : new Counter())
               .storage(FileHostStorage.open(directory(id), turns))
-              .transport(network.transport())
+              .transport(new LossyTransport())
               .environment(turns)
               .onDelete(group -> deletions.add(group + " on h" + id))
               .start());
@@ -289,6 +305,7 @@ class GroupLifecycleTest {
     RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
     runFor(20);
     assertThat(second.ready()).isNotDone();
+    assertThat(hosts.get(2).failedGroups()).containsKey(G);
   }
 
   @Test
@@ -312,6 +329,20 @@ class GroupLifecycleTest {
     IntStream.of(1, 2, 3).forEach(id -> network.cut("h" + id, "h4"));
     runFor(30);
     assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void newHostStaysConnectedWhileItWaitsForItsFirstSnapshot() throws IOException {
+    startWithGroup();
+    start(4);
+    isLost = packet -> packet instanceof Packet.SnapshotPiece;
+    CompletableFuture<Void> change = node(1).changeConfiguration(now -> now.withVoter("h4=h4:1"));
+    runFor(15);
+    assertThat(change).isNotDone();
+    assertThat(node(1).events()).noneMatch(event -> event.text().contains("lost a connection"));
+    isLost = packet -> false;
+    result(change);
+    assertRunsOn(1, 2, 3, 4);
   }
 
   @Test
