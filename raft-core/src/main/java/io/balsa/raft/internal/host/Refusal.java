@@ -7,6 +7,7 @@ enum Refusal {
   OTHER_INCARNATION(
       "it has lost its data, or uses another directory. A leader adds it again, but an election"
           + " needs a majority of the former directories"),
+  NOT_AWAITED("this node waits for another cluster"),
   UNKNOWN_NODE("it is not among the members that this node knows"),
   DUPLICATE(
       "an older process uses the data directory of this node, or a copy, so this node neither votes"
@@ -16,5 +17,15 @@ enum Refusal {
 
   Refusal(String reason) {
     this.reason = reason;
+  }
+
+  /** Returns whether a change of the members can end the refusal. */
+  boolean isOfSameCluster() {
+    return this == OTHER_INCARNATION || this == UNKNOWN_NODE;
+  }
+
+  /** Returns whether the refusal is usual while a node joins. */
+  boolean isQuiet() {
+    return this == NOT_AWAITED || this == UNKNOWN_NODE;
   }
 }

@@ -377,10 +377,7 @@ final class SharedLink implements Link {
     }
     // A node that is not accepted presents itself again and again, until a leader adds it. The
     // acceptance is an event, too: it wakes a leader at rest, which can now reach the other node.
-    boolean isOfCluster =
-        remote.refusal == null
-            || remote.refusal == Refusal.OTHER_INCARNATION
-            || remote.refusal == Refusal.UNKNOWN_NODE;
+    boolean isOfCluster = remote.refusal == null || remote.refusal.isOfSameCluster();
     if ((isNew || !wasOpen || !remote.isOpen) && isOfCluster) {
       receiver.peerIdentified(remote.id, identity.incarnation(), identity.hasLog());
     }
@@ -423,7 +420,7 @@ final class SharedLink implements Link {
         receiver.disconnected(remote.id);
       }
       host.removeChannel(remote);
-      if (refusal != remote.refusal && refusal != Refusal.UNKNOWN_NODE) {
+      if (refusal != remote.refusal && !refusal.isQuiet()) {
         receiver.refused("refused node " + remote.id + ": " + refusal.reason);
       }
     }
@@ -449,9 +446,9 @@ final class SharedLink implements Link {
     } else if (hasLog == other.hasLog() && !clusterId.equals(other.clusterId())) {
       return hasLog
           ? Refusal.OTHER_CLUSTER
-          : peer == null || invitedBy != null ? Refusal.UNKNOWN_NODE : Refusal.OTHER_FOUNDERS;
+          : peer == null || invitedBy != null ? Refusal.NOT_AWAITED : Refusal.OTHER_FOUNDERS;
     } else if (!hasLog && invitedBy != null && !invitedBy.equals(other.clusterId())) {
-      return Refusal.UNKNOWN_NODE;
+      return Refusal.NOT_AWAITED;
     } else if (peer == null) {
       return hasLog && !other.hasLog() ? Refusal.UNKNOWN_NODE : null;
     }

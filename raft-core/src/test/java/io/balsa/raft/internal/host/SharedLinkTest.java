@@ -238,9 +238,10 @@ class SharedLinkTest {
     Node one = new Node("b", 2, CLUSTER, false, null);
     Node same = new Node("c", 3, CLUSTER, false, null).knows(one.any());
     Node other = new Node("d", 4, OTHER_CLUSTER, false, null).knows(one.any());
-    one.knows(same.any(), other.any());
     connect(one, same);
     connect(one, other);
+    one.knows(same.any(), other.any());
+    assertThat(one.identified).as("the bootstrap counts them").containsOnly(same.incarnation);
     assertThat(exchange(one, same)).isTrue();
     assertThat(exchange(one, other)).isFalse();
   }
@@ -254,6 +255,7 @@ class SharedLinkTest {
     connect(foreign, invited);
     assertThat(exchange(a, invited)).isTrue();
     assertThat(exchange(foreign, invited)).isFalse();
+    assertThat(invited.identified).containsOnly(a.incarnation);
   }
 
   /** A deleted node may have sent it, before the group was created again. */
