@@ -2,8 +2,8 @@ package io.balsa.raft;
 
 /**
  * Thrown if the data on disk differs from the data that was written and synced. A node with a
- * corrupt log stops, and changes none of its files. A write that was interrupted by a crash is not
- * corruption, because recovery removes it.
+ * corrupt log stops. A write that was interrupted by a crash is not corruption, because recovery
+ * removes it.
  */
 public final class CorruptDataException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class CorruptDataException extends StorageException {
   private final long index;
 
   /**
-   * Creates the exception.
+   * Creates the exception for data of one group.
    *
    * @param file the corrupt file
    * @param offset the offset of the first corrupt byte
@@ -21,13 +21,32 @@ public final class CorruptDataException extends StorageException {
    * @param detail the kind of corruption
    */
   public CorruptDataException(String file, long offset, long index, String detail) {
+    this(
+        file,
+        offset,
+        index,
+        detail,
+        "If a healthy majority has the data, rebuild this replica. On a RaftHost, run \"balsa"
+            + " groups rebuild GROUP HOST\". Otherwise, move the directory away and start this node"
+            + " with an empty directory: the cluster adds the node again");
+  }
+
+  /**
+   * Creates the exception for data that needs another repair than that of one group.
+   *
+   * @param file the corrupt file
+   * @param offset the offset of the first corrupt byte
+   * @param index the index of the first log entry that is affected, 0 if there is none
+   * @param detail the kind of corruption
+   * @param advice the steps of the repair, without the final period
+   */
+  public CorruptDataException(String file, long offset, long index, String detail, String advice) {
     super(
         (file + " is corrupt at offset " + offset)
-            + (", from log index " + index + " on: " + detail)
-            + ". No file was changed. If a healthy majority has the data, move the directory away"
-            + " and start this node with an empty directory: the cluster adds the node again. If"
-            + " the directory belongs to a RaftHost, delete only each group that does not start. Do not"
-            + " restore an older copy of the directory: acknowledged commands could be lost.");
+            + (index > 0 ? ", from log index " + index + " on" : "")
+            + (": " + detail + ". " + advice)
+            + ". Do not restore an older copy of the directory: acknowledged commands could be"
+            + " lost.");
     this.file = file;
     this.offset = offset;
     this.index = index;
@@ -54,7 +73,7 @@ public final class CorruptDataException extends StorageException {
   /**
    * Returns the index of the first log entry that the corruption affects.
    *
-   * @return an index in the log
+   * @return an index in the log, 0 if no entry is affected
    */
   public long index() {
     return index;

@@ -100,6 +100,18 @@ final class DataDirectory {
         cause);
   }
 
+  /** Returns the exception for corrupt bytes of the log without which no group can start. */
+  static CorruptDataException corruptForAll(Path file, long offset, long index, String detail) {
+    return new CorruptDataException(
+        file.toString(),
+        offset,
+        index,
+        detail,
+        "No group can start, and no file was changed. If each group has a healthy majority"
+            + " elsewhere, move the directory away and start this process with an empty directory:"
+            + " the leaders add it again");
+  }
+
   /** Returns whether the directory has a log, or has lost it. */
   boolean isInUse() throws IOException {
     return FileIo.exists(groups) || !segments().isEmpty();
@@ -174,8 +186,7 @@ final class DataDirectory {
   List<Long> segments() throws IOException {
     List<Long> numbers = FileIo.exists(wal) ? findSegments() : List.of();
     if (numbers.isEmpty() && FileIo.exists(groups)) {
-      throw new CorruptDataException(
-          segment(1).toString(), 0, 1, "the segments of the log are missing");
+      throw corruptForAll(segment(1), 0, 1, "the segments of the log are missing");
     }
     return numbers;
   }

@@ -79,7 +79,12 @@ final class DepartureFile {
 
   private CorruptDataException corrupt(long offset) {
     return new CorruptDataException(
-        file.toString(), offset, 0, "the trace of a deleted or moved group is corrupt or missing");
+        file.toString(),
+        offset,
+        0,
+        "the trace of a deleted or moved group is corrupt or missing",
+        "Move this file away, and start the host. It keeps its groups, but forgets the deleted"
+            + " ones. If a deleted group comes back, delete it again");
   }
 
   /** Returns the traces, the oldest first. */

@@ -29,7 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <ul>
  *   <li>If a write fails, the log accepts no more writes. The first group that opens its storage
  *       again also opens the log again, for all groups.
- *   <li>A corrupt record affects the groups that have lost data. Their {@link Storage#open} fails.
+ *   <li>A corrupt record affects the groups that have lost data. Their stores and their {@link
+ *       Storage#open} fail until they are {@linkplain #delete deleted}.
  * </ul>
  */
 public final class FileHostStorage implements HostStorage {
@@ -66,8 +67,8 @@ public final class FileHostStorage implements HostStorage {
   }
 
   /**
-   * Returns the storage for a directory. The host creates the directory when it starts. This method changes
-   * no file.
+   * Returns the storage for a directory. The host creates the directory when it starts. This method
+   * changes no file.
    *
    * @param directory the data directory of the host; it need not exist
    * @return the storage, to be passed to the builder of a host
@@ -222,8 +223,8 @@ public final class FileHostStorage implements HostStorage {
         // A new log with the old identity could vote again in the same term.
         throw new StorageException(
             (directory.path() + ": group " + name + " has lost its data")
-                + ". If its other members have a majority, close the node of this group and start it"
-                + " again: the cluster adds it as a new node");
+                + ". If its other members have a majority, run \"balsa groups rebuild GROUP HOST\","
+                + " or restart a node that has no RaftHost: the cluster adds it as a new node");
       }
       GroupLog group = shared.findOrCreate(name, node.incarnation());
       Identity identity = new Identity(node.clusterId(), node.nodeId(), group.incarnation());

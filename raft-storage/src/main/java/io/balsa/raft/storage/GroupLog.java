@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
@@ -19,6 +20,7 @@ import java.util.UUID;
  *   <li>{@code start <= commitIndex <= last}. No record replaces an entry at or below {@code
  *       commitIndex}.
  *   <li>No entry is of a later term than the hard state before it.
+ *   <li>A missing record does no harm if later records have the state and all entries of the log.
  * </ul>
  */
 final class GroupLog {
@@ -34,7 +36,7 @@ final class GroupLog {
 
   private long stateSegment;
 
-  /** The position before the first entry. Can be later than in the last state record. */
+  /** The position before the first entry. */
   private LogPosition start = LogPosition.ZERO;
 
   private long commitIndex;
@@ -42,6 +44,18 @@ final class GroupLog {
 
   /** The first index that corruption affects, 0 if the group is not damaged. */
   private long damagedFrom;
+
+  /** The first index that a missing record can affect, 0 if no record is missing. */
+  private long missingFrom;
+
+  /** Whether no state record has followed the latest missing record. */
+  private boolean lacksState;
+
+  /** The index from which on all entries were written after the latest missing record. */
+  private long intactFrom;
+
+  /** The corruption that was found while the log was open, or null. Any thread may read it. */
+  private volatile CorruptDataException corruption;
 
   GroupLog(int number) {
     this.number = number;
@@ -52,9 +66,11 @@ final class GroupLog {
     switch (record.type()) {
       case GroupRecord.ENTRIES -> {
         GroupIndex.Run run = record.run(location);
-        if (run.first() <= commitIndex || state != null && run.term() > hardState().term()) {
+        boolean isTermKnown = state != null && !lacksState;
+        if (run.first() <= commitIndex || isTermKnown && run.term() > hardState().term()) {
           markDamaged();
         }
+        intactFrom = Math.min(intactFrom, run.first());
         if (run.first() <= last().index()) {
           index.truncate(run.first());
           configurations.tailMap(run.first(), true).clear();
@@ -85,7 +101,9 @@ final class GroupLog {
     state = record.state();
     name = state.name();
     stateSegment = location.segment();
+    lacksState = false;
     if (record.type() == GroupRecord.RESTART) {
+      intactFrom = 0;
       index.truncate(0);
       configurations.clear();
     }
@@ -100,33 +118,70 @@ final class GroupLog {
     commit(position.index());
   }
 
-  /** Removes entries from the log; their records remain until their segment is removed. */
-  void discard(long upTo) {
+  /**
+   * Removes entries from the log; their records remain until their segment is removed.
+   *
+   * @return whether the log has a new start, which needs a state record
+   */
+  boolean discard(long upTo) {
     LogPosition last = index.discard(upTo);
     if (last != null) {
       startAfter(last);
     }
+    return last != null;
   }
 
   void commit(long hint) {
     commitIndex = Math.max(commitIndex, hint);
   }
 
-  /** Marks that a record of the group is missing. Its entries, term or vote can be wrong then. */
+  /** Notes that a record of any type is missing before the next one. */
+  void markMissing() {
+    missingFrom = missingFrom == 0 ? last().index() + 1 : missingFrom;
+    lacksState = true;
+    intactFrom = Long.MAX_VALUE;
+  }
+
+  /** Marks for good that the entries, the term or the vote of the group can be wrong. */
   void markDamaged() {
     damagedFrom = damagedFrom == 0 ? last().index() + 1 : damagedFrom;
+  }
+
+  /** Marks the damage of a group that may be open. */
+  void markCorrupt(CorruptDataException found) {
+    markDamaged();
+    corruption = found;
   }
 
   boolean isDamaged() {
     return damagedFrom > 0;
   }
 
-  /** Marks the damage if the log does not have all entries from its start on. */
+  /** Returns whether {@link #checkNotCorrupt} fails. Thread-safe. */
+  boolean isCorrupt() {
+    return corruption != null;
+  }
+
+  /** Throws the corruption that was found while the log was open. Thread-safe. */
+  void checkNotCorrupt() throws CorruptDataException {
+    if (corruption != null) {
+      throw corruption;
+    }
+  }
+
+  /** Marks the damage if the log lacks an entry from its start on, or may need a missing record. */
   void checkIsComplete() {
+    if (lacksState || intactFrom > start.index() + 1) {
+      markDamagedFrom(missingFrom);
+    }
     long gap = index.firstGap(start.index());
     if (state == null || gap <= last().index()) {
-      damagedFrom = damagedFrom == 0 ? gap : Math.min(damagedFrom, gap);
+      markDamagedFrom(gap);
     }
+  }
+
+  private void markDamagedFrom(long first) {
+    damagedFrom = damagedFrom == 0 ? first : Math.min(damagedFrom, first);
   }
 
   /** Returns the first index that a problem with the log or the latest snapshot affects. */
@@ -161,8 +216,7 @@ final class GroupLog {
 
   /** Returns whether no record up to a segment is needed. */
   boolean isIndependentOf(long segment) {
-    return isDamaged()
-        || stateSegment > segment && state.start().equals(start) && index.oldestSegment() > segment;
+    return isDamaged() || stateSegment > segment && index.oldestSegment() > segment;
   }
 
   /** Returns the log as the next start finds it, which continues it after the latest snapshot. */

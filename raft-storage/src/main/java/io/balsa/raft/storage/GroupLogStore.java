@@ -21,8 +21,8 @@ import java.util.List;
  * The log of one group in the shared log of a host, with the snapshots of the group in their own
  * directory. Thread-safe.
  *
- * <p>After a failed write to the shared log, the stores of all groups fail. The failure of a
- * snapshot affects its group only.
+ * <p>After a failed write to the shared log, the stores of all groups fail. A corrupt record or the
+ * failure of a snapshot affects its group only.
  */
 final class GroupLogStore implements LogStore {
   static final String DIVERGED = "diverged";
@@ -73,9 +73,14 @@ final class GroupLogStore implements LogStore {
     return recovered;
   }
 
+  private void checkUsable() throws IOException {
+    snapshots.checkUsable();
+    group.checkNotCorrupt();
+  }
+
   @Override
   public void append(List<Entry> entries, long commitIndex) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.write(
         "append to the log",
         () -> GroupLogValidator.checkEntries(group, entries),
@@ -84,7 +89,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void saveHardState(HardState hardState) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.exclusively(
         "write term and vote",
         () -> log.putState(GroupRecord.STATE, group, group.start(), hardState));
@@ -92,13 +97,13 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void sync() throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.syncs().await();
   }
 
   @Override
   public void discard(long index) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.discard(group, index, snapshotIndex());
   }
 
@@ -109,7 +114,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void restartAfter(LogPosition position) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     SnapshotMetadata latest = snapshots.latest();
     if (latest == null || !latest.last().equals(position)) {
       throw new IllegalArgumentException(
@@ -141,13 +146,13 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public List<Entry> read(long firstIndex, long lastIndex, long maxBytes) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     return log.read(group, firstIndex, lastIndex, maxBytes);
   }
 
   @Override
   public boolean hasFailed() {
-    return log.hasFailed();
+    return log.hasFailed() || group.isCorrupt();
   }
 
   @Override
@@ -157,6 +162,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public StorageUsage usage() throws IOException {
+    group.checkNotCorrupt();
     return log.usage(group, snapshotIndex());
   }
 

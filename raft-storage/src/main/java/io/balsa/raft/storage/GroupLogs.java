@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>The writer and the recovery pass each record to {@link #accept}.
- *   <li>After corruption, the numbers of the missing records are known. A group is damaged if its
- *       next record, or the next list of all groups, refers to a missing record.
+ *   <li>After corruption, the numbers of the missing records are known. A group has lost one if its
+ *       next record, or the next list of all groups, refers to it. The group is damaged then,
+ *       unless later records make the lost one obsolete.
  *   <li>If neither follows, the group may have lost its last record. It counts as damaged, too,
  *       unless all missing records are known to belong to other groups.
  *   <li>If the creation of a group is missing, the log is refused: the group would begin again
@@ -81,9 +82,9 @@ final class GroupLogs {
       default -> {
         GroupLog group = groups.computeIfAbsent(record.group(), GroupLog::new);
         boolean valid = !group.isDamaged();
-        checkLast(group, record.previous());
+        boolean hasLostRecord = checkLast(group, record.previous());
         group.accept(location, record);
-        if (valid && group.isDamaged()) {
+        if (valid && (hasLostRecord || group.isDamaged())) {
           report(
               new Corruption(
                   location.segment(),
@@ -102,14 +103,16 @@ final class GroupLogs {
     highest = Math.max(highest, group);
   }
 
-  /** Marks the damage if a group has lost its last record. */
-  private void checkLast(GroupLog group, long expected) {
-    if (expected > removed && expected != group.lastRecord()) {
-      group.markDamaged();
+  /** Notes and returns whether a group has lost its last record. */
+  private boolean checkLast(GroupLog group, long expected) {
+    boolean isLost = expected > removed && expected != group.lastRecord();
+    if (isLost) {
+      group.markMissing();
       boolean isMissing =
           expected > group.lastRecord() && expected >= firstLost && expected <= lost;
       unclaimed -= isMissing ? 1 : 0;
     }
+    return isLost;
   }
 
   private void remove(GroupLog group) {
@@ -184,6 +187,7 @@ final class GroupLogs {
    */
   void check(DataDirectory directory, GroupLog group, SnapshotMetadata snapshot)
       throws CorruptDataException {
+    group.checkNotCorrupt();
     String fault = group.isDamaged() ? DAMAGED : group.fault(snapshot);
     if (fault == null) {
       return;

@@ -274,7 +274,6 @@ final class LogRecovery {
   }
 
   private CorruptDataException corrupt(long number, long offset, String detail) {
-    return new CorruptDataException(
-        file(number).toString(), offset, groups.firstUnknownIndex(), detail);
+    return DataDirectory.corruptForAll(file(number), offset, groups.firstUnknownIndex(), detail);
   }
 }

@@ -1,6 +1,8 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.model.Entry;
+import io.balsa.raft.spi.BackgroundLogger;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +17,16 @@ import java.util.List;
  *   <li>A pass copies each entry at most once. Copies cannot shrink every log, so the next pass
  *       waits until the log is twice as large as the result, or the groups need half as much.
  *   <li>Before a segment is removed, each group has a state record after it.
+ *   <li>A group whose entries cannot be copied is damaged, and needs no segment. The list that
+ *       precedes each removal keeps that group from opening again.
  *   <li>Groups can write between two steps. A step copies twice as much as they have written since
  *       the step before, so that the log shrinks, but about {@link #STEP} to {@link #MAX_STEP}
  *       bytes.
  * </ul>
  */
 final class SegmentCleaner {
+  private static final BackgroundLogger LOG = new BackgroundLogger(SegmentCleaner.class);
+
   /** A pass begins only if the log has this many more segments than twice the latest result. */
   static final int SMALL = 4;
 
@@ -89,7 +95,7 @@ final class SegmentCleaner {
     return appender.oldest() > oldest;
   }
 
-  /** A record was written, or entries were discarded. Called under the lock of the log. */
+  /** A record was written. Called under the lock of the log. */
   void onChange() {
     hasChanged = true;
   }
@@ -127,7 +133,7 @@ final class SegmentCleaner {
     long needed = 0;
     long oldest = appender.segment();
     for (GroupLog group : groups.all()) {
-      needed += group.index().bytes() + STATE;
+      needed += (group.isDamaged() ? 0 : group.index().bytes()) + STATE;
       oldest = group.isDamaged() ? oldest : Math.min(oldest, group.index().oldestSegment());
     }
     if (oldest - appender.oldest() > 2 * filled) {
@@ -170,8 +176,17 @@ final class SegmentCleaner {
       return STATE;
     }
     List<Entry> entries = new ArrayList<>();
-    for (GroupIndex.Run run : runs) {
-      entries.addAll(log.read(group, run.first(), run.last(), Long.MAX_VALUE));
+    try {
+      for (GroupIndex.Run run : runs) {
+        entries.addAll(log.read(group, run.first(), run.last(), Long.MAX_VALUE));
+      }
+    } catch (CorruptDataException e) {
+      if (groups.all().size() == 1) {
+        throw e; // no other group needs the space, so the intact records remain for an operator
+      }
+      LOG.error("group {}: {}", group.name(), e.getMessage());
+      group.markCorrupt(e);
+      return READ;
     }
     log.putEntries(GroupRecord.COPY, group, entries, 0);
     return runs.stream().mapToLong(run -> Math.max(run.bytes(), READ)).sum();

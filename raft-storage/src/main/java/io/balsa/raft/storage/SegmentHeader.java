@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,13 +51,13 @@ record SegmentHeader(Owner owner, long number, long size, int previous, long las
     }
     String fault = fault(bytes.flip());
     if (fault != null) {
-      throw new CorruptDataException(file.toString(), 0, firstUnknown, fault);
+      throw DataDirectory.corruptForAll(file, 0, firstUnknown, fault);
     }
     NewerFormatException.check(file, "format", bytes.getShort(8), WalFormat.VERSION);
     SegmentHeader header = decode(bytes);
     if (header.size != fileSize) {
-      throw new CorruptDataException(
-          file.toString(),
+      throw DataDirectory.corruptForAll(
+          file,
           Math.min(fileSize, header.size),
           firstUnknown,
           "the file has " + fileSize + " bytes, but its header says " + header.size);

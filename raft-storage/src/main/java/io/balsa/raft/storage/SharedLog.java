@@ -272,8 +272,9 @@ final class SharedLog implements Closeable {
         "remove entries of the log",
         () -> GroupLogValidator.checkCovered(group, index, snapshot),
         () -> {
-          group.discard(index);
-          cleaner.onChange();
+          if (group.discard(index)) { // recovery then needs none of their records
+            putState(GroupRecord.STATE, group, group.start(), group.hardState());
+          }
         });
     background.wake();
   }
@@ -485,6 +486,7 @@ final class SharedLog implements Closeable {
     } catch (NoSuchFileException | CorruptDataException e) {
       long oldest = locked(appender::oldest);
       checkUsable(); // a failed removal can have left any segments
+      group.checkNotCorrupt(); // its entries were not copied
       if (runs.stream().allMatch(run -> run.segment() >= oldest)) {
         throw e;
       }

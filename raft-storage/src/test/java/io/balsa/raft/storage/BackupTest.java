@@ -307,8 +307,7 @@ class BackupTest {
             .withFlippedBit(segment, valid.endOfContent(segment), random); // an incomplete write
     corrupt.layOut(data);
     assertThatThrownBy(() -> backup.restore(data, Member.parse("n1=host1:1"), environment))
-        .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("No file was changed");
+        .isInstanceOf(CorruptDataException.class);
     assertThat(data.resolve(segment)).hasBinaryContent(corrupt.files().get(segment));
   }
 

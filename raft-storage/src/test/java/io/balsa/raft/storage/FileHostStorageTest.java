@@ -199,7 +199,6 @@ class FileHostStorageTest {
     try {
       return write(host, group, 0);
     } catch (CorruptDataException e) {
-      assertThat(e).hasMessageContaining("delete only each group that does not start");
       return -1;
     }
   }

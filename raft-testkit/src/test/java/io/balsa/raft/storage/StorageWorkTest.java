@@ -60,7 +60,8 @@ class StorageWorkTest {
   @Test
   void countsTheSyncsOfEachOperation() throws IOException {
     try (FileStorage storage = FileStorage.open(directory)) {
-      LogStore log = SimulatedLog.open(storage);
+      Environment oneSegment = TestStorage.quiet(Environment.system(), 100_000);
+      LogStore log = storage.open("group", SimulatedLog.NODE, oneSegment);
       assertThat(syncs(() -> log.saveHardState(new HardState(1, null)))).isZero();
       assertThat(syncs(() -> log.append(SimulatedLog.entries(1, 5), 0))).isZero();
       assertThat(counts).isEmpty();
