@@ -142,10 +142,15 @@ class DeparturesTest {
         fault.accept(faulty);
         assertThatIOException().isThrownBy(() -> host.addDeparture(TRACES.get(1)));
         faulty.heal();
-        for (int seed = 0; seed < 10; seed++) {
-          assertThat(afterPowerFailure(faulty, seed)).startsWith(TRACES.get(0));
-        }
+        List<SimulatedDisk> crashes = new ArrayList<>();
+        faulty.intercept(operation -> crashes.add(faulty.copy()));
         host.addDeparture(TRACES.get(2));
+        faulty.heal();
+        for (SimulatedDisk crash : crashes) {
+          for (int seed = 0; seed < 10; seed++) {
+            assertThat(afterPowerFailure(crash, seed)).startsWith(TRACES.get(0));
+          }
+        }
         host.addDeparture(LATER);
         for (int seed = 0; seed < 10; seed++) {
           assertThat(afterPowerFailure(faulty, seed))
