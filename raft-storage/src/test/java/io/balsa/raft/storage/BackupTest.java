@@ -286,7 +286,7 @@ class BackupTest {
     DirectoryImage before = DirectoryImage.of(data);
     assertThatThrownBy(() -> backup.restore(data, Member.parse("n1=host1:1"), environment))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining(data + " has the data of a node, up to index 20");
+        .hasMessageContainingAll(data.toString(), backup.group(), "index 20");
     assertThatThrownBy(() -> backup.restore(data, NODE, environment))
         .hasMessageContaining("belongs to node n1");
     assertThat(DirectoryImage.of(data).files()).containsAllEntriesOf(before.files());
