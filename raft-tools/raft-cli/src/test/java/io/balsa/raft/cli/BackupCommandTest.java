@@ -223,7 +223,7 @@ class BackupCommandTest {
   void backupNeedsTheClusterAndADirectory() throws IOException {
     Path file = work.resolve("orders.backup");
     cluster.start("n4"); // waits until it is added
-    assertRefused(balsa("backup", file, "--nodes", cluster.address("n4")), "has not started yet");
+    assertRefused(balsa("backup", file, "--nodes", cluster.address("n4")), "until a leader");
     cluster.stop("n4");
     assertRefused(balsa("backup", file, "--nodes", "127.0.0.1:1"), "127.0.0.1:1");
     Path nowhere = work.resolve("missing/orders.backup");
