@@ -92,7 +92,8 @@ class CorruptRecordTest {
       flip("flipped");
       for (int index = 1; index <= 200; index++) {
         append(busy, 0, index, "");
-        if (!corrupt.hasFailed()) { // the remaining records look like a complete log without entries
+        if (!corrupt
+            .hasFailed()) { // the remaining records look like a complete log without entries
           corrupt.saveHardState(VOTE);
         }
         if (index % 50 == 0) {
