@@ -1,7 +1,7 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.host.Departures;
-import io.balsa.raft.internal.host.HostLink;
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;

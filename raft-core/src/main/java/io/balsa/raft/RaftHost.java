@@ -1,9 +1,9 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.Tuning;
-import io.balsa.raft.internal.host.GroupEndpoint;
+import io.balsa.raft.internal.link.GroupEndpoint;
 import io.balsa.raft.internal.host.HostEnvironment;
-import io.balsa.raft.internal.host.HostLink;
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -285,7 +285,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
           .environment(environment)
           .start(
               first,
-              new GroupEndpoint(link, environment, invitedBy, () -> groups.onClosed(group)),
+              new GroupEndpoint(link, environment::loop, invitedBy, () -> groups.onClosed(group)),
               tuning);
     }
 

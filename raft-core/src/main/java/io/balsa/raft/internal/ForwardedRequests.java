@@ -3,7 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Failure;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;

@@ -8,7 +8,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.StorageException;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;

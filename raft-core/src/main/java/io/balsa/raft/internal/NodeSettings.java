@@ -2,7 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.RaftOptions;
-import io.balsa.raft.internal.host.Endpoint;
+import io.balsa.raft.internal.link.Endpoint;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;

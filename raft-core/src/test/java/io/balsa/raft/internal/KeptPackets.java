@@ -1,7 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeStatus;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;

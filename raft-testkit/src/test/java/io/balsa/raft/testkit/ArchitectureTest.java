@@ -50,11 +50,12 @@ class ArchitectureTest {
           entry(".core", Set.of(".model")),
           entry(".spi", Set.of(".model", "")),
           entry(".internal.session", Set.of(".model", "", ".spi")),
-          entry(".internal.monitor", Set.of(".model", "", ".core", ".spi")),
+          entry(".internal.link", Set.of(".model", "", ".spi")),
+ entry(".internal.monitor", Set.of(".model", "", ".core", ".spi", ".internal.link")),
           entry(
               ".internal",
-              Set.of(".model", "", ".core", ".spi", ".internal.session", ".internal.monitor")),
-          entry(".internal.host", Set.of(".model", "", ".spi", ".internal.monitor")),
+              Set.of(".model", "", ".core", ".spi", ".internal.session", ".internal.monitor", ".internal.link")),
+          entry(".internal.host", Set.of(".model", "", ".spi", ".internal.monitor", ".internal.link")),
           entry(".storage", Set.of(".model", "", ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
@@ -88,7 +89,7 @@ class ArchitectureTest {
           c ->
               c.getName()
                   .matches(
-                      ".*\\.(RaftNode|RaftHost|LeaderTask|NettyTransport|RaftClient)(\\$.*)?"));
+                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|NettyTransport|RaftClient)(\\$.*)?"));
 
   private static final JavaClasses LIBRARY =
       compiled("classes", "core", "storage", "transport-netty");

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.spi.Environment;
@@ -122,7 +123,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   /** Returns a runner for the event loop of a group, with a poll at each tick of the host. */
-  Runner loop() {
+  public Runner loop() {
     return new PooledRunner(loops, tickNanos);
   }
 

@@ -1,2 +1,2 @@
-/** The threads and connections that the groups of a host share. Not exported. */
+/** The threads that the groups of a host share, and the traces of its former groups. */
 package io.balsa.raft.internal.host;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.monitor;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;

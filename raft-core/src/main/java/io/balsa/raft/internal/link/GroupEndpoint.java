@@ -1,5 +1,6 @@
-package io.balsa.raft.internal.host;
+package io.balsa.raft.internal.link;
 
+import java.util.function.Supplier;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Runner;
@@ -9,7 +10,7 @@ import java.util.UUID;
 /** The endpoint of a group of a host. */
 public final class GroupEndpoint implements Endpoint {
   private final HostLink host;
-  private final HostEnvironment threads;
+  private final Supplier<Runner> loops;
   private final UUID invitedBy;
   private final Runnable onClosed;
   private SharedLink link;
@@ -17,12 +18,13 @@ public final class GroupEndpoint implements Endpoint {
   /**
    * Creates the endpoint.
    *
+   * @param loops creates a runner for the event loop
    * @param invitedBy the only cluster whose nodes this node accepts while it has no log
    * @param onClosed runs after the node has closed its storage
    */
-  public GroupEndpoint(HostLink host, HostEnvironment threads, UUID invitedBy, Runnable onClosed) {
+  public GroupEndpoint(HostLink host, Supplier<Runner> loops, UUID invitedBy, Runnable onClosed) {
     this.host = host;
-    this.threads = threads;
+    this.loops = loops;
     this.invitedBy = invitedBy;
     this.onClosed = onClosed;
   }
@@ -36,7 +38,7 @@ public final class GroupEndpoint implements Endpoint {
 
   @Override
   public Runner runner(Environment environment, String name, Duration period) {
-    return threads.loop();
+    return loops.get();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.host;
+package io.balsa.raft.internal.link;
 
 /** The reason why a node does not accept the packets of another node. */
 enum Refusal {

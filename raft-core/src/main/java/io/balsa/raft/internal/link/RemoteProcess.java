@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.host;
+package io.balsa.raft.internal.link;
 
 import io.balsa.raft.spi.Packet;
 import java.util.LinkedHashMap;

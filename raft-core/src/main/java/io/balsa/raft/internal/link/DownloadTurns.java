@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.host;
+package io.balsa.raft.internal.link;
 
 import java.time.Duration;
 import java.util.HashMap;
