@@ -41,6 +41,8 @@ import picocli.CommandLine.TypeConversionException;
       ExplainCommand.class,
       UiCommand.class,
       CanStopCommand.class,
+      GroupCommands.class,
+      HostCommands.class,
       MemberCommands.class,
       LeaderCommands.class,
       VersionCommands.class,

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "can-stop",
     description = {
       "Tells whether the cluster stays available without a node.",
-      "For a host with many groups, checks all its groups. Name all hosts with --nodes.",
+      "For a host with several groups, checks all its groups. Name all hosts with --nodes.",
       "The exit code is 0 for yes and 1 for no.",
       "Use this command before each step of a rolling restart."
     })
@@ -62,11 +62,8 @@ final class CanStopCommand implements Callable<Integer> {
   }
 
   private NodeId first() {
-    try {
-      return connection.status().id();
-    } catch (RaftException e) {
-      return HostsView.readInstead(e, connection).first();
-    }
+    HostsView hosts = connection.overview();
+    return hosts == null ? connection.status().id() : hosts.first();
   }
 
   private NodeStatus.Check check(NodeId id) {
@@ -81,17 +78,21 @@ final class CanStopCommand implements Callable<Integer> {
   }
 
   private NodeStatus.Check checkClusterOrHosts(NodeId id) {
-    ClusterView cluster;
-    try {
-      cluster = ClusterReader.read(connection);
-    } catch (RaftException e) {
-      return HostsView.readInstead(e, connection).canStop(id);
+    HostsView overview = connection.overview();
+    if (overview != null) {
+      return overview.canStop(id);
     }
+    ClusterView cluster = ClusterReader.read(connection);
     NodeStatus.Check check = checkCluster(id, cluster);
-    // The default group may be one of many on the same hosts.
-    HostsView hosts =
-        check.ok() && connection.hasDefaultGroup() ? HostsView.read(connection) : null;
-    return hosts == null ? check : hosts.canStop(id);
+    if (!check.ok() || connection.namedGroup() != null) {
+      return check;
+    }
+    // The node may be missing in --nodes, and run further groups.
+    List<String> members = List.copyOf(cluster.addresses().values());
+    try (HostConnections hosts = new HostConnections(members, connection::open)) {
+      HostsView all = hosts.read();
+      return all.onlyGroup() == null ? all.canStop(id) : check;
+    }
   }
 
   private static NodeStatus.Check checkCluster(NodeId id, ClusterView cluster) {

@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.raft.GroupSummary;
 import io.balsa.raft.client.RaftAdmin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
 /**
@@ -36,6 +33,7 @@ public final class ClusterPage implements AutoCloseable {
       Map.of(
           "/", "live.html",
           "/live.css", "live.css",
+          "/hosts.js", "hosts.js",
           "/live.js", "live.js",
           "/view.css", "view.css",
           "/view.js", "view.js");
@@ -43,15 +41,17 @@ public final class ClusterPage implements AutoCloseable {
   /** The number of groups that browsers can show at the same time without reconnecting. */
   private static final int MAX_WATCHES = 4;
 
-  private static final long GROUPS_TIMEOUT_SECONDS = 2;
-
   private final List<String> nodes;
   private final String group;
   private final BiFunction<String, String, RaftAdmin> connector;
   private final HttpServer server;
+  private final HostsWatch hosts;
 
   /** The groups that browsers show, the latest last. */
   private final Map<String, ClusterWatch> watches = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The group of the hosts if they ran exactly one at their last response, or null. */
+  private String onlyGroup;
 
   private ClusterPage(
       List<String> nodes,
@@ -62,13 +62,14 @@ public final class ClusterPage implements AutoCloseable {
     this.group = group;
     this.connector = connector;
     this.server = server;
+    hosts = new HostsWatch(nodes, connector);
   }
 
   /**
    * Starts to serve the page.
    *
    * @param nodes addresses of one or more nodes of the cluster
-   * @param group the group that the page shows first
+   * @param group the group that the page shows, or null for all groups of the nodes
    * @param connector opens a connection to an address and a group
    * @param port the TCP port, or 0 for any free port
    * @return the page, which is available until {@link #close}
@@ -79,7 +80,8 @@ public final class ClusterPage implements AutoCloseable {
       List<String> nodes, String group, BiFunction<String, String, RaftAdmin> connector, int port)
       throws IOException {
     for (String node : nodes) {
-      connector.apply(node, group).close(); // fails at once if an address or a key is invalid
+      // Fails at once if an address or a key is invalid.
+      connector.apply(node, group == null ? HostConnections.ANY_GROUP : group).close();
     }
     HttpServer server;
     try {
@@ -107,14 +109,9 @@ public final class ClusterPage implements AutoCloseable {
         send(exchange, 405, "text/plain", "use GET\n");
       } else if (FILES.containsKey(path)) {
         send(exchange, 200, type(FILES.get(path)), file(FILES.get(path)));
-      } else if (path.equals("/groups")) {
-        send(exchange, 200, "application/json", GSON.toJson(groups()));
       } else if (path.startsWith("/cluster/")) {
         String name = path.substring("/cluster/".length());
-        String shown = name.isEmpty() ? group : name;
-        Map<String, Object> data = latest(shown).cluster();
-        data.put("group", shown);
-        send(exchange, 200, "application/json", GSON.toJson(data));
+        send(exchange, 200, "application/json", GSON.toJson(data(name.isEmpty() ? group : name)));
       } else if (path.startsWith("/explain/")) {
         String event = exchange.getRequestURI().getQuery();
         Map<String, Object> answer = latest(path.substring("/explain/".length())).explain(event);
@@ -129,28 +126,41 @@ public final class ClusterPage implements AutoCloseable {
     return host != null && host.matches("(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
   }
 
-  /** Returns the groups of the first host that responds; an empty list without hosts. */
-  private List<String> groups() {
-    for (String node : nodes) {
-      try (RaftAdmin admin = connector.apply(node, group)) {
-        return admin.groups().get(GROUPS_TIMEOUT_SECONDS, TimeUnit.SECONDS).stream()
-            .map(GroupSummary::name)
-            .toList();
-      } catch (ExecutionException | TimeoutException e) {
-        continue; // this node belongs to no host, or does not run
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt(); // the server is being closed
-        return List.of();
-      }
+  /** Describes a group. Without a name, describes the only group or else the hosts. */
+  private Map<String, Object> data(String name) {
+    if (name != null) {
+      Map<String, Object> data = latest(name).cluster();
+      data.put("group", name);
+      return data;
     }
-    return List.of();
+    HostsView view;
+    try {
+      view = hosts.view();
+    } catch (CompletionException e) {
+      return onlyGroup != null
+          ? data(onlyGroup) // its watch has the last facts of the nodes
+          : Map.of(
+              "verdict",
+              "no node responds",
+              "problems",
+              List.of(Connection.failure(e).getMessage()));
+    }
+    onlyGroup = view.onlyGroup();
+    if (onlyGroup != null) {
+      return data(onlyGroup);
+    }
+    Map<String, Object> data = new HostsReport(view).json();
+    data.put("problems", view.failures()); // the other problems are in the groups
+    data.put("groups", view.groups().stream().map(HostsReport.Group::of).toList());
+    return data;
   }
 
   private PageData latest(String name) {
     ClusterWatch watch =
         watches.computeIfAbsent(
             name,
-            key -> new ClusterWatch(nodes, node -> connector.apply(node, key), System::nanoTime));
+            key ->
+                new ClusterWatch(key, nodes, node -> connector.apply(node, key), System::nanoTime));
     if (watches.size() > MAX_WATCHES) {
       String oldest = watches.keySet().iterator().next();
       watches.remove(oldest).close();
@@ -196,6 +206,7 @@ public final class ClusterPage implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    hosts.close();
     watches.values().forEach(ClusterWatch::close);
   }
 }

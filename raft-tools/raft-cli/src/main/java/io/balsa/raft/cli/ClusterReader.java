@@ -13,8 +13,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,7 @@ final class ClusterReader {
       CompletableFuture<List<NodeEvent>> events) {}
 
   private final Connection connection;
+  private final String group;
   private final Map<NodeId, NodeStatus> nodes = new TreeMap<>();
   private final Map<NodeId, List<NodeEvent>> events = new TreeMap<>();
   private final Map<NodeId, String> addresses = new TreeMap<>();
@@ -39,20 +42,44 @@ final class ClusterReader {
   /** The failures by address. */
   private final Map<String, RaftException> failures = new LinkedHashMap<>();
 
-  private ClusterReader(Connection connection) {
+  /** The addresses of the nodes, by the id of their cluster. */
+  private final Map<UUID, List<String>> clusters = new LinkedHashMap<>();
+
+  /** The clusters with a leader. The view shows only the first one. */
+  private final Set<UUID> led = new LinkedHashSet<>();
+
+  private ClusterReader(Connection connection, String group) {
     this.connection = connection;
+    this.group = group;
   }
 
+  /**
+   * Reads the group of the options. Throws if the addresses belong to several clusters. A node that
+   * follows no leader may be left over from a former cluster, and is ignored.
+   */
   static ClusterView read(Connection connection) {
-    return new ClusterReader(connection).read();
+    ClusterReader reader = new ClusterReader(connection, connection.group());
+    reader.ask(connection.nodes());
+    if (reader.led.size() > 1) {
+      throw new IllegalArgumentException(
+          "the addresses in --nodes belong to different clusters: "
+              + new Clusters(reader.group, reader.clusters));
+    }
+    return reader.complete();
   }
 
-  private ClusterView read() {
-    ask(connection.nodes());
+  /** Reads a group. Several clusters with its name are among the problems of the view. */
+  static ClusterView inspect(Connection connection, String group) {
+    ClusterReader reader = new ClusterReader(connection, group);
+    reader.ask(connection.nodes());
+    return reader.complete();
+  }
+
+  /** Asks the members that are not at the given addresses. */
+  private ClusterView complete() {
     if (nodes.isEmpty()) {
       throw Connection.noResponse(failures.values());
     }
-    refuseOtherClusters();
     List<String> others = new ArrayList<>();
     for (Member member : configuration().members()) {
       if (!nodes.containsKey(member.id()) && !failures.containsKey(member.address())) {
@@ -78,36 +105,8 @@ final class ClusterReader {
       unreachable.keySet().removeAll(hidden.keySet());
       unreachable.replaceAll(this::reasonOfPeers);
     }
-    return new ClusterView(members, nodes, events, addresses, unreachable, hidden);
-  }
-
-  /**
-   * Throws if the given addresses belong to several clusters. A node that follows no leader may be
-   * left over from a former cluster, and is ignored.
-   */
-  private void refuseOtherClusters() {
-    Map<UUID, NodeId> clusters = new LinkedHashMap<>();
-    for (NodeStatus node : nodes.values()) {
-      UUID cluster = node.configuration().clusterId(); // null until a new node gets the log
-      if (node.leader() != null && cluster != null) {
-        clusters.putIfAbsent(cluster, node.id());
-      }
-    }
-    if (clusters.size() > 1) {
-      List<String> names = new ArrayList<>();
-      clusters.forEach((cluster, id) -> names.add(addresses.get(id) + " to " + cluster));
-      throw new IllegalArgumentException(
-          "the addresses in --nodes belong to different clusters: " + String.join(", ", names));
-    }
-    for (UUID cluster : clusters.keySet()) {
-      nodes
-          .values()
-          .removeIf(
-              node -> {
-                UUID other = node.configuration().clusterId();
-                return other != null && !other.equals(cluster);
-              });
-    }
+    return new ClusterView(
+        members, nodes, events, addresses, unreachable, hidden, new Clusters(group, clusters));
   }
 
   private Configuration configuration() {
@@ -147,12 +146,27 @@ final class ClusterReader {
     Map<String, Responses> responses = new LinkedHashMap<>();
     try {
       for (String address : asked) {
-        RaftAdmin admin = connection.open(address);
+        RaftAdmin admin = connection.open(address, group);
         responses.put(address, new Responses(admin, admin.status(), admin.events()));
       }
+      responses.forEach(this::addCluster);
       responses.forEach(this::add);
     } finally {
       responses.values().forEach(response -> response.admin.close());
+    }
+  }
+
+  private void addCluster(String address, Responses responses) {
+    NodeStatus status = responses.status.exceptionally(failure -> null).join();
+    UUID cluster = status == null ? null : status.configuration().clusterId();
+    if (cluster != null) { // null until a new node gets the log
+      List<String> known = clusters.computeIfAbsent(cluster, id -> new ArrayList<>());
+      if (!known.contains(address)) {
+        known.add(address);
+      }
+      if (status.leader() != null) {
+        led.add(cluster);
+      }
     }
   }
 
@@ -160,14 +174,15 @@ final class ClusterReader {
     try {
       NodeStatus status = responses.status.join();
       List<NodeEvent> history = responses.events.join();
+      UUID cluster = status.configuration().clusterId();
+      if (cluster != null && !led.isEmpty() && !cluster.equals(led.iterator().next())) {
+        return;
+      }
       nodes.put(status.id(), status);
       events.put(status.id(), history);
       addresses.put(status.id(), address);
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof RaftException failure)) {
-        throw e;
-      }
-      failures.put(address, failure);
+      failures.put(address, Connection.failure(e));
     }
   }
 }

@@ -2,16 +2,20 @@ package io.balsa.raft.cli;
 
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.cli.explain.ClusterHistory;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -25,6 +29,7 @@ import java.util.stream.Collectors;
  * @param unreachable the reason for each member that did not respond, by id
  * @param hidden the reason for each member that runs, because other nodes are connected to it, but
  *     that did not respond here, by id
+ * @param clusters the clusters of all nodes that responded; the other fields describe one of them
  */
 record ClusterView(
     Configuration configuration,
@@ -32,7 +37,8 @@ record ClusterView(
     Map<NodeId, List<NodeEvent>> events,
     Map<NodeId, String> addresses,
     Map<NodeId, String> unreachable,
-    Map<NodeId, String> hidden) {
+    Map<NodeId, String> hidden,
+    Clusters clusters) {
 
   /** Returns the events of all nodes, with the reason for each member without events. */
   ClusterHistory history() {
@@ -106,7 +112,9 @@ record ClusterView(
   /** Returns a sentence about the availability of the cluster. */
   String verdict() {
     int voters = configuration.voters().size();
-    if (voters == 0) {
+    if (clusters.areSeveral()) {
+      return "several clusters have the name of this group";
+    } else if (voters == 0) {
       return "the cluster has not started yet";
     }
     int majority = voters / 2 + 1;
@@ -156,6 +164,9 @@ record ClusterView(
   List<String> problems() {
     List<String> problems = new ArrayList<>();
     List<NodeStatus> members = nodes.values().stream().filter(this::isMember).toList();
+    if (clusters.areSeveral()) {
+      problems.add(clusters.problem());
+    }
     unreachable.forEach((id, reason) -> problems.add(id + " does not respond: " + reason));
     members.forEach(node -> addHealth(node, problems));
     members.forEach(node -> addConnections(node, problems));
@@ -164,7 +175,32 @@ record ClusterView(
         problems.add(node.id() + " is not ready: " + node.ready().reason());
       }
     }
+    members.forEach(
+        node -> Warnings.missingVoters(node.health()).forEach(p -> problems.add(p.toString())));
     return problems;
+  }
+
+  /** Returns the conditions among the problems. */
+  Set<Condition> conditions() {
+    Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+    nodes.values().stream()
+        .filter(this::isMember)
+        .flatMap(node -> node.health().conditions().stream())
+        .filter(condition -> !condition.isWarning() || condition == Condition.VOTER_MISSING)
+        .forEach(conditions::add);
+    if (clusters.areSeveral()) {
+      conditions.add(Condition.TWO_CLUSTERS);
+    }
+    if (configuration.members().stream().map(Member::id).anyMatch(this::isMissingVoter)) {
+      conditions.add(Condition.VOTER_MISSING);
+    }
+    return conditions;
+  }
+
+  private boolean isMissingVoter(NodeId id) {
+    NodeStatus node = nodes.get(id);
+    return (configuration.isVoter(id) || configuration.isRejoining(id))
+        && (node == null ? unreachable.containsKey(id) : !node.ready().ok() && leaderId() != null);
   }
 
   /** Returns a sentence for each fact that is no problem now, but may need an operator. */
@@ -176,7 +212,7 @@ record ClusterView(
                 "%s runs, but %s. To see its status, add an address of %s to --nodes"
                     .formatted(id, notReached(reason), id)));
     for (NodeStatus node : nodes.values()) {
-      String warning = isMember(node) ? node.health().warning() : node.health().problem();
+      String warning = isMember(node) ? Warnings.others(node.health()) : node.health().problem();
       if (!warning.isEmpty()) {
         warnings.add(node.id() + ": " + warning);
       }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ final class ClusterWatch implements AutoCloseable {
   private static final long PATIENCE_MILLIS = 500;
 
   private final Function<String, RaftAdmin> connector;
+  private final String group;
   private final List<String> given;
   private final Map<String, NodeWatch> watches = new LinkedHashMap<>();
   private final LongSupplier nanoTime;
@@ -46,11 +48,17 @@ final class ClusterWatch implements AutoCloseable {
   /**
    * Creates the watch.
    *
+   * @param group the name of the group
    * @param given the addresses that the user named
    * @param connector opens a connection to an address
    * @param nanoTime returns the value of the monotonic clock
    */
-  ClusterWatch(List<String> given, Function<String, RaftAdmin> connector, LongSupplier nanoTime) {
+  ClusterWatch(
+      String group,
+      List<String> given,
+      Function<String, RaftAdmin> connector,
+      LongSupplier nanoTime) {
+    this.group = group;
     this.given = given;
     this.connector = connector;
     this.nanoTime = nanoTime;
@@ -138,7 +146,8 @@ final class ClusterWatch implements AutoCloseable {
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            new TreeMap<>());
+            new TreeMap<>(),
+            clusters());
     members()
         .forEach(
             (id, watch) -> {
@@ -154,6 +163,18 @@ final class ClusterWatch implements AutoCloseable {
       }
     }
     return view;
+  }
+
+  private Clusters clusters() {
+    Map<UUID, List<String>> addresses = new LinkedHashMap<>();
+    watches.forEach(
+        (address, watch) -> {
+          UUID id = watch.problem() == null ? watch.status().configuration().clusterId() : null;
+          if (id != null) {
+            addresses.computeIfAbsent(id, key -> new ArrayList<>()).add(address);
+          }
+        });
+    return new Clusters(group, addresses);
   }
 
   private static boolean isConnected(ClusterView view, NodeId id) {

@@ -35,9 +35,13 @@ final class Connection {
 
   @Option(
       names = "--group",
-      defaultValue = "${env:BALSA_GROUP:-default}",
-      description = "Name of the group (default: the variable BALSA_GROUP, or \"default\").")
-  private String group;
+      defaultValue = "${env:BALSA_GROUP}",
+      description =
+          "Name of the group (default: the variable BALSA_GROUP, or the only group of the nodes).")
+  private String namedGroup;
+
+  /** The only group of the hosts, once they have reported it. */
+  private String onlyGroup;
 
   @ArgGroup(exclusive = false, heading = "%nTLS, all or none of these options:%n")
   private Keys keys;
@@ -74,19 +78,54 @@ final class Connection {
 
   /** Returns the addresses. A list of members is accepted, too: n1=host1:7001. */
   List<String> nodes() {
-    return nodes.stream().map(node -> node.substring(node.indexOf('=') + 1).strip()).toList();
+    return nodes.stream().map(Connection::address).toList();
   }
 
+  static String address(String node) {
+    return node.substring(node.indexOf('=') + 1).strip();
+  }
+
+  /** Returns the group that the user has named, or null. */
+  String namedGroup() {
+    return namedGroup == null || namedGroup.isEmpty() ? null : namedGroup;
+  }
+
+  /** Returns the named group, or else the only group of the hosts. Throws if there are several. */
   String group() {
-    return group;
+    if (namedGroup() != null) {
+      return namedGroup;
+    } else if (onlyGroup == null) {
+      HostsView hosts = readHosts();
+      if (hosts.groups().isEmpty()) {
+        throw new NotExecutedException(hosts.describeGroups() + ". See balsa status");
+      } else if (hosts.onlyGroup() == null) {
+        throw new IllegalArgumentException(
+            "this command needs a group: add --group NAME. " + hosts.describeGroups());
+      }
+    }
+    return onlyGroup;
   }
 
-  boolean hasDefaultGroup() {
-    return group.equals("default");
+  /** Returns the hosts if the user has named no group, and they do not run exactly one; or null. */
+  HostsView overview() {
+    HostsView hosts = namedGroup() == null ? readHosts() : null;
+    return hosts == null || hosts.onlyGroup() != null ? null : hosts;
+  }
+
+  HostsView readHosts() {
+    try (HostConnections hosts = openHosts()) {
+      HostsView view = hosts.read();
+      onlyGroup = view.onlyGroup();
+      return view;
+    }
+  }
+
+  HostConnections openHosts() {
+    return new HostConnections(nodes, this::open);
   }
 
   RaftAdmin open(String address) {
-    return open(address, group);
+    return open(address, group());
   }
 
   /** Connects to another group than that of the option. */
@@ -103,7 +142,7 @@ final class Connection {
   /** Opens a client for queries, which stays with the given nodes. */
   RaftClient openClient() {
     RaftClient.Builder client =
-        RaftClient.builder(nodes().toArray(String[]::new)).group(group).readFromFollowers();
+        RaftClient.builder(nodes().toArray(String[]::new)).group(group()).readFromFollowers();
     try {
       return keys == null ? client.insecure().open() : client.tls(tls()).open();
     } catch (IOException e) {
@@ -126,8 +165,8 @@ final class Connection {
 
   /** Returns the groups of a host, or throws a {@link CompletionException}. */
   List<GroupSummary> groups(String address) {
-    try (RaftAdmin admin = open(address)) {
-      return admin.groups().join();
+    try (HostConnections hosts = openHosts()) {
+      return hosts.groups(address).join();
     }
   }
 
@@ -169,12 +208,17 @@ final class Connection {
     try {
       return admin.status().join();
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof RaftException failure)) {
-        throw e;
-      }
-      failures.add(failure);
+      failures.add(failure(e));
       return null;
     }
+  }
+
+  /** Returns the failure of a request. Any other cause is a bug, and is thrown. */
+  static RaftException failure(CompletionException e) {
+    if (e.getCause() instanceof RaftException failure) {
+      return failure;
+    }
+    throw e;
   }
 
   /** Returns the exception for a request that no node could execute, with the next step. */
@@ -195,17 +239,9 @@ final class Connection {
     return failure instanceof NotExecutedException refused && refused.isPermanent();
   }
 
-  /** Returns whether a node has responded, but does not run the group. */
-  static boolean lacksGroup(String reasons) {
-    return reasons.contains("does not run group");
-  }
-
   private static String nextStep(String reasons) {
     if (reasons.contains("expected a certificate for")) {
       return "Check --certificate and --key";
-    }
-    if (lacksGroup(reasons)) {
-      return "Check --group";
     }
     return reasons.contains("TLS handshake failed")
         ? "Check --authorities, and the certificates of the nodes"

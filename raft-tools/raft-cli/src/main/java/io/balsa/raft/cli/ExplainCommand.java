@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.explain.ClusterHistory;
 import io.balsa.raft.cli.explain.Explanation;
 import io.balsa.raft.cli.explain.LeaderChange;
@@ -7,9 +8,12 @@ import io.balsa.raft.cli.explain.MemberState;
 import io.balsa.raft.cli.explain.SlowRequest;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -24,9 +28,13 @@ import picocli.CommandLine.Option;
           + " a node is behind.",
       "Without an option, explains the latest change of the leader, the latest slow requests, and"
           + " each node that is behind. Says first if there is no leader.",
+      "For hosts with several groups, shows a summary, and explains some groups with a problem or a"
+          + " recent leader change.",
       "Joins the events of all nodes by term and index, so the clocks of the nodes may differ."
     })
 final class ExplainCommand implements Callable<Integer> {
+  private static final int SHOWN_GROUPS = 5;
+
   @Mixin private Connection connection;
   @Mixin private Output output;
   @ArgGroup private Question question;
@@ -50,17 +58,56 @@ final class ExplainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ClusterView cluster = ClusterReader.read(connection);
-    List<Explanation> explanations = answer(cluster);
+    HostsView hosts = question == null ? connection.overview() : null;
+    if (hosts == null) {
+      ClusterView cluster = ClusterReader.read(connection);
+      print(connection.group(), answer(cluster));
+    } else {
+      explainGroups(hosts);
+    }
+    return ExitCode.OK;
+  }
+
+  private void explainGroups(HostsView view) {
+    new HostsReport(view).print(output);
+    Set<String> groups = new LinkedHashSet<>();
+    view.problems().forEach(problem -> groups.add(problem.group()));
+    try (HostConnections hosts = connection.openHosts()) {
+      groups.addAll(LeaderChangeFinder.find(hosts, view));
+    }
+    groups.stream().limit(SHOWN_GROUPS).forEach(this::explainGroup);
+    int more = Math.max(0, groups.size() - SHOWN_GROUPS);
+    output.print(
+        "\n%s has a problem or a leader change in the last hour. To explain a group, add --group NAME."
+            .formatted(
+                more > 0
+                    ? "Each of " + more + " more groups"
+                    : groups.isEmpty() ? "No group" : "No other group"),
+        Map.of("moreGroups", more));
+  }
+
+  private void explainGroup(String group) {
+    if (!output.isJson()) {
+      output.print("\n== group " + group, Map.of());
+    }
+    try {
+      print(group, answer(ClusterReader.inspect(connection, group)));
+    } catch (RaftException e) { // for example, the group has started on no host
+      print(group, List.of(new Explanation(e.getMessage(), List.of())));
+    }
+  }
+
+  private void print(String group, List<Explanation> explanations) {
     for (int i = 0; i < explanations.size(); i++) {
       Explanation explanation = explanations.get(i);
       StringBuilder text = new StringBuilder(i == 0 ? "" : "\n").append(explanation.answer());
       explanation
           .evidence()
           .forEach(e -> text.append("\n  %s  %s  %s".formatted(e.time(), e.node(), e.text())));
-      output.print(text.toString(), json(explanation));
+      Map<String, Object> json = new TreeMap<>(json(explanation));
+      json.put("group", group);
+      output.print(text.toString(), json);
     }
-    return ExitCode.OK;
   }
 
   static Map<String, Object> json(Explanation explanation) {
@@ -100,7 +147,7 @@ final class ExplainCommand implements Callable<Integer> {
 
   private static List<Explanation> latest(ClusterView cluster, ClusterHistory history) {
     List<Explanation> all = new ArrayList<>();
-    if (cluster.leaderId() == null) {
+    if (cluster.leaderId() == null || cluster.clusters().areSeveral()) {
       String verdict = cluster.verdict();
       all.add(
           new Explanation(

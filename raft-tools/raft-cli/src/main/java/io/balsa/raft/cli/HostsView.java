@@ -3,97 +3,174 @@ package io.balsa.raft.cli;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.RaftHost;
+import io.balsa.raft.cli.GroupView.Problem;
+import io.balsa.raft.cli.GroupView.Replica;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Role;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The groups of all hosts in {@code --nodes}, at one moment. */
+/** The groups of all hosts in {@code --nodes}, at one moment. A single node is a host, too. */
 final class HostsView {
-  /** The problems of a host mostly have one cause, so the text shows only some. */
-  private static final int SHOWN_PROBLEMS = 3;
+  private static final int SHOWN_NAMES = 5;
 
-  /** The groups of the hosts that respond, by address. */
-  private final Map<String, List<GroupSummary>> hosts = new LinkedHashMap<>();
+  private final List<HostView> hosts;
+  private final SortedMap<String, GroupView> groups = new TreeMap<>();
 
-  /** The failures of the other hosts, by address. */
-  private final Map<String, String> unreachable = new LinkedHashMap<>();
-
-  private HostsView() {}
+  private HostsView(List<HostView> hosts) {
+    this.hosts = hosts;
+    Map<String, List<Replica>> replicas = new TreeMap<>();
+    Set<List<Object>> seen = new HashSet<>(); // two addresses may lead to the same host
+    for (HostView host : hosts) {
+      for (GroupSummary group : host.groups()) {
+        Replica replica = new Replica(host.address(), group);
+        if (seen.add(List.of(group.name(), group.node(), String.valueOf(replica.cluster())))) {
+          replicas.computeIfAbsent(group.name(), name -> new ArrayList<>()).add(replica);
+        }
+      }
+    }
+    replicas.forEach((name, all) -> groups.put(name, new GroupView(name, all, hosts)));
+  }
 
   /**
-   * Returns the groups of the hosts after a request for a single group has failed.
+   * Asks the hosts at the same time.
    *
-   * @param failure thrown again if the user has named an ordinary group, or the nodes are no hosts
+   * @param nodes each {@code host:port} or {@code id=host:port}
+   * @throws RaftException if no host responds, or a host denies the permission
    */
-  static HostsView readInstead(RaftException failure, Connection connection) {
-    boolean mayBeHosts =
-        connection.group().equals(RaftHost.HOSTS)
-            || connection.hasDefaultGroup() && Connection.lacksGroup(failure.getMessage());
-    HostsView view = mayBeHosts ? read(connection) : null;
-    if (view == null) {
-      throw failure;
+  static HostsView read(
+      List<String> nodes, Function<String, CompletableFuture<List<GroupSummary>>> groupsAt) {
+    Map<String, HostView> hosts = new LinkedHashMap<>();
+    List<String> asked = nodes;
+    int before;
+    do { // the wait for a silent host makes the other responses old
+      before = asked.size();
+      Map<String, CompletableFuture<List<GroupSummary>>> responses = new LinkedHashMap<>();
+      asked.forEach(node -> responses.put(node, groupsAt.apply(Connection.address(node))));
+      responses.forEach((node, response) -> hosts.put(node, await(node, response)));
+      asked = asked.stream().filter(node -> hosts.get(node).responds()).toList();
+    } while (asked.size() < before);
+    if (asked.isEmpty()) {
+      throw Connection.noResponse(hosts.values().stream().map(HostView::failure).toList());
     }
-    return view;
+    return new HostsView(List.copyOf(hosts.values()));
   }
 
-  /** Returns null if no node in {@code --nodes} responds as a host. */
-  static HostsView read(Connection connection) {
-    return read(connection.nodes(), connection::groups);
-  }
-
-  static HostsView read(List<String> addresses, Function<String, List<GroupSummary>> groupsAt) {
-    HostsView view = new HostsView();
-    List<String> asked = addresses;
-    asked.forEach(address -> view.ask(groupsAt, address));
-    while (view.hosts.size() < asked.stream().distinct().count()) {
-      // The wait for a silent host has made the earlier responses old.
-      asked = List.copyOf(view.hosts.keySet());
-      asked.forEach(address -> view.ask(groupsAt, address));
-    }
-    return view.hosts.isEmpty() ? null : view;
-  }
-
-  private void ask(Function<String, List<GroupSummary>> groupsAt, String address) {
+  private static HostView await(String node, CompletableFuture<List<GroupSummary>> response) {
+    String address = Connection.address(node);
+    NodeId given = node.contains("=") ? new NodeId(node.split("=")[0].strip()) : null;
     try {
-      hosts.put(address, groupsAt.apply(address));
+      List<GroupSummary> groups = response.join();
+      return new HostView(groups.isEmpty() ? given : groups.get(0).node(), address, groups, null);
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof RaftException failure)) {
-        throw e;
-      } else if (Connection.isPermanent(failure)) {
+      RaftException failure = Connection.failure(e);
+      if (Connection.isPermanent(failure)) {
         throw failure;
       }
-      String reason = failure.getMessage();
-      hosts.remove(address);
-      unreachable.put(
-          address,
-          Connection.lacksGroup(reason) ? address + ": this host has started no group" : reason);
+      return new HostView(given, address, List.of(), failure);
     }
+  }
+
+  List<HostView> hosts() {
+    return hosts;
+  }
+
+  /** Returns the groups, sorted by name. */
+  Collection<GroupView> groups() {
+    return groups.values();
+  }
+
+  /** Returns the name of the group if the hosts run exactly one, and otherwise null. */
+  String onlyGroup() {
+    return groups.size() == 1 ? groups.firstKey() : null;
+  }
+
+  /** Returns a group, which has no replicas if no host runs it. */
+  GroupView group(String name) {
+    return groups.getOrDefault(name, new GroupView(name, List.of(), hosts));
+  }
+
+  /** Returns a group, or throws if no host runs it. */
+  GroupView existingGroup(String name) {
+    if (!groups.containsKey(name)) {
+      throw new IllegalArgumentException(
+          withFailures("there is no group " + name + ". " + describeGroups()));
+    }
+    return groups.get(name);
+  }
+
+  /** Returns a sentence with some names. */
+  String describeGroups() {
+    if (groups.isEmpty()) {
+      return "The hosts in --nodes run no group";
+    }
+    String names = groups.keySet().stream().limit(SHOWN_NAMES).collect(Collectors.joining(", "));
+    int more = groups.size() - SHOWN_NAMES;
+    return "The hosts in --nodes run "
+        + (more > 0 ? names + " and " + more + " more (see balsa groups list)" : names);
+  }
+
+  /** Returns the reason for each host that does not respond. */
+  List<String> failures() {
+    return hosts.stream().filter(h -> !h.responds()).map(h -> h.failure().getMessage()).toList();
+  }
+
+  private String withFailures(String text) {
+    return Stream.concat(Stream.of(text), failures().stream()).collect(Collectors.joining("; "));
+  }
+
+  List<Problem> problems() {
+    return groups().stream().flatMap(group -> group.problems().stream()).toList();
+  }
+
+  List<String> warnings() {
+    // A host that was replaced is easily left out of the command, although groups still need it.
+    List<NodeId> unlisted =
+        groups().stream().flatMap(g -> g.absentMembers().stream()).distinct().sorted().toList();
+    Stream<String> incomplete =
+        unlisted.isEmpty() || !failures().isEmpty()
+            ? Stream.empty()
+            : Stream.of("the members " + unlisted + " are not in --nodes");
+    return Stream.concat(incomplete, groups().stream().flatMap(group -> group.warnings().stream()))
+        .distinct()
+        .toList();
   }
 
   boolean isHealthy() {
-    return unreachable.isEmpty() && hosts.values().stream().allMatch(g -> problems(g).isEmpty());
+    return !groups.isEmpty() && failures().isEmpty() && problems().isEmpty();
   }
 
-  private static List<GroupSummary> problems(List<GroupSummary> groups) {
-    return groups.stream().filter(group -> !group.problem().isEmpty()).toList();
+  /** Returns a sentence about all groups. */
+  String verdict() {
+    long affected = groups().stream().filter(group -> !group.problems().isEmpty()).count();
+    if (groups.isEmpty()) {
+      return "No host runs a group.";
+    } else if (affected > 0) {
+      return "%d of %d groups %s a problem."
+          .formatted(affected, groups.size(), affected == 1 ? "has" : "have");
+    }
+    return failures().isEmpty() ? "All groups work." : "Not all hosts respond.";
   }
 
   /** Returns the id of the first host that responds. */
   NodeId first() {
-    return all()
-        .map(GroupSummary::node)
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no host in --nodes runs a group"));
+    HostView first = hosts.stream().filter(HostView::responds).findFirst().orElseThrow();
+    if (first.id() == null) {
+      throw new IllegalArgumentException(
+          first.address() + " runs no group, so its id is unknown. Write ID=HOST:PORT in --nodes");
+    }
+    return first.id();
   }
 
   /**
@@ -101,135 +178,21 @@ final class HostsView {
    * so all other voters of these groups must also respond, and be ready.
    */
   NodeStatus.Check canStop(NodeId id) {
-    List<GroupSummary> own = all().filter(group -> group.node().equals(id)).toList();
-    if (own.isEmpty() && unreachable.isEmpty()) {
-      throw new IllegalArgumentException(
-          "no host in --nodes runs a group as " + id + ". Name the addresses of all hosts");
+    if (hosts.stream().noneMatch(host -> host.responds() && id.equals(host.id()))) {
+      if (failures().isEmpty()) {
+        throw new IllegalArgumentException(
+            "no host in --nodes runs a group as %s. Name all hosts in --nodes, as ID=HOST:PORT"
+                .formatted(id));
+      }
+      return new NodeStatus.Check(false, String.join("; ", failures()));
     }
-    Map<String, List<GroupSummary>> voters = votersByGroup();
-    for (GroupSummary group : own) {
-      String obstacle = obstacle(group, voters.getOrDefault(group.name(), List.of()));
+    for (GroupView group : groups()) {
+      Replica own = group.replica(id);
+      String obstacle = own == null ? null : group.obstacleToStop(own);
       if (obstacle != null) {
-        return refusal(Stream.of("group " + group.name() + ": " + obstacle));
+        return new NodeStatus.Check(false, withFailures("group " + group.name() + ": " + obstacle));
       }
     }
-    return own.isEmpty()
-        ? refusal(Stream.empty())
-        : new NodeStatus.Check(true, "each group of this host has a majority without it");
-  }
-
-  private NodeStatus.Check refusal(Stream<String> reason) {
-    return new NodeStatus.Check(
-        false,
-        Stream.concat(reason, unreachable.values().stream()).collect(Collectors.joining("; ")));
-  }
-
-  /** Returns why a group needs one of its nodes, or null. */
-  private static String obstacle(GroupSummary own, List<GroupSummary> voters) {
-    if (own.role() == Role.STOPPED) {
-      return null;
-    } else if (!own.safeToStop().ok()) {
-      return own.safeToStop().reason();
-    }
-    for (GroupSummary voter : voters) {
-      if (!voter.ready().ok() && !voter.node().equals(own.node())) {
-        return voter.node() + " is not ready: " + voter.problem();
-      }
-    }
-    return voters.size() < own.configuration().voters().size()
-        ? "it has %d voters, but only %d of them run on the hosts in --nodes"
-            .formatted(own.configuration().voters().size(), voters.size())
-        : null;
-  }
-
-  private Stream<GroupSummary> all() {
-    return hosts.values().stream().flatMap(List::stream);
-  }
-
-  private Map<String, List<GroupSummary>> votersByGroup() {
-    Set<List<Object>> seen = new HashSet<>(); // two addresses may lead to the same host
-    return all()
-        .filter(
-            group ->
-                group.configuration().isVoter(group.node())
-                    && seen.add(List.of(group.name(), group.node())))
-        .collect(Collectors.groupingBy(GroupSummary::name));
-  }
-
-  /** A host that was replaced is easily left out of the command, although groups still need it. */
-  private List<String> warnings(List<GroupSummary> groups, Map<String, List<GroupSummary>> voters) {
-    long incomplete =
-        groups.stream()
-            .filter(
-                group ->
-                    voters.getOrDefault(group.name(), List.of()).size()
-                        < group.configuration().voters().size())
-            .count();
-    String missing =
-        incomplete > 0 && isHealthy()
-            ? "voters of " + incomplete + " groups are on hosts that are not in --nodes"
-            : "";
-    return Stream.concat(Stream.of(missing), groups.stream().map(group -> group.health().warning()))
-        .filter(warning -> !warning.isEmpty())
-        .distinct()
-        .toList();
-  }
-
-  void print(Output output) {
-    List<List<String>> table = new ArrayList<>();
-    table.add(List.of("HOST", "GROUPS", "LEADS", "AT REST", "PROBLEMS", "ADDRESS"));
-    List<String> lines = new ArrayList<>(unreachable.values());
-    List<Object> json = new ArrayList<>();
-    Map<String, List<GroupSummary>> voters = votersByGroup();
-    hosts.forEach(
-        (address, groups) -> {
-          String id = groups.isEmpty() ? "-" : groups.get(0).node().value();
-          long leads = groups.stream().filter(group -> group.role() == Role.LEADER).count();
-          long resting = groups.stream().filter(GroupSummary::isResting).count();
-          List<GroupSummary> problems = problems(groups);
-          table.add(
-              List.of(
-                  id, "" + groups.size(), "" + leads, "" + resting, "" + problems.size(), address));
-          lines.addAll(describe(id, problems));
-          List<String> warnings = warnings(groups, voters);
-          warnings.stream()
-              .limit(SHOWN_PROBLEMS)
-              .forEach(warning -> lines.add("warning: " + id + ": " + warning));
-          Map<String, String> byGroup = new LinkedHashMap<>();
-          problems.forEach(group -> byGroup.put(group.name(), group.problem()));
-          json.add(new Host(id, address, groups.size(), leads, resting, byGroup, warnings));
-        });
-    if (output.isJson()) {
-      output.print("", Map.of("hosts", json, "unreachable", unreachable));
-      return;
-    }
-    output.table(table);
-    output.print(
-        isHealthy() ? "\nAll groups work." : "\nThere are problems. For details, add --group NAME.",
-        Map.of());
-    lines.forEach(line -> output.print("- " + line, Map.of()));
-  }
-
-  /** A host in the JSON output. */
-  private record Host(
-      String id,
-      String address,
-      int groups,
-      long leads,
-      long resting,
-      Map<String, String> problems,
-      List<String> warnings) {}
-
-  private static List<String> describe(String host, List<GroupSummary> problems) {
-    List<String> lines = new ArrayList<>();
-    problems.stream()
-        .limit(SHOWN_PROBLEMS)
-        .forEach(group -> lines.add(group.name() + " on " + host + ": " + group.problem()));
-    if (problems.size() > SHOWN_PROBLEMS) {
-      lines.add(
-          "%d more on %s. The option --json lists all"
-              .formatted(problems.size() - SHOWN_PROBLEMS, host));
-    }
-    return lines;
+    return new NodeStatus.Check(true, "each group of this host has a majority without it");
   }
 }

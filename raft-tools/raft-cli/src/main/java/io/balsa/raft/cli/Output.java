@@ -34,6 +34,12 @@ final class Output {
     out().flush();
   }
 
+  /** Prints the fields of a record as a JSON object. */
+  void printJson(Record values) {
+    out().println(GSON.toJson(values));
+    out().flush();
+  }
+
   /** Prints lines of cells in columns. */
   void table(List<List<String>> rows) {
     List<Integer> widths = new ArrayList<>();

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows all nodes, and whether the cluster survives the loss of another one.",
-      "For hosts with many groups, shows a summary. Name all hosts with --nodes.",
+      "For hosts with several groups, shows a summary of all. Name all hosts with --nodes.",
       "The exit code is 1 if there is a problem."
     })
 final class StatusCommand implements Callable<Integer> {
@@ -71,22 +71,21 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean readHealth() {
-    try {
-      return ClusterReader.read(connection).isHealthy();
-    } catch (RaftException e) {
-      HostsView hosts = HostsView.readInstead(e, connection);
-      awaited = hosts.isHealthy() ? hosts : null;
-      return awaited != null;
+    HostsView hosts = connection.overview();
+    if (hosts == null) {
+      return ClusterReader.inspect(connection, connection.group()).isHealthy();
     }
+    awaited = hosts.isHealthy() ? hosts : null;
+    return awaited != null;
   }
 
   private ClusterView read() throws InterruptedException {
-    ClusterView cluster = ClusterReader.read(connection);
+    ClusterView cluster = ClusterReader.inspect(connection, connection.group());
     long begin = System.nanoTime();
     long startNanos = 3 * cluster.electionTimeout().toNanos(); // ready after one to two timeouts
     while (cluster.isChanging() && System.nanoTime() - begin < startNanos) {
       Thread.sleep(REPETITION_MILLIS);
-      cluster = ClusterReader.read(connection);
+      cluster = ClusterReader.inspect(connection, connection.group());
     }
     return cluster;
   }
@@ -104,15 +103,13 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   private int showClusterOrHosts() throws InterruptedException {
-    ClusterView cluster;
-    try {
-      cluster = read();
-    } catch (RaftException e) {
-      HostsView hosts = awaited == null ? HostsView.readInstead(e, connection) : awaited;
-      awaited = null;
-      hosts.print(output);
+    HostsView hosts = awaited == null ? connection.overview() : awaited;
+    awaited = null;
+    if (hosts != null) {
+      new HostsReport(hosts).print(output);
       return hosts.isHealthy() ? ExitCode.OK : ExitCode.NO;
     }
+    ClusterView cluster = read();
     if (output.isJson()) {
       output.print("", json(cluster));
     } else {
@@ -216,6 +213,7 @@ final class StatusCommand implements Callable<Integer> {
     json.put("cluster", id == null ? null : id.toString());
     json.put("leader", leader == null ? null : leader.value());
     json.put("verdict", cluster.verdict());
+    json.put("conditions", cluster.conditions());
     json.put("problems", cluster.problems());
     json.put("warnings", cluster.warnings());
     List<Object> nodes = new ArrayList<>();

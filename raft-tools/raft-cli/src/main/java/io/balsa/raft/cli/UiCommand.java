@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
     name = "ui",
     description = {
       "Shows the cluster in a browser on this machine, until Ctrl-C.",
+      "For hosts with several groups, begins with an overview. Name all hosts with --nodes.",
       "The page cannot change the cluster. Only programs on this machine can open it."
     })
 final class UiCommand implements Callable<Integer> {
@@ -28,7 +29,7 @@ final class UiCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (ClusterPage page =
-        ClusterPage.open(connection.nodes(), connection.group(), connection::open, port)) {
+        ClusterPage.open(connection.nodes(), connection.namedGroup(), connection::open, port)) {
       output.print("The page is at " + page.address(), Map.of("address", page.address()));
       new CountDownLatch(1).await();
       return ExitCode.OK;

@@ -32,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /**
- * Runs each command against one cluster. The tool is outside the network of the nodes: it cannot
- * resolve the names in the configuration, and reaches the nodes at the given addresses only.
+ * Runs each command against one cluster, except those in {@link HostsTest}. The tool is outside the
+ * network of the nodes: it cannot resolve the names in the configuration, and reaches the nodes at
+ * the given addresses only.
  */
 @Tag("slow")
 class AllCommandsTest {
@@ -95,7 +96,7 @@ class AllCommandsTest {
     command
         .getSubcommands()
         .forEach((child, line) -> collect(line, (name + " " + child).strip(), names));
-    if (!name.isEmpty() && !name.equals("log")) {
+    if (!name.isEmpty() && !name.matches("log|(groups|hosts).*")) {
       names.add(name);
     }
   }

@@ -72,7 +72,7 @@ class ClusterPageTest {
   @Test
   void showsStoppedNodeWithItsLastFacts() throws Exception {
     try (ClusterPage page =
-        ClusterPage.open(List.of(cluster.address("n1")), "default", ClusterPageTest::connect, 0)) {
+        ClusterPage.open(List.of(cluster.address("n1")), null, ClusterPageTest::connect, 0)) {
       await(page, data -> data.has("members") && member(data, 3).has("term"));
       cluster.stop("n3");
       JsonObject data = await(page, d -> !member(d, 3).get("silence").isJsonNull());
@@ -93,6 +93,7 @@ class ClusterPageTest {
   void keepsTheEventsOfRestartedNode() throws Exception {
     try (ClusterWatch watch =
         new ClusterWatch(
+            "default",
             List.of(cluster.address("n2")),
             address -> connect(address, "default"),
             System::nanoTime)) {
@@ -114,7 +115,7 @@ class ClusterPageTest {
   }
 
   @Test
-  void offersTheGroupsOfHost() throws Exception {
+  void beginsWithAnOverviewOfSeveralGroups() throws Exception {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     String address = transport.address();
     try (RaftHost<?> host =
@@ -126,10 +127,16 @@ class ClusterPageTest {
         host.createGroup(group, "h1=" + address);
       }
       List<String> nodes = List.of("127.0.0.1:1", address); // the first host does not run
-      try (ClusterPage page = ClusterPage.open(nodes, "books", ClusterPageTest::connect, 0)) {
-        assertThat(get(page, "/groups")).isEqualTo("[\"books\",\"cars\"]");
-        assertThat(get(page, "/cluster/")).contains("\"group\":\"books\"");
+      try (ClusterPage page = ClusterPage.open(nodes, null, ClusterPageTest::connect, 0)) {
+        JsonObject overview = await(page, data -> true);
+        assertThat(overview.getAsJsonArray("hosts")).hasSize(2);
+        assertThat(overview.getAsJsonArray("groups"))
+            .map(group -> group.getAsJsonObject().get("name").getAsString())
+            .containsExactly("books", "cars");
         assertThat(get(page, "/cluster/cars")).contains("\"group\":\"cars\"");
+      }
+      try (ClusterPage page = ClusterPage.open(nodes, "books", ClusterPageTest::connect, 0)) {
+        assertThat(get(page, "/cluster/")).contains("\"group\":\"books\"");
       }
     }
   }
@@ -149,7 +156,10 @@ class ClusterPageTest {
     AtomicLong time = new AtomicLong();
     try (ClusterWatch watch =
         new ClusterWatch(
-            List.of(cluster.address("n1")), address -> connect(address, "default"), time::get)) {
+            "default",
+            List.of(cluster.address("n1")),
+            address -> connect(address, "default"),
+            time::get)) {
       while (watch.members().isEmpty()) {
         watch.refresh();
       }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ClusterViewTest {
+  private static final Clusters ONE = new Clusters("default", Map.of());
   private static final Configuration MEMBERS =
       Configuration.of(
           Stream.of("n1=host1:1", "n2=host2:1", "n3=host3:1").map(Member::parse).toList());
@@ -64,7 +65,7 @@ class ClusterViewTest {
   private static ClusterView view(
       NodeStatus n1, Map<NodeId, String> unreachable, Map<NodeId, String> hidden) {
     return new ClusterView(
-        MEMBERS, Map.of(N1, n1), Map.of(), Map.of(N1, "localhost:1"), unreachable, hidden);
+        MEMBERS, Map.of(N1, n1), Map.of(), Map.of(N1, "localhost:1"), unreachable, hidden, ONE);
   }
 
   @Test
@@ -92,14 +93,15 @@ class ClusterViewTest {
         new NodeEvent(Instant.now(), NodeEvent.Kind.NODE, true, 1, N1, 0, 0, "the disk was slow");
     Map<NodeId, NodeStatus> nodes = Map.of(N1, status("n1", "n4"));
     Map<NodeId, List<NodeEvent>> events = Map.of(N1, List.of(event));
-    assertThat(new ClusterView(MEMBERS, nodes, events, Map.of(), Map.of(), Map.of()).problems())
+    assertThat(
+            new ClusterView(MEMBERS, nodes, events, Map.of(), Map.of(), Map.of(), ONE).problems())
         .isEmpty();
   }
 
   @Test
   void differentElectionTimeoutsAreAWarning() {
     Map<NodeId, NodeStatus> nodes = Map.of(N1, status("n1", "n4"), N2, status(N2, "n1", "n4", 5));
-    ClusterView view = new ClusterView(MEMBERS, nodes, Map.of(), Map.of(), Map.of(), Map.of());
+    ClusterView view = new ClusterView(MEMBERS, nodes, Map.of(), Map.of(), Map.of(), Map.of(), ONE);
     assertThat(view.isHealthy()).isTrue();
     assertThat(view.warnings())
         .filteredOn(warning -> warning.contains("election timeout"))

@@ -23,7 +23,7 @@ class CommandsTest {
   }
 
   private static void collect(CommandLine command, List<CommandSpec> found) {
-    boolean needsSubcommand = command.getCommand() instanceof LogCommands;
+    boolean needsSubcommand = Set.of("log", "groups", "hosts").contains(command.getCommandName());
     CommandSpec spec = command.getCommandSpec();
     if (!needsSubcommand && !TEXT.contains(spec.qualifiedName())) {
       found.add(spec);

@@ -4,50 +4,105 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletionException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class HostsViewTest {
-  private final Set<String> running = new HashSet<>(Set.of("h1", "h2", "h3"));
+  private static final Configuration MEMBERS =
+      Configuration.of(Stream.of("h1=h1:1", "h2=h2:1", "h3=h3:1").map(Member::parse).toList())
+          .withClusterId(new UUID(1, 1));
+  private static final NodeStatus.Health OK = new NodeStatus.Health(NodeStatus.State.OK, "");
 
-  /** The host h4 has no vote and does not respond. During the wait for it, h2 fails. */
-  private List<GroupSummary> groupsAt(String host) {
-    if (!running.contains(host)) {
-      running.remove("h2");
-      throw new CompletionException(new NotExecutedException(host + " is silent"));
-    }
-    NodeStatus.Check yes = new NodeStatus.Check(true, "");
-    return List.of(
-        new GroupSummary(
-            "g",
-            new NodeId(host),
-            Role.FOLLOWER,
-            null,
-            false,
-            new NodeStatus.Health(NodeStatus.State.OK, ""),
-            yes,
-            yes,
-            1,
-            Configuration.of(
-                List.of(
-                    Member.parse("h1=h1:1"), Member.parse("h2=h2:1"), Member.parse("h3=h3:1")))));
+  /** The groups of the hosts that respond, by address. */
+  private final Map<String, List<GroupSummary>> running = new HashMap<>();
+
+  HostsViewTest() {
+    Stream.of("h1", "h2", "h3").forEach(host -> run(host, OK, true, MEMBERS));
   }
 
-  private NodeStatus.Check canStopH1(String... hosts) {
-    return HostsView.read(List.of(hosts), this::groupsAt).canStop(new NodeId("h1"));
+  private void run(String host, NodeStatus.Health health, boolean isReady, Configuration members) {
+    running.put(
+        host + ":1",
+        List.of(
+            new GroupSummary(
+                "g",
+                new NodeId(host),
+                host.equals("h1") ? Role.LEADER : Role.FOLLOWER,
+                isReady ? new NodeId("h1") : null,
+                false,
+                health,
+                new NodeStatus.Check(isReady, "a reason"),
+                new NodeStatus.Check(true, ""),
+                members.members().size(),
+                members)));
+  }
+
+  /** During the wait for a host that does not respond, h2 fails. */
+  private CompletableFuture<List<GroupSummary>> groupsAt(String address) {
+    if (!running.containsKey(address)) {
+      running.remove("h2:1");
+      return CompletableFuture.failedFuture(new NotExecutedException(address + " is silent"));
+    }
+    return CompletableFuture.completedFuture(running.get(address));
+  }
+
+  private HostsView read(String... hosts) {
+    return HostsView.read(Stream.of(hosts).map(host -> host + ":1").toList(), this::groupsAt);
+  }
+
+  private void assertVoterMissing(HostsView view) {
+    assertThat(view.isHealthy()).isFalse();
+    assertThat(view.problems())
+        .singleElement()
+        .matches(problem -> problem.conditions().equals(List.of(Condition.VOTER_MISSING)));
   }
 
   @Test
   void ignoresResponsesFromBeforeTheWaitForASilentHost() {
-    assertThat(canStopH1("h1", "h2", "h3").ok()).isTrue();
-    assertThat(canStopH1("h1", "h2", "h3", "h4").reason()).contains("only 2", "h2 is silent");
+    NodeId h1 = new NodeId("h1");
+    assertThat(read("h1", "h2", "h3").canStop(h1).ok()).isTrue();
+    assertThat(read("h1", "h2", "h3", "h4").canStop(h1).reason())
+        .contains("only 2", "h2:1 is silent");
+  }
+
+  @Test
+  void hostWithoutItsGroupIsAMissingVoter() {
+    running.put("h3:1", List.of());
+    assertVoterMissing(read("h1", "h2", "h3"));
+  }
+
+  @Test
+  void rejoiningMemberThatIsNotReadyIsAMissingVoter() {
+    Configuration rejoining = MEMBERS.rejoining(new NodeId("h3"), new UUID(2, 2));
+    Stream.of("h1", "h2").forEach(host -> run(host, OK, true, rejoining));
+    run("h3", OK, false, Configuration.NONE); // without a cluster id, it is no second cluster
+    assertVoterMissing(read("h1", "h2", "h3"));
+  }
+
+  @Test
+  void leaderReportsAVoterThatWasNotAsked() {
+    assertThat(read("h1", "h2").isHealthy()).isTrue();
+    NodeStatus.Problem missing = new NodeStatus.Problem(Condition.VOTER_MISSING, "h3");
+    run("h1", new NodeStatus.Health(NodeStatus.State.OK, "", List.of(missing)), true, MEMBERS);
+    assertVoterMissing(read("h1", "h2"));
+  }
+
+  @Test
+  void replicaOfARemovedHostIsOnlyAWarning() {
+    run("h4", OK, false, MEMBERS.without("h3").without("h2"));
+    HostsView view = read("h1", "h2", "h3", "h4");
+    assertThat(view.isHealthy()).isTrue();
+    assertThat(view.warnings()).singleElement().asString().contains("groups rebuild g h4");
   }
 }

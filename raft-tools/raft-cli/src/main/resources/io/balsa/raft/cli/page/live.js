@@ -207,11 +207,16 @@ function drawLatency({latency, leader}) {
 // ---- the clock
 
 function draw(data) {
-  document.title = `${data.group}: ${data.verdict}`;
-  $('group').textContent = data.group === 'default' ? 'Balsa cluster' : data.group;
+  const title = data.group && data.group !== 'default' ? data.group : data.groups ? 'Balsa hosts' : 'Balsa cluster';
+  document.title = `${title}: ${data.verdict}`;
+  $('group').textContent = location.hash.slice(1) || title;
+  $('back').hidden = !location.hash;
   const more = [...data.problems, ...data.warnings ?? []];
-  drawSentence($('say'), {text: sentence(data.verdict[0].toUpperCase() + data.verdict.slice(1)), why: sentence(more[0] ?? 'No node reports a problem')});
-  document.body.classList.toggle('empty', !data.members);
+  const calm = data.groups ? `${whole.format(data.groups.length)} groups on ${whole.format(data.hosts.length)} ${data.hosts.length > 1 ? 'hosts' : 'host'}` : 'No node reports a problem';
+  drawSentence($('say'), {text: sentence(data.verdict[0].toUpperCase() + data.verdict.slice(1)), why: sentence(more[0] ?? calm)});
+  document.body.classList.toggle('empty', !data.members && !data.groups);
+  document.body.classList.toggle('overview', Boolean(data.groups));
+  if (data.groups) drawHosts(data);
   if (data.members) {
     const silent = data.members.filter(m => m.isVoter && isSilent(m)).length;
     drawQuorum($('quorum'), {groups: [{yes: data.voters - silent, of: data.voters, text: 'voters respond'}]});
@@ -260,20 +265,7 @@ $('pause').onclick = () => {
   wake?.();
 };
 
-/** A host may run many groups. The address of the page names the one that it shows. */
-async function offerGroups() {
-  const groups = await (await fetch('groups')).json();
-  $('groups').hidden = groups.length < 2;
-  $('group').hidden = !$('groups').hidden;
-  $('groups').append(...groups.map(name => make('option', '', name)));
-  const show = name => {
-    location.hash = name;
-    location.reload();
-  };
-  const shown = location.hash.slice(1) || latest?.group;
-  if (groups.length > 0 && shown && !groups.includes(shown)) show(groups[0]);
-  $('groups').value = shown;
-  $('groups').onchange = () => show($('groups').value);
-}
+$('filter').oninput = () => drawHosts(latest);
+onhashchange = () => location.reload(); // the address of the page names the group that it shows
 
-refresh().then(offerGroups);
+refresh();

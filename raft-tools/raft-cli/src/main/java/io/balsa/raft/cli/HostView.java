@@ -1,0 +1,30 @@
+package io.balsa.raft.cli;
+
+import io.balsa.raft.GroupSummary;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import java.util.List;
+
+/**
+ * The response of one host or single node.
+ *
+ * @param id the id, or null if the host reports no group and {@code --nodes} has no id for it
+ * @param address the address in {@code --nodes}
+ * @param groups the groups of the host; empty after a failure
+ * @param failure the reason why the host did not respond, or null
+ */
+record HostView(NodeId id, String address, List<GroupSummary> groups, RaftException failure) {
+  boolean responds() {
+    return failure == null;
+  }
+
+  /** Returns the id if it is known, and otherwise the address. */
+  String name() {
+    return id == null ? address : id.value();
+  }
+
+  boolean is(Member member) {
+    return id == null ? address.equals(member.address()) : id.equals(member.id());
+  }
+}
