@@ -9,6 +9,7 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.SnapshotContent;
@@ -22,8 +23,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /**
  * A backup of a cluster in one file: the state machine, the sessions and the members at one index
@@ -189,13 +192,61 @@ public record Backup(
   }
 
   Configuration restore(Path directory, Member node, Environment environment) throws IOException {
+    try (HostStorage host = open(directory, environment)) {
+      return restore(host, directory, node, Configuration.of(List.of(node)), environment);
+    }
+  }
+
+  /**
+   * Restores several groups into the directory of one host, each like {@link #restore(Path,
+   * Member)}. The other members need no further step: each starts without data of these groups, and
+   * becomes a voter when it has caught up. After a failure, repeat the call.
+   *
+   * @param backups the backups, one for each group
+   * @param directory the data directory of the host, empty, missing or without these groups
+   * @param node the id and the address of the host
+   * @param members the intended voters of each group, with or without {@code node}
+   * @param progress receives each backup that is restored, and the configuration of its new cluster
+   * @throws IllegalArgumentException if two different members have the same id or address
+   * @throws StorageException if the directory has data of one of the groups, is corrupt, is in use
+   *     or is not writable
+   * @throws IOException if the file system fails
+   */
+  public static void restoreAll(
+      List<Backup> backups,
+      Path directory,
+      Member node,
+      List<Member> members,
+      BiConsumer<Backup, Configuration> progress)
+      throws IOException {
+    List<Member> voters = new ArrayList<>(members);
+    if (!voters.contains(node)) {
+      voters.add(node);
+    }
+    Configuration first = Configuration.of(voters);
+    for (Member other : voters) {
+      first = other.equals(node) ? first : first.rejoining(other.id(), null);
+    }
+    Environment environment = Environment.system();
+    try (HostStorage host = open(directory, environment)) {
+      for (Backup backup : backups) {
+        progress.accept(backup, backup.restore(host, directory, node, first, environment));
+      }
+    }
+  }
+
+  private static HostStorage open(Path directory, Environment environment) throws IOException {
+    return new FileHostStorage(new DataDirectory(directory), environment, true);
+  }
+
+  private Configuration restore(
+      HostStorage host, Path directory, Member node, Configuration first, Environment environment)
+      throws IOException {
     Identity identity = new Identity(UUID.randomUUID(), node.id(), UUID.randomUUID());
-    DataDirectory data = new DataDirectory(directory);
-    try (FileHostStorage host = new FileHostStorage(data, environment, true);
-        Storage storage = host.group(group);
+    try (Storage storage = host.group(group);
         LogStore log = storage.open(group, identity, environment)) {
       Member only = node.withIncarnation(log.identity().incarnation());
-      Configuration members = Configuration.of(List.of(only)).withClusterId(identity.clusterId());
+      Configuration members = first.withVoter(only).withClusterId(identity.clusterId());
       SnapshotMetadata found = log.snapshots().latest();
       if (found != null && isRestored(log, found, members)) {
         return found.configuration();
@@ -214,12 +265,13 @@ public record Backup(
         && log.recovered().lastIndex() == found.index();
   }
 
-  private static void refuseData(Path directory, RecoveredLog log) throws StorageException {
+  private void refuseData(Path directory, RecoveredLog log) throws StorageException {
     if (log.lastIndex() > 0 || !log.hardState().equals(HardState.INITIAL)) {
       throw new StorageException(
-          (directory + " has the data of a node, up to index " + log.lastIndex())
-              + ", and was not changed. Choose an empty directory. If the directory belongs to a"
-              + " RaftHost, first delete only this group with host.delete(...)");
+          (directory + " has the data of a node of group " + group)
+              + (", up to index " + log.lastIndex())
+              + ", which was not changed. Choose an empty directory. If the directory belongs to a"
+              + " RaftHost, first delete only this group with \"balsa groups delete\"");
     }
   }
 

@@ -1,17 +1,15 @@
 package io.balsa.raft.testkit;
 
-import org.junit.jupiter.api.AfterEach;
-import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.model.NodeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.raft.model.Member;
+import io.balsa.raft.model.EntryType;
+import io.balsa.raft.model.LogPosition;
+import io.balsa.raft.model.Message;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.records.RandomRecords;
 import java.io.IOException;
@@ -23,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -138,7 +137,8 @@ public abstract class TransportContract<T extends Transport> {
   }
 
   private TransportEnd start(T transport, NodeId id) throws IOException {
-    TransportEnd end = new TransportEnd(transport, new ProcessId(id, ends.size() + 1), address(transport));
+    TransportEnd end =
+        new TransportEnd(transport, new ProcessId(id, ends.size() + 1), address(transport));
     ends.add(end);
     return end;
   }
@@ -162,7 +162,8 @@ public abstract class TransportContract<T extends Transport> {
   }
 
   private static Packet proposal(int bytes) {
-    return new Packet.Proposals(List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes])));
+    return new Packet.Proposals(
+        List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes])));
   }
 
   private static void assertClosesInTime(Transport transport) throws IOException {
@@ -209,7 +210,8 @@ public abstract class TransportContract<T extends Transport> {
     exchangePackets(a, b);
 
     a.setPeers();
-    Await.until("both sides are disconnected", () -> a.connected.isEmpty() && b.connected.isEmpty());
+    Await.until(
+        "both sides are disconnected", () -> a.connected.isEmpty() && b.connected.isEmpty());
     assertThat(a.send(b, heartbeat())).isFalse();
   }
 

@@ -180,7 +180,8 @@ final class Transcript {
             Long.parseLong(options.getOrDefault("batch", "" + o.maxBatchBytes())),
             Integer.parseInt(options.getOrDefault("window", "" + o.maxInFlightMessages())),
             o.maxInFlightBytes(),
-            1 << 16, false,
+            1 << 16,
+            false,
             false);
     cluster = new Cluster(o, Cluster::fixedRandom, this::decided);
     cluster.onSend(this::sent);

@@ -1,7 +1,6 @@
 package io.balsa.raft.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -10,7 +9,6 @@ import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;

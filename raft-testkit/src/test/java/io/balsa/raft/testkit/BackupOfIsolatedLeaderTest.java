@@ -48,7 +48,8 @@ class BackupOfIsolatedLeaderTest {
       transports
           .get(leader)
           .receiver()
-          .clientRequested("client", "default", new ClientRequest.TakeSnapshot(), snapshot::complete);
+          .clientRequested(
+              "client", "default", new ClientRequest.TakeSnapshot(), snapshot::complete);
       RaftNode<?> other = leader.equals("n2") ? n3 : n2;
       other.propose(TestCluster.bytes(1)).join();
       long acknowledged = other.status().commitIndex();

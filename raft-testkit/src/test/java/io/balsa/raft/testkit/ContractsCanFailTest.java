@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -10,8 +9,8 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Message;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -402,11 +401,11 @@ class ContractsCanFailTest {
     UnaryOperator<Transport> swapping =
         inner ->
             new ForwardingTransport(inner) {
-              @Override public boolean send(ProcessId to, long channel, Packet packet) {
-                    return super.send(to, channel, swapped(packet));
-                  }
+              @Override
+              public boolean send(ProcessId to, long channel, Packet packet) {
+                return super.send(to, channel, swapped(packet));
+              }
             };
     assertThat(new Networks(swapping).red()).containsExactly("unchanged");
   }
-
 }

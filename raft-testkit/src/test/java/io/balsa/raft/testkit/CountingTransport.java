@@ -1,8 +1,7 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,10 +22,11 @@ final class CountingTransport extends ForwardingTransport {
     this.largest = largest;
   }
 
-  @Override public boolean send(ProcessId to, long channel, Packet packet) {
-        messages.incrementAndGet();
-        return super.send(to, channel, CodecRoundTrip.of(packet, CountingTransport.this::count));
-      }
+  @Override
+  public boolean send(ProcessId to, long channel, Packet packet) {
+    messages.incrementAndGet();
+    return super.send(to, channel, CodecRoundTrip.of(packet, CountingTransport.this::count));
+  }
 
   private void count(int size) {
     bytes.addAndGet(size);

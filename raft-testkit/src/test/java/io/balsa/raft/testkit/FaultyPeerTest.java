@@ -1,10 +1,5 @@
 package io.balsa.raft.testkit;
 
-import java.util.function.Consumer;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import io.balsa.raft.spi.ProcessId;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeStatus;
@@ -16,9 +11,11 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -28,6 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,11 +77,12 @@ class FaultyPeerTest {
           NodeStatus now = node.status();
           packet = new Packet.Raft(new Message.RequestVoteReply(now.term(), true));
           sender.accept(new Packet.Raft(new Message.PreVoteReply(now.term(), 1, true, false)));
-          sender.accept(              new Packet.Raft(new Message.AppendEntriesAccepted(now.term(), 1, now.lastIndex())));
+          sender.accept(
+              new Packet.Raft(new Message.AppendEntriesAccepted(now.term(), 1, now.lastIndex())));
         }
         if (!(packet instanceof Packet.HostedGroups)) { // it would close the channel
- sender.accept(packet);
-}
+          sender.accept(packet);
+        }
         if (i % 10 == 0) {
           node.snapshot().exceptionally(e -> null).join(); // the node has handled the packets
           assertThat(node.status().live().ok()).as("%d: %s", i, packet).isTrue();

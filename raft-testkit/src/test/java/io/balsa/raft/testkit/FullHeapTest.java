@@ -122,7 +122,7 @@ class FullHeapTest {
     NettyTransport shared = NettyTransport.insecure("127.0.0.1:0");
     RaftNode<?> resting =
         RaftHost.builder("h1", group -> new Counter())
-.configure(group -> group.requestTimeout(TIMEOUT))
+            .configure(group -> group.requestTimeout(TIMEOUT))
             .storage(FileHostStorage.open(directory.resolve("h1")))
             .transport(shared)
             .start()

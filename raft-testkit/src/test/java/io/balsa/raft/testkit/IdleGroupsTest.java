@@ -1,7 +1,5 @@
 package io.balsa.raft.testkit;
 
-import java.util.function.Function;
-import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
@@ -18,6 +16,7 @@ import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
@@ -37,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,9 +69,10 @@ class IdleGroupsTest {
       super(network.transport());
     }
 
-    @Override public boolean send(ProcessId to, long channel, Packet packet) {
-          return isLost.test(packet) || super.send(to, channel, packet);
-        }
+    @Override
+    public boolean send(ProcessId to, long channel, Packet packet) {
+      return isLost.test(packet) || super.send(to, channel, packet);
+    }
   }
 
   @BeforeEach
@@ -213,17 +214,18 @@ class IdleGroupsTest {
   @Test
   void manyDueTimersDoNotWaitForTicks() throws IOException {
     int[] fired = new int[1];
-    createSpecial(id ->
-          new Counter() {
-            @Override
-            public byte[] apply(CommandContext context, byte[] command) {
-              for (int i = 0; i < command.length; i++) {
-                context.timers().schedule("t" + i, context.time(), new byte[0]);
+    createSpecial(
+        id ->
+            new Counter() {
+              @Override
+              public byte[] apply(CommandContext context, byte[] command) {
+                for (int i = 0; i < command.length; i++) {
+                  context.timers().schedule("t" + i, context.time(), new byte[0]);
+                }
+                fired[0] += command.length == 0 ? 1 : 0;
+                return null;
               }
-              fired[0] += command.length == 0 ? 1 : 0;
-              return null;
-            }
-          });
+            });
     turns.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
     runFor(0.8);
     assertThat(fired[0]).isEqualTo(3 * 10_000);
@@ -232,20 +234,21 @@ class IdleGroupsTest {
   /** A timer entry follows at each tick, and checkpoints must not wait for a pause in them. */
   @Test
   void frequentTimersDoNotHideADivergence() throws IOException {
-    createSpecial(id ->
-          new Counter() {
-            @Override
-            public byte[] apply(CommandContext context, byte[] command) {
-              context.timers().schedule("again", context.time().plusMillis(1), new byte[0]);
-              boolean isWrong = id.equals("h3") && command.length == 2;
-              return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
-            }
+    createSpecial(
+        id ->
+            new Counter() {
+              @Override
+              public byte[] apply(CommandContext context, byte[] command) {
+                context.timers().schedule("again", context.time().plusMillis(1), new byte[0]);
+                boolean isWrong = id.equals("h3") && command.length == 2;
+                return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
+              }
 
-            @Override
-            public long digest() {
-              return value();
-            }
-          });
+              @Override
+              public long digest() {
+                return value();
+              }
+            });
     turns.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
     runFor(3);
     node("h1", SPECIAL).propose(new byte[2]);
@@ -272,18 +275,17 @@ class IdleGroupsTest {
   }
 
   private static Counter wrongOnH2(String id) {
-    return
-        new Counter() {
-          @Override
-          public byte[] apply(CommandContext context, byte[] command) {
-            return super.apply(context, TestCluster.bytes(id.equals("h2") ? 2 : 1));
-          }
+    return new Counter() {
+      @Override
+      public byte[] apply(CommandContext context, byte[] command) {
+        return super.apply(context, TestCluster.bytes(id.equals("h2") ? 2 : 1));
+      }
 
-          @Override
-          public long digest() {
-            return value();
-          }
-        };
+      @Override
+      public long digest() {
+        return value();
+      }
+    };
   }
 
   /** The command itself succeeds, with a response that says only that the codec has failed. */
@@ -333,14 +335,15 @@ class IdleGroupsTest {
   @Test
   void groupKeepsEntriesInMemoryOnlyUntilItsFollowersHaveThem() throws IOException {
     List<WeakReference<byte[]>> commands = new ArrayList<>();
-    createSpecial(id ->
-          new Counter() {
-            @Override
-            public byte[] apply(CommandContext context, byte[] command) {
-              commands.add(new WeakReference<>(command));
-              return super.apply(context, command);
-            }
-          });
+    createSpecial(
+        id ->
+            new Counter() {
+              @Override
+              public byte[] apply(CommandContext context, byte[] command) {
+                commands.add(new WeakReference<>(command));
+                return super.apply(context, command);
+              }
+            });
     runFor(1);
     List<Operation> reads = new ArrayList<>();
     disks.values().forEach(disk -> disk.intercept(reads::add));

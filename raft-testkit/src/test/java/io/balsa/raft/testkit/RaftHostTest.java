@@ -1,16 +1,10 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.Environment;
-import java.util.Arrays;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.GroupSummary;
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
@@ -20,21 +14,23 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.spi.Environment;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.testkit.TestCluster.Counter;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +70,7 @@ class RaftHostTest {
     addresses.put(id, transport.address());
     RaftHost<Counter> host =
         RaftHost.builder(id, group -> special.getOrDefault(group, new Counter()))
-.configure(group -> settings.accept(group))
+            .configure(group -> settings.accept(group))
             .storage(FileHostStorage.open(dir.resolve(id)))
             .transport(transport)
             .electionTimeout(TestCluster.ELECTION_TIMEOUT)
@@ -138,7 +134,8 @@ class RaftHostTest {
     settings = group -> group.listener(task);
     create("g1", new Counter());
 
-    assertThatThrownBy(() -> create("g2", new Counter())).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> create("g2", new Counter()))
+        .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> other.addListener(task)).isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -264,8 +261,7 @@ class RaftHostTest {
             .join();
       }
       awaitProblem(node, "has not returned from query");
-      RaftNode<?> later =
-          create("g1", new Counter());
+      RaftNode<?> later = create("g1", new Counter());
       Await.until("a later group rests", later::isResting);
       assertThat(node.isResting()).isFalse();
     } finally {
@@ -400,8 +396,7 @@ class RaftHostTest {
     settings = group -> group.listener(listener);
     List<RaftNode<?>> nodes = new ArrayList<>();
     for (int i = 0; i < GROUPS; i++) {
-      nodes.add(
-          create("g" + i, new Counter()));
+      nodes.add(create("g" + i, new Counter()));
     }
     Await.until("all groups lead", () -> leading.getCount() == 0);
     CompletableFuture<Void> closed =
@@ -424,8 +419,7 @@ class RaftHostTest {
             .storage(FileHostStorage.open(dir.resolve("h4")))
             .transport(transport)
             .start()) {
-      RaftNode<?> node =
-          host.createGroup("g0", "h4=" + transport.address());
+      RaftNode<?> node = host.createGroup("g0", "h4=" + transport.address());
       transport.close();
       awaitProblem(node, "the transport was closed");
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
@@ -18,6 +17,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.TaskListener;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
@@ -165,7 +165,8 @@ class RestingGroupTest {
   /** Loses the connection to another host, whose node does not belong to the group. */
   private void loseOtherHost() {
     Packet.HostedGroup identity =
-        new Packet.HostedGroup("g", new UUID(1, 1), new UUID(2, 2), true, null, Packet.Standing.UNKNOWN, 0);
+        new Packet.HostedGroup(
+            "g", new UUID(1, 1), new UUID(2, 2), true, null, Packet.Standing.UNKNOWN, 0);
     Transport.Receiver hosts = network.receiver;
     hosts.connected(OTHER_HOST);
     hosts.received(OTHER_HOST, 0, new Packet.HostedGroups(List.of(identity), false));

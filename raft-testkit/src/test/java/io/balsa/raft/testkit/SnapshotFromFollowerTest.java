@@ -1,11 +1,10 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.ProcessId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
@@ -44,10 +43,11 @@ class SnapshotFromFollowerTest {
 
   private Transport recorded(String id) {
     return new ForwardingTransport(network.transport()) {
-      @Override public boolean send(ProcessId to, long channel, Packet packet) {
-            record(id, packet);
-            return super.send(to, channel, packet);
-          }
+      @Override
+      public boolean send(ProcessId to, long channel, Packet packet) {
+        record(id, packet);
+        return super.send(to, channel, packet);
+      }
     };
   }
 

@@ -1,9 +1,8 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
@@ -20,9 +19,10 @@ import org.junit.jupiter.api.Test;
 class UnreachableLeaderTest {
   private static Transport mute(Transport real) {
     return new ForwardingTransport(real) {
-      @Override public boolean send(ProcessId to, long channel, Packet packet) {
-            return !packet.expectsOutcome() && super.send(to, channel, packet);
-          }
+      @Override
+      public boolean send(ProcessId to, long channel, Packet packet) {
+        return !packet.expectsOutcome() && super.send(to, channel, packet);
+      }
     };
   }
 

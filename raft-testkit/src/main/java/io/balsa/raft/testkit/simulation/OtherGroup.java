@@ -119,13 +119,17 @@ final class OtherGroup {
 
   /** Returns the replicas of the latest cluster. */
   private List<Replica> current() {
-    return replicas().stream().filter(r -> clusterId != null && clusterId.equals(r.cluster())).toList();
+    return replicas().stream()
+        .filter(r -> clusterId != null && clusterId.equals(r.cluster()))
+        .toList();
   }
 
   private Configuration latestConfiguration() {
     return current().stream()
         .map(Replica::status)
-        .max(Comparator.comparingLong(NodeStatus::term).thenComparing(NodeStatus::configurationIndex))
+        .max(
+            Comparator.comparingLong(NodeStatus::term)
+                .thenComparing(NodeStatus::configurationIndex))
         .map(NodeStatus::configuration)
         .orElse(Configuration.NONE);
   }
@@ -219,7 +223,8 @@ final class OtherGroup {
       advanceDeletion();
     } else if (!hasLostDisk && !isMoving()) {
       Replica leader = leaders.get(0);
-      Configuration target = Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
+      Configuration target =
+          Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
       mover = leader.host.process();
       cluster.note(leader.host.id(), "moves " + name + " to " + target.voters());
       leader
@@ -322,7 +327,9 @@ final class OtherGroup {
     return !canElect() || members().stream().allMatch(r -> r.node.isResting());
   }
 
-  /** Returns whether only the members have replicas, with all acknowledged numbers and no others. */
+  /**
+   * Returns whether only the members have replicas, with all acknowledged numbers and no others.
+   */
   boolean isEqual() {
     discardOrphans();
     List<Replica> members = members();
@@ -363,7 +370,9 @@ final class OtherGroup {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    text.append("  %s: cluster %s, creator %s, deleting %s, holders %s%n".formatted(name, clusterId, creator, isDeleting, holders));
+    text.append(
+        "  %s: cluster %s, creator %s, deleting %s, holders %s%n"
+            .formatted(name, clusterId, creator, isDeleting, holders));
     replicas().forEach(replica -> text.append("  " + name + ": " + replica.status + "\n"));
     return text.toString();
   }

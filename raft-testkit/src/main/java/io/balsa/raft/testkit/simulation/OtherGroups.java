@@ -1,29 +1,21 @@
 package io.balsa.raft.testkit.simulation;
 
-import java.util.stream.Collectors;
-import java.util.function.BooleanSupplier;
-import java.util.TreeMap;
-import java.util.Map;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NodeStatus;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.model.Configuration;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Groups beside the main one, on the same hosts. They get few requests, so they are mostly at rest.

@@ -224,7 +224,9 @@ final class SeedRun<M extends StateMachine> {
       String state =
           host.isUp()
               ? host.process().node().status() + "; listener: " + host.process().listener()
-              : host.isExcluded() ? "broken" : host.process() == null ? "down" : "without the group";
+              : host.isExcluded()
+                  ? "broken"
+                  : host.process() == null ? "down" : "without the group";
       s.append("  ").append(host).append(": ").append(state).append('\n');
     }
     cluster

@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.simulation;
 
-import io.balsa.raft.RaftNode;
-import io.balsa.raft.RaftHost;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.NodeId;
@@ -90,7 +90,10 @@ final class SimulatedHost<M extends StateMachine> {
     return disk.root().resolve("data");
   }
 
-  /** Returns the running process, or null. Its node is null during the start, and while a host waits for an invitation. */
+  /**
+   * Returns the running process, or null. Its node is null during the start, and while a host waits
+   * for an invitation.
+   */
   SimulatedProcess<M> process() {
     return process;
   }
@@ -315,7 +318,8 @@ final class SimulatedHost<M extends StateMachine> {
     if (process == null) {
       return;
     }
-    if (process.hasLostMainGroup() || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
+    if (process.hasLostMainGroup()
+        || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
       cluster.note(id, "a node has left or failed: " + raftHost().failedGroups());
       if (!diskWasFaulty && process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
         cluster.fail(new AssertionError(id + ": failed without a fault: " + cluster.otherGroups()));

@@ -1,29 +1,27 @@
 package io.balsa.raft.testkit.simulation;
 
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
  * The simulated network: one link in each direction between any two hosts.
  *
  * <ul>
- *   <li>Messages of the algorithm are lost, delayed, reordered or duplicated. They may reach a later
- *       process of the receiver.
+ *   <li>Messages of the algorithm are lost, delayed, reordered or duplicated. They may reach a
+ *       later process of the receiver.
  *   <li>Other packets are lost or delayed, but never duplicated. They reach only the process that
  *       they were sent to, as on a connection.
  *   <li>Each side of a connection has its own view of it. The connection to a process that has lost

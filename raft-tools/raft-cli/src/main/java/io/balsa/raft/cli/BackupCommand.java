@@ -1,10 +1,8 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.NodeStatus;
-import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.client.RaftAdmin;
-import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.Backup;
 import java.io.FilterOutputStream;
@@ -14,20 +12,25 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
-/** Writes a backup of a running cluster. */
+/** Writes a backup of running groups. */
 @Command(
     name = "backup",
     description = {
-      "Writes the state of a running cluster to a new file, a pipe or the standard output.",
+      "Writes the state of all groups of the given nodes, or of the group of --group.",
+      "One group needs a new file, a pipe or the standard output. Several groups get a new directory.",
       "The backup contains all commands that were acknowledged before this command started."
     })
 final class BackupCommand implements Callable<Integer> {
@@ -37,34 +40,90 @@ final class BackupCommand implements Callable<Integer> {
   @ParentCommand private Balsa balsa;
   @Mixin private Connection connection;
   @Mixin private Output output;
+  @Spec private CommandSpec command;
 
   @Parameters(
-      paramLabel = "FILE",
-      description = "The backup file to create, an existing named pipe, or - for standard output.")
+      paramLabel = "PATH",
+      description =
+          "The file or directory to create, an existing named pipe, or - for standard output.")
   private Path file;
 
   @Override
   public Integer call() throws IOException {
-    boolean isStandard = file.toString().equals(STANDARD);
-    boolean isStream = isStandard || isStream(file);
+    boolean isStream = file.toString().equals(STANDARD) || isStream(file);
     if (!isStream) { // a snapshot can take long
       check(file);
     }
-    try (RaftAdmin admin = connection.open(source(ClusterReader.read(connection)))) {
-      SnapshotMetadata snapshot = admin.takeSnapshot().join();
-      RemoteSnapshot bytes = new RemoteSnapshot(admin, snapshot);
-      if (!isStream) {
-        show(file, Backup.write(file, snapshot, bytes), output);
-        return ExitCode.OK;
+    try (BackupSources sources = new BackupSources(connection)) {
+      sources.find(namedGroup());
+      List<String> groups = sources.groups();
+      if (groups.size() > 1 && isStream) {
+        throw new IllegalArgumentException(
+            "a stream takes one group, but the nodes have %s. Name a new directory, or add --group"
+                .formatted(groups));
+      } else if (groups.size() > 1) {
+        return writeDirectory(sources);
       }
-      try (OutputStream out =
-          isStandard
-              ? new StandardOutput(balsa.out)
-              : Files.newOutputStream(file, StandardOpenOption.WRITE)) {
-        Backup.write(out, snapshot, bytes);
+      RaftAdmin admin = sources.open(groups.get(0));
+      if (namedGroup() == null) {
+        sources.unreachable().forEach(balsa.err::println);
+      }
+      if (isStream) {
+        writeStream(admin);
+      } else {
+        show(file, write(admin, file), output);
+      }
+      return ExitCode.OK;
+    }
+  }
+
+  /** Returns the group that the user has named, or null. */
+  private String namedGroup() {
+    boolean isNamed =
+        command.commandLine().getParseResult().hasMatchedOption("--group")
+            || System.getenv("BALSA_GROUP") != null;
+    return isNamed ? connection.group() : null;
+  }
+
+  private static Backup write(RaftAdmin admin, Path target) throws StorageException {
+    SnapshotMetadata snapshot = admin.takeSnapshot().join();
+    return Backup.write(target, snapshot, new RemoteSnapshot(admin, snapshot));
+  }
+
+  private void writeStream(RaftAdmin admin) throws IOException {
+    SnapshotMetadata snapshot = admin.takeSnapshot().join();
+    try (OutputStream out =
+        file.toString().equals(STANDARD)
+            ? new StandardOutput(balsa.out)
+            : Files.newOutputStream(file, StandardOpenOption.WRITE)) {
+      Backup.write(out, snapshot, new RemoteSnapshot(admin, snapshot));
+    }
+  }
+
+  /** Saves each group that can be saved. */
+  private int writeDirectory(BackupSources sources) throws IOException {
+    List<String> groups = sources.groups();
+    List<String> problems = new ArrayList<>(sources.unreachable());
+    BackupDirectory directory = BackupDirectory.begin(file);
+    int saved = 0;
+    for (int i = 1; i <= groups.size(); i++) {
+      String group = groups.get(i - 1);
+      try {
+        Backup backup = write(sources.open(group), directory.file(i, group));
+        directory.add(backup);
+        showProgress(i, groups.size(), "saved", backup, output);
+        saved++;
+      } catch (RaftException | CompletionException | StorageException e) {
+        Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+        problems.add("group " + group + " was not saved: " + cause.getMessage());
       }
     }
-    return ExitCode.OK;
+    directory.finish(problems);
+    problems.forEach(balsa.err::println);
+    output.print(
+        "%s has %d of %d groups".formatted(file, saved, groups.size()),
+        Map.of("directory", file.toString(), "groups", saved, "problems", problems));
+    return problems.isEmpty() ? ExitCode.OK : ExitCode.NO;
   }
 
   /** Returns whether the file is a pipe or a device. */
@@ -84,20 +143,6 @@ final class BackupCommand implements Callable<Integer> {
     if (!Files.isWritable(directory)) {
       throw new StorageException("no permission to create a file in " + directory);
     }
-  }
-
-  /** Returns the address of a follower, so that the leader keeps its time for commands. */
-  private static String source(ClusterView cluster) {
-    NodeStatus source = cluster.leader();
-    for (NodeStatus node : cluster.nodes().values()) {
-      if (node.ready().ok() && node.role() != Role.LEADER) {
-        source = node;
-      }
-    }
-    if (source == null) {
-      throw new NotExecutedException(cluster.verdict() + ". See balsa status");
-    }
-    return cluster.addresses().get(source.id());
   }
 
   /** Fails when the program that reads the standard output has ended. */
@@ -128,11 +173,32 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
+  /** Prints one line for a backup of many. */
+  static void showProgress(int number, int count, String verb, Backup backup, Output output) {
+    output.print(
+        "%d/%d %s %s: %d bytes of %s"
+            .formatted(
+                number, count, verb, backup.group(), backup.snapshot().bytes(), backup.time()),
+        fields(backup));
+  }
+
   /** Prints the description of a backup. */
   static void show(Path file, Backup backup, Output output) {
+    Map<String, Object> fields = new LinkedHashMap<>(Map.of("file", file.toString()));
+    fields.putAll(fields(backup));
+    if (output.isJson()) {
+      output.print("", fields);
+    } else {
+      output.table(
+          fields.entrySet().stream()
+              .map(field -> List.of(field.getKey(), field.getValue().toString()))
+              .toList());
+    }
+  }
+
+  private static Map<String, Object> fields(Backup backup) {
     SnapshotMetadata snapshot = backup.snapshot();
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("file", file.toString());
     fields.put("time", backup.time().toString());
     fields.put("group", backup.group());
     fields.put("cluster", String.valueOf(snapshot.configuration().clusterId()));
@@ -142,13 +208,6 @@ final class BackupCommand implements Callable<Integer> {
     fields.put("term", snapshot.last().term());
     fields.put("version", backup.version());
     fields.put("bytes", snapshot.bytes());
-    if (output.isJson()) {
-      output.print("", fields);
-    } else {
-      output.table(
-          fields.entrySet().stream()
-              .map(field -> List.of(field.getKey(), field.getValue().toString()))
-              .toList());
-    }
+    return fields;
   }
 }

@@ -94,6 +94,9 @@ final class DirectoryPrinter {
     for (InspectedGroup group : groups) {
       SnapshotMetadata snapshot = group.snapshot();
       if (snapshot != null) {
+        if (inspection.groups().size() > 1) {
+          out.print("group", "name", group.name());
+        }
         printSnapshot(snapshot);
         printMembers(snapshot.configuration(), out, true);
       }

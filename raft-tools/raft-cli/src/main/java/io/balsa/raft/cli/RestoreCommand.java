@@ -10,6 +10,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -17,24 +20,27 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** Verifies a backup, and creates the first node of a new cluster from it. */
 @Command(
     name = "restore",
     description = {
       "Verifies a backup and describes it.",
-      "With --data, creates the first node of a new cluster with the state of the backup."
+      "With --data, creates the first node of a new cluster with the state of the backup.",
+      "Handles all groups of the backup, or the group of --group."
     })
 final class RestoreCommand implements Callable<Integer> {
+  @ParentCommand private Balsa balsa;
   @Mixin private Output output;
   @Mixin private OfflineCommand offline;
 
   @Parameters(
-      paramLabel = "FILE",
-      description = "The backup file, a named pipe, or - for standard input.")
+      paramLabel = "PATH",
+      description = "The backup file or directory, a named pipe, or - for standard input.")
   private Path file;
 
-  @ArgGroup(exclusive = false, heading = "%nThe new node, all or none of these options:%n")
+  @ArgGroup(exclusive = false, heading = "%nThe new node:%n")
   private Target target;
 
   /** The options that name the new node. */
@@ -59,6 +65,13 @@ final class RestoreCommand implements Callable<Integer> {
         paramLabel = "HOST:PORT",
         description = "Address at which other nodes reach the new node.")
     private String address;
+
+    @Option(
+        names = "--members",
+        split = ",",
+        paramLabel = "ID=HOST:PORT",
+        description = "Intended voters of each group. They join by themselves when they start.")
+    private List<Member> members = List.of();
   }
 
   @Override
@@ -81,37 +94,92 @@ final class RestoreCommand implements Callable<Integer> {
 
   private int restore(Path stored) throws IOException {
     Member first = target == null ? null : new Member(target.node, target.address);
-    Backup backup = Backup.read(stored);
-    if (first == null) {
-      BackupCommand.show(file, backup, output);
-      return ExitCode.OK;
+    List<String> problems = List.of();
+    List<Backup> backups;
+    if (Files.isDirectory(stored)) {
+      BackupDirectory directory = BackupDirectory.open(stored);
+      problems = offline.group() == null ? directory.problems() : problems;
+      backups = select(verify(directory.files(offline.group())));
+    } else {
+      backups = select(List.of(Backup.read(stored)));
     }
-    Configuration members = backup.restore(target.directory, first);
-    String cluster = String.valueOf(members.clusterId());
-    output.print(
-        """
-        %s has the state of the backup. Its node is the only voter of the new cluster %s.
+    if (first != null) {
+      restore(backups, first);
+    } else if (!Files.isDirectory(stored)) {
+      BackupCommand.show(file, backups.get(0), output);
+    }
+    problems.forEach(problem -> balsa.err.println("the backup is incomplete: " + problem));
+    return problems.isEmpty() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  /** Verifies all files before the first one is restored. */
+  private List<Backup> verify(List<Path> files) throws IOException {
+    List<Backup> backups = new ArrayList<>();
+    for (Path next : files) {
+      Backup backup = Backup.read(next);
+      backups.add(backup);
+      BackupCommand.showProgress(backups.size(), files.size(), "verified", backup, output);
+    }
+    return backups;
+  }
+
+  private List<Backup> select(List<Backup> backups) throws StorageException {
+    String group = offline.group();
+    List<Backup> selected =
+        backups.stream().filter(backup -> group == null || backup.group().equals(group)).toList();
+    if (selected.isEmpty()) {
+      throw new StorageException(
+          group == null
+              ? file + " has no backup of a group. Check the path"
+              : file
+                  + " has no group "
+                  + group
+                  + ". Without --group, the command lists the groups");
+    }
+    return selected;
+  }
+
+  private void restore(List<Backup> backups, Member first) throws IOException {
+    List<Configuration> clusters = new ArrayList<>();
+    Backup.restoreAll(
+        backups,
+        target.directory,
+        first,
+        target.members,
+        (backup, members) -> {
+          clusters.add(members);
+          Map<String, Object> fields = new LinkedHashMap<>();
+          fields.put("directory", target.directory.toString());
+          fields.put("group", backup.group());
+          fields.put("cluster", String.valueOf(members.clusterId()));
+          fields.put("node", target.node.value());
+          fields.put("address", target.address);
+          output.print(
+              "%d/%d restored %s as the new cluster %s"
+                  .formatted(clusters.size(), backups.size(), backup.group(), members.clusterId()),
+              fields);
+        });
+    if (!output.isJson()) {
+      output.print(nextSteps(backups, clusters.get(0).members().size() > 1), Map.of());
+    }
+  }
+
+  private String nextSteps(List<Backup> backups, boolean hasOthers) {
+    String group = backups.size() == 1 ? backups.get(0).group() : "GROUP";
+    return """
+        %s has the state of the backup. Its node is the only voter so far.
         1. Start %s with its usual command.
-        2. Start the other nodes with their usual commands and without data of group %s.
-           A single node needs an empty directory. A RaftHost keeps its directory, and deletes only this group.
-        3. Add each of them: balsa members add ID=HOST:PORT --nodes %s --group %s\
+        2. Start the other nodes with their usual commands and without data of the restored groups.
+           A single node needs an empty directory. A RaftHost keeps its other groups.
+        3. %s\
         """
-            .formatted(
-                target.directory,
-                cluster,
-                first.id(),
-                backup.group(),
-                first.address(),
-                backup.group()),
-        Map.of(
-            "directory",
-            target.directory.toString(),
-            "cluster",
-            cluster,
-            "node",
-            target.node.value(),
-            "address",
-            target.address));
-    return ExitCode.OK;
+        .formatted(
+            target.directory,
+            target.node,
+            hasOthers
+                ? "They become voters by themselves. Wait for that: balsa status --wait=600 --nodes "
+                    + target.address
+                : "Add each of them: balsa members add ID=HOST:PORT --nodes %s --group %s"
+                    .formatted(target.address, group));
   }
 }

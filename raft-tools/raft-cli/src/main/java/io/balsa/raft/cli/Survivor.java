@@ -27,7 +27,7 @@ record Survivor(Path directory, InspectedGroup group) {
           inspection.groups().stream().filter(g -> name == null || g.name().equals(name)).toList();
       if (found.size() > 1) {
         throw new StorageException(
-            (directory + " has several groups. Name one of ")
+            (directory + " has several groups. Add --group with one of ")
                 + found.stream().map(InspectedGroup::name).toList());
       }
       if (found.size() == 1 && found.get(0).problem() != null) {
