@@ -12,7 +12,6 @@ import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +21,8 @@ import java.util.List;
  * The log of one group in the shared log of a host, with the snapshots of the group in their own
  * directory. Thread-safe.
  *
- * <p>After a failed write to the shared log, the stores of all groups fail. The failure of a
- * snapshot affects its group only.
+ * <p>After a failed write to the shared log, the stores of all groups fail. A corrupt record or the
+ * failure of a snapshot affects its group only.
  */
 final class GroupLogStore implements LogStore {
   static final String DIVERGED = "diverged";
@@ -74,9 +73,14 @@ final class GroupLogStore implements LogStore {
     return recovered;
   }
 
+  private void checkUsable() throws IOException {
+    snapshots.checkUsable();
+    group.checkNotCorrupt();
+  }
+
   @Override
   public void append(List<Entry> entries, long commitIndex) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.write(
         "append to the log",
         () -> GroupLogValidator.checkEntries(group, entries),
@@ -85,7 +89,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void saveHardState(HardState hardState) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.exclusively(
         "write term and vote",
         () -> log.putState(GroupRecord.STATE, group, group.start(), hardState));
@@ -93,13 +97,13 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void sync() throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.syncs().await();
   }
 
   @Override
   public void discard(long index) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     log.discard(group, index, snapshotIndex());
   }
 
@@ -110,7 +114,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public void restartAfter(LogPosition position) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     SnapshotMetadata latest = snapshots.latest();
     if (latest == null || !latest.last().equals(position)) {
       throw new IllegalArgumentException(
@@ -127,12 +131,7 @@ final class GroupLogStore implements LogStore {
       return;
     }
     FileIo.createDurably(diverged.getParent());
-    Path temporary = diverged.resolveSibling(DIVERGED + FileIo.TEMPORARY);
-    try (FileChannel channel = FileIo.create(temporary)) {
-      FileIo.write(channel, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)), 0);
-      channel.force(true);
-    }
-    FileIo.publish(temporary, diverged);
+    FileIo.replace(diverged, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Override
@@ -147,13 +146,13 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public List<Entry> read(long firstIndex, long lastIndex, long maxBytes) throws IOException {
-    snapshots.checkUsable();
+    checkUsable();
     return log.read(group, firstIndex, lastIndex, maxBytes);
   }
 
   @Override
   public boolean hasFailed() {
-    return log.hasFailed();
+    return log.hasFailed() || group.isCorrupt();
   }
 
   @Override
@@ -163,6 +162,7 @@ final class GroupLogStore implements LogStore {
 
   @Override
   public StorageUsage usage() throws IOException {
+    group.checkNotCorrupt();
     return log.usage(group, snapshotIndex());
   }
 

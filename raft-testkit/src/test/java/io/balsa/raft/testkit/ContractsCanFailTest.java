@@ -9,8 +9,8 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Message;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -361,10 +361,8 @@ class ContractsCanFailTest {
     List<String> red() throws IOException {
       Map<String, ThrowingCallable> tests = new LinkedHashMap<>();
       tests.put("unchanged", this::deliversPacketsOfEveryKindUnchanged);
-      tests.put("sender", this::namesSender);
-      tests.put("once", this::refusesToJoinGroupTwice);
-      tests.put("closed link", this::closedLinkSendsAndReceivesNothing);
-      tests.put("closed transport", this::closedTransportSendsAndReceivesNothing);
+      tests.put("apart", this::keepsProcessesWithOneIdApart);
+      tests.put("once", this::startsOnlyOnce);
       Map<String, ThrowingCallable> separate = new LinkedHashMap<>();
       tests.forEach(
           (name, test) ->
@@ -404,42 +402,10 @@ class ContractsCanFailTest {
         inner ->
             new ForwardingTransport(inner) {
               @Override
-              Link link(Link link) {
-                return new ForwardingLink(link) {
-                  @Override
-                  public boolean send(NodeId to, Packet packet) {
-                    return super.send(to, swapped(packet));
-                  }
-                };
+              public boolean send(ProcessId to, long channel, Packet packet) {
+                return super.send(to, channel, swapped(packet));
               }
             };
     assertThat(new Networks(swapping).red()).containsExactly("unchanged");
-  }
-
-  @Test
-  void detectsUnclosedLink() throws IOException {
-    UnaryOperator<Transport> staying =
-        inner ->
-            new ForwardingTransport(inner) {
-              @Override
-              Link link(Link link) {
-                return new ForwardingLink(link) {
-                  @Override
-                  public void close() {}
-                };
-              }
-            };
-    assertThat(new Networks(staying).red()).containsExactly("closed link");
-  }
-
-  @Test
-  void detectsUnclosedTransport() throws IOException {
-    UnaryOperator<Transport> staying =
-        inner ->
-            new ForwardingTransport(inner) {
-              @Override
-              public void close() {}
-            };
-    assertThat(new Networks(staying).red()).containsExactly("closed transport");
   }
 }

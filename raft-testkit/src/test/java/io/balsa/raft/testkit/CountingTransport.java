@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,14 +23,9 @@ final class CountingTransport extends ForwardingTransport {
   }
 
   @Override
-  Link link(Link link) {
-    return new ForwardingLink(link) {
-      @Override
-      public boolean send(NodeId to, Packet packet) {
-        messages.incrementAndGet();
-        return super.send(to, CodecRoundTrip.of(packet, CountingTransport.this::count));
-      }
-    };
+  public boolean send(ProcessId to, long channel, Packet packet) {
+    messages.incrementAndGet();
+    return super.send(to, channel, CodecRoundTrip.of(packet, CountingTransport.this::count));
   }
 
   private void count(int size) {

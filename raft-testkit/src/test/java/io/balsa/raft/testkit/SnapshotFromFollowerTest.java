@@ -3,8 +3,8 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
@@ -44,14 +44,9 @@ class SnapshotFromFollowerTest {
   private Transport recorded(String id) {
     return new ForwardingTransport(network.transport()) {
       @Override
-      Link link(Link link) {
-        return new ForwardingLink(link) {
-          @Override
-          public boolean send(NodeId to, Packet packet) {
-            record(id, packet);
-            return super.send(to, packet);
-          }
-        };
+      public boolean send(ProcessId to, long channel, Packet packet) {
+        record(id, packet);
+        return super.send(to, channel, packet);
       }
     };
   }

@@ -1,8 +1,8 @@
 package io.balsa.raft.testkit;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
@@ -20,13 +20,8 @@ class UnreachableLeaderTest {
   private static Transport mute(Transport real) {
     return new ForwardingTransport(real) {
       @Override
-      Link link(Link link) {
-        return new ForwardingLink(link) {
-          @Override
-          public boolean send(NodeId to, Packet packet) {
-            return !packet.expectsOutcome() && super.send(to, packet);
-          }
-        };
+      public boolean send(ProcessId to, long channel, Packet packet) {
+        return !packet.expectsOutcome() && super.send(to, channel, packet);
       }
     };
   }
