@@ -1,6 +1,5 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
@@ -161,13 +160,6 @@ final class Connection {
 
   private static UncheckedIOException invalidKeys(IOException e) {
     return new UncheckedIOException("cannot use the options for TLS: " + e.getMessage(), e);
-  }
-
-  /** Returns the groups of a host, or throws a {@link CompletionException}. */
-  List<GroupSummary> groups(String address) {
-    try (HostConnections hosts = openHosts()) {
-      return hosts.groups(address).join();
-    }
   }
 
   /** Returns the status of the first node that responds. */

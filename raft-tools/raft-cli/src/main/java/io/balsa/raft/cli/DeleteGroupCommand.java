@@ -88,13 +88,18 @@ final class DeleteGroupCommand implements Callable<Integer> {
       throw absent.values().stream()
           .filter(OutcomeUnknownException.class::isInstance)
           .findFirst()
-          .orElseGet(() -> Connection.noResponse(absent.values()));
+          .orElseGet(() -> new NotExecutedException(String.join("\n", reasons().values())));
     }
   }
 
-  private void report(String result) {
+  private Map<String, String> reasons() {
     Map<String, String> reasons = new LinkedHashMap<>();
     absent.forEach((host, failure) -> reasons.put(host, failure.getMessage()));
+    return reasons;
+  }
+
+  private void report(String result) {
+    Map<String, String> reasons = reasons();
     StringBuilder text = new StringBuilder(result.formatted(name, String.join(", ", deleted)));
     reasons.forEach((host, reason) -> text.append("\n- %s was absent: %s".formatted(host, reason)));
     if (!absent.isEmpty()) {

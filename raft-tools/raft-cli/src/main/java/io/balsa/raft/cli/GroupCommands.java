@@ -60,7 +60,8 @@ final class GroupCommands {
           Member to)
       throws InterruptedException {
     try (HostConnections hosts = connection.openHosts()) {
-      new GroupMove(hosts, from, to).move(hosts.read().existingGroup(group));
+      HostsView view = hosts.read();
+      new GroupMove(hosts, view, from, to).move(view.existingGroup(group));
     }
     output.print(
         "group %s runs on %s, and not on %s".formatted(group, to.id(), from),

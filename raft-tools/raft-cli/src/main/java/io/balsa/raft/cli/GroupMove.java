@@ -11,6 +11,7 @@ import io.balsa.raft.model.Role;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /** Moves groups from one host to another, each with one membership change. Thread-safe. */
@@ -27,11 +28,18 @@ final class GroupMove {
   private final NodeId from;
   private final Member to;
 
-  GroupMove(HostConnections hosts, NodeId from, Member to) {
+  GroupMove(HostConnections hosts, HostsView view, NodeId from, Member to) {
     if (from.equals(to.id())) {
       throw new IllegalArgumentException(
           "both hosts have the id %s. To change its address in a group, use balsa members add"
               .formatted(from));
+    }
+    // A leader that is connected to the host already would accept any address.
+    Set<String> known = view.addresses(to.id());
+    if (!known.isEmpty() && !known.contains(to.address())) {
+      throw new IllegalArgumentException(
+          "the groups know %s as %s, not as %s. Use that address, or change it with balsa members add"
+              .formatted(to.id(), String.join(" or ", known), to.address()));
     }
     this.hosts = hosts;
     this.from = from;

@@ -96,6 +96,13 @@ final class GroupView {
     return replica.cluster() == null || replica.cluster().equals(configuration.clusterId());
   }
 
+  /** Returns whether a host is a member, of any cluster if there are several. */
+  boolean hasMember(NodeId host) {
+    return clusters().areSeveral()
+        ? replicas.stream().anyMatch(r -> r.summary.configuration().member(host) != null)
+        : configuration.member(host) != null;
+  }
+
   /** Returns the host of a member, or null if it is not in {@code --nodes}. */
   HostView host(Member member) {
     return hosts.stream().filter(host -> host.is(member)).findFirst().orElse(null);

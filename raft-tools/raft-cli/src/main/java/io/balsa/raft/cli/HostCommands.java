@@ -33,8 +33,8 @@ final class HostCommands {
           "this command moves all groups: remove --group and BALSA_GROUP, or use balsa groups move");
     }
     try (HostConnections hosts = connection.openHosts()) {
-      GroupMove move = new GroupMove(hosts, old, next);
       HostsView view = hosts.read();
+      GroupMove move = new GroupMove(hosts, view, old, next);
       List<GroupView> groups = groupsOf(old, view);
       if (groups.isEmpty() && groupsOf(next.id(), view).isEmpty()) {
         throw new IllegalArgumentException(
@@ -53,14 +53,11 @@ final class HostCommands {
     }
   }
 
-  /** The groups without a leader come last, so that they keep no other group from moving. */
+  /** The groups that cannot move come last, so that they keep no other group from moving. */
   private static List<GroupView> groupsOf(NodeId host, HostsView view) {
     return view.groups().stream()
-        .filter(
-            group ->
-                group.configuration().member(host) != null
-                    || group.clusters().areSeveral() && group.replica(host) != null)
-        .sorted(Comparator.comparing(group -> !group.hasWorkingMajority()))
+        .filter(group -> group.hasMember(host))
+        .sorted(Comparator.comparing(g -> g.clusters().areSeveral() || !g.hasWorkingMajority()))
         .toList();
   }
 

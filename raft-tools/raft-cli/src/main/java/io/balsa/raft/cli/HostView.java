@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The response of one host or single node.
  *
- * @param id the id, or null if the host reports no group and {@code --nodes} has no id for it
+ * @param id the id, or null if neither a group nor {@code --nodes} has one for the address
  * @param address the address in {@code --nodes}
  * @param groups the groups of the host; empty after a failure
  * @param failure the reason why the host did not respond, or null

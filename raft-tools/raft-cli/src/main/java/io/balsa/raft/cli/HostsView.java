@@ -5,6 +5,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.GroupView.Problem;
 import io.balsa.raft.cli.GroupView.Replica;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,7 +66,37 @@ final class HostsView {
     if (asked.isEmpty()) {
       throw Connection.noResponse(hosts.values().stream().map(HostView::failure).toList());
     }
-    return new HostsView(List.copyOf(hosts.values()));
+    return new HostsView(hosts.values().stream().map(h -> identified(h, hosts.values())).toList());
+  }
+
+  /** A host without groups reports no id, but the other hosts may have a member at its address. */
+  private static HostView identified(HostView host, Collection<HostView> all) {
+    if (host.id() != null) {
+      return host;
+    }
+    NodeId id =
+        members(all)
+            .filter(host::is)
+            .map(Member::id)
+            .filter(member -> all.stream().noneMatch(other -> member.equals(other.id())))
+            .findFirst()
+            .orElse(null);
+    return new HostView(id, host.address(), host.groups(), host.failure());
+  }
+
+  private static Stream<Member> members(Collection<HostView> hosts) {
+    return hosts.stream()
+        .flatMap(host -> host.groups().stream())
+        .flatMap(group -> group.configuration().members().stream());
+  }
+
+  /** Returns the addresses that the groups have for a host. */
+  Set<String> addresses(NodeId host) {
+    return groups().stream()
+        .map(group -> group.configuration().simple().member(host))
+        .filter(Objects::nonNull)
+        .map(Member::address)
+        .collect(Collectors.toSet());
   }
 
   private static HostView await(String node, CompletableFuture<List<GroupSummary>> response) {

@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
 final class LeaderChangeFinder {
   private static final Duration RECENT = Duration.ofHours(1);
 
+  /** The term of the first leader, which replaces no other one. The bootstrap has term 1. */
+  private static final long FIRST_TERM = 2;
+
   /** The number of requests in flight. */
   private static final int BATCH = 32;
 
@@ -42,10 +45,9 @@ final class LeaderChangeFinder {
     return names;
   }
 
-  /** The leader of the first term has replaced no other one. */
   private static Instant latestChange(List<NodeEvent> events) {
     Instant time = Instant.MIN;
-    long term = 1;
+    long term = FIRST_TERM;
     for (NodeEvent event : events) {
       if (event.leader() != null && event.term() > term) {
         term = event.term();

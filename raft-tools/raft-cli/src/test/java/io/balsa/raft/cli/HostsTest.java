@@ -190,7 +190,9 @@ class HostsTest {
   }
 
   @Test
-  void moveRefusesMistakes() {
+  void moveRefusesMistakes() throws IOException {
+    hosts.create("alone", "h1");
+    hosts.balsa(USAGE, "groups move alone h1 h2=127.0.0.1:1");
     hosts.balsa(USAGE, "groups move order h1 h4=127.0.0.1:1");
     hosts.balsa(USAGE, "groups move orders h9 h4=127.0.0.1:1");
     hosts.balsa(USAGE, "groups move orders h1 h1=127.0.0.1:1");
@@ -216,6 +218,17 @@ class HostsTest {
       await(() -> members("h4", group).member(new NodeId("h1")) == null, group);
     }
     hosts.balsa(OK, "status --wait=60" + hosts.nodes("h2", "h3", "h4"));
+  }
+
+  @Test
+  void replacementEndsEarlyIfTheNewHostIsDown() throws IOException {
+    for (int i = 0; i < 2 * MoveQueue.PARALLEL; i++) {
+      hosts.create("alone-" + i, "h1");
+    }
+    List<JsonObject> lines = json(hosts.balsa(NO, "hosts replace h1 h4=127.0.0.1:1 --json"));
+    assertThat(lines).filteredOn(line -> line.has("error")).hasSizeLessThan(2 * MoveQueue.PARALLEL);
+    assertThat(lines.get(lines.size() - 1).getAsJsonObject("failed").keySet())
+        .isEqualTo(hosts.host("h1").groups().keySet());
   }
 
   @Test

@@ -79,7 +79,9 @@ class HostsViewTest {
   @Test
   void hostWithoutItsGroupIsAMissingVoter() {
     running.put("h3:1", List.of());
-    assertVoterMissing(read("h1", "h2", "h3"));
+    HostsView view = read("h1", "h2", "h3");
+    assertVoterMissing(view);
+    assertThat(view.hosts()).map(HostView::name).containsExactly("h1", "h2", "h3");
   }
 
   @Test
