@@ -94,7 +94,7 @@ final class Connection {
     if (namedGroup() != null) {
       return namedGroup;
     } else if (onlyGroup == null) {
-      HostsView hosts = readHosts();
+      HostsView hosts = findGroups();
       if (hosts.groups().isEmpty()) {
         throw new NotExecutedException(hosts.describeGroups() + ". See balsa status");
       } else if (hosts.onlyGroup() == null) {
@@ -107,15 +107,27 @@ final class Connection {
 
   /** Returns the hosts if the user has named no group, and they do not run exactly one; or null. */
   HostsView overview() {
-    HostsView hosts = namedGroup() == null ? readHosts() : null;
+    HostsView hosts = namedGroup() == null ? findGroups() : null;
     return hosts == null || hosts.onlyGroup() != null ? null : hosts;
+  }
+
+  /** Reads the hosts in place of the option {@code --group}. */
+  private HostsView findGroups() {
+    try {
+      HostsView hosts = readHosts();
+      onlyGroup = hosts.onlyGroup();
+      return hosts;
+    } catch (RaftException e) {
+      throw isPermanent(e)
+          ? NotExecutedException.permanent(
+              e.getMessage() + ". With a permission for one group, add --group NAME")
+          : e;
+    }
   }
 
   HostsView readHosts() {
     try (HostConnections hosts = openHosts()) {
-      HostsView view = hosts.read();
-      onlyGroup = view.onlyGroup();
-      return view;
+      return hosts.read();
     }
   }
 

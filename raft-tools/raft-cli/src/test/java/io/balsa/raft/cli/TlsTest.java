@@ -87,6 +87,7 @@ class TlsTest {
       assertThat(output.toString(UTF_8)).contains("has no permission for");
       assertThat(file("orders.backup")).doesNotExist();
       assertThat(balsa("shop", address, "status", "--wait=9999")).isEqualTo(ExitCode.NOT_EXECUTED);
+      assertThat(output.toString(UTF_8)).contains("--group");
       assertThat(balsa("shop", address, "can-stop", "n1", "--wait=9999"))
           .isEqualTo(ExitCode.NOT_EXECUTED);
       assertThat(balsa("ops", address, "backup", file)).as("%s", output).isEqualTo(ExitCode.OK);
