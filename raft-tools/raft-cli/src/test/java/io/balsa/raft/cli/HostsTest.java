@@ -269,6 +269,7 @@ class HostsTest {
 
   @Test
   void rebuildsAReplicaOnlyIfTheOthersHaveAMajority() throws IOException {
+    hosts.balsa(OK, "members priority h1 1 --group=orders"); // a leader is never rebuilt
     hosts.refused.add("h3/orders");
     hosts.stop("h3");
     hosts.start("h3"); // like a corrupt replica, this one does not start
