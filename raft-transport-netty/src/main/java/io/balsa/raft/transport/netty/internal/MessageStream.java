@@ -5,7 +5,6 @@ import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.MessageAssembler;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.codec.Wire;
 import io.netty.buffer.ByteBuf;
@@ -113,10 +112,13 @@ public final class MessageStream implements Network.Listener {
     guard(() -> connection = network.connect(address, this));
   }
 
-  /** Ends the handshake: messages can be longer, and both sides send keep-alives. */
-  public void establish(Handler next, int maxMessageBytes) {
+  /**
+   * Ends the handshake: messages can be longer, and both sides send keep-alives. See {@link
+   * MessageAssembler#limit}.
+   */
+  public void establish(Handler next, int maxMessageBytes, int keptBytes) {
     handler = next;
-    assembler.limit(maxMessageBytes);
+    assembler.limit(maxMessageBytes, keptBytes);
     maxWaitingBytes = 2 * FrameSequence.WINDOW;
     receivedAt = System.nanoTime();
     sentAt = receivedAt;
@@ -269,14 +271,18 @@ public final class MessageStream implements Network.Listener {
 
   // ---- sending
 
+  boolean hasUnsent() {
+    return unsentBytes > 0;
+  }
+
   /** Returns whether the stream has sent nearly all its messages. */
   public boolean isWritable() {
     return unsentBytes < BATCH_BYTES;
   }
 
-  /** Sends a message soon, together with others. */
-  public void send(Record message) {
-    write(RecordCodec.encode(message));
+  /** Sends an encoded message soon, together with others. The buffer needs no release. */
+  public void send(ByteBuf message) {
+    write(message);
     sending.request();
   }
 
