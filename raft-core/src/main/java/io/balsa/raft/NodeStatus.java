@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotDownload the snapshot that the node is receiving from another node, or null
  * @param followers the other members as the leader sees them, sorted by id; empty unless this node
  *     is the leader
- * @param unreachablePeers the other members with which this node exchanges no messages now, sorted
- *     by id
+ * @param unreachablePeers the other members that take no part, or to which this node cannot
+ *     connect, sorted by id. If such a member has connected to this node, they may still exchange
+ *     messages
  * @param pendingRequestBytes the memory of requests that wait for their results on this node, in
  *     bytes
  * @param applyQueueBytes the size of committed entries that wait for the state machine, in bytes
@@ -279,7 +280,7 @@ public record NodeStatus(
     TWO_CLUSTERS;
 
     /**
-     * Returns whether this condition is only a warning, which does not fail {@code balsa status}.
+     * Returns whether this condition is only a warning, because the node itself works.
      *
      * @return true for {@link #RESULTS_DIFFER}, {@link #VOTER_MISSING} and the conditions of the
      *     transport

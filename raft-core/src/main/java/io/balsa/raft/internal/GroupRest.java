@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
@@ -138,22 +139,14 @@ final class GroupRest {
     return Math.min(Duration.ofMillis(log.millisToTimer()).toNanos(), ticks * tickNanos);
   }
 
-  private Set<NodeId> unreachable() {
-    Set<NodeId> unreachable = new HashSet<>();
-    for (UnreachablePeer peer : context.link().unreachablePeers()) {
-      unreachable.add(peer.id());
-    }
-    return unreachable;
-  }
-
   private boolean followersAreReady(Raft raft) {
-    Set<NodeId> unreachable = unreachable();
+    Link link = context.link();
     for (FollowerProgress follower : raft.followers()) {
-      if (!unreachable.contains(follower.id()) && follower.matchIndex() != raft.lastIndex()) {
+      if (link.isOpen(follower.id()) && follower.matchIndex() != raft.lastIndex()) {
         return false;
       }
     }
-    return raft.configuration().hasQuorum(voter -> !unreachable.contains(voter));
+    return raft.configuration().hasQuorum(id -> id.equals(raft.self()) || link.isOpen(id));
   }
 
   private void tellOthers(LogState log, Packet.Rest rest) {

@@ -46,6 +46,11 @@ class KeptPackets implements Link {
   }
 
   @Override
+  public boolean isOpen(NodeId other) {
+    return true;
+  }
+
+  @Override
   public List<UnreachablePeer> unreachablePeers() {
     return List.of();
   }

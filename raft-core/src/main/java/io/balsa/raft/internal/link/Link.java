@@ -46,7 +46,10 @@ public interface Link {
    */
   boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes);
 
-  /** Returns the peers with which this node exchanges no packets now, sorted by id. */
+  /** Returns whether this node and another one accept each other, on any connection. */
+  boolean isOpen(NodeId other);
+
+  /** Returns the peers that are not open, or to which this process cannot connect, sorted by id. */
   List<UnreachablePeer> unreachablePeers();
 
   /** Returns at most one problem for each condition that holds now. Cheap. */

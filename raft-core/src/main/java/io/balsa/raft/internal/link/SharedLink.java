@@ -157,24 +157,26 @@ final class SharedLink implements Link {
   }
 
   @Override
-  public List<UnreachablePeer> unreachablePeers() {
-    List<UnreachablePeer> unreachable = List.of();
-    for (RemoteNode remote : remotes.values()) {
-      if (!remote.isOpen && peers.containsKey(remote.id)) {
-        unreachable = unreachable.isEmpty() ? new ArrayList<>() : unreachable;
-        Duration duration = Duration.ofNanos(host.nanoTime() - remote.closedSince);
-        unreachable.add(new UnreachablePeer(remote.id, whyUnreachable(remote), duration));
-      }
-    }
-    return unreachable;
+  public boolean isOpen(NodeId other) {
+    RemoteNode remote = remotes.get(other);
+    return remote != null && remote.isOpen;
   }
 
-  private String whyUnreachable(RemoteNode remote) {
-    for (UnreachablePeer peer : host.transport.unreachablePeers()) {
-      if (peer.id().equals(remote.id)) {
-        return peer.reason();
+  @Override
+  public List<UnreachablePeer> unreachablePeers() {
+    Map<NodeId, UnreachablePeer> unreachable = new TreeMap<>();
+    host.transport.unreachablePeers().forEach(peer -> unreachable.put(peer.id(), peer));
+    for (RemoteNode remote : remotes.values()) {
+      if (!remote.isOpen && !unreachable.containsKey(remote.id)) {
+        Duration duration = Duration.ofNanos(host.nanoTime() - remote.closedSince);
+        unreachable.put(remote.id, new UnreachablePeer(remote.id, whyClosed(remote), duration));
       }
     }
+    unreachable.keySet().retainAll(peers.keySet());
+    return List.copyOf(unreachable.values());
+  }
+
+  private String whyClosed(RemoteNode remote) {
     Refusal refusal = remote.refusal;
     if (refusal != null) {
       return refusal.reason;
