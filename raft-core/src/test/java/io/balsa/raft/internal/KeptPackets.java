@@ -1,7 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeStatus;
-import io.balsa.raft.internal.host.Link;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -43,6 +43,11 @@ class KeptPackets implements Link {
   @Override
   public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
     return send(to, request);
+  }
+
+  @Override
+  public boolean isOpen(NodeId other) {
+    return true;
   }
 
   @Override

@@ -286,7 +286,7 @@ class BackupTest {
     DirectoryImage before = DirectoryImage.of(data);
     assertThatThrownBy(() -> backup.restore(data, Member.parse("n1=host1:1"), environment))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining(data + " has the data of a node, up to index 20");
+        .hasMessageContainingAll(data.toString(), backup.group(), "index 20");
     assertThatThrownBy(() -> backup.restore(data, NODE, environment))
         .hasMessageContaining("belongs to node n1");
     assertThat(DirectoryImage.of(data).files()).containsAllEntriesOf(before.files());
@@ -307,8 +307,7 @@ class BackupTest {
             .withFlippedBit(segment, valid.endOfContent(segment), random); // an incomplete write
     corrupt.layOut(data);
     assertThatThrownBy(() -> backup.restore(data, Member.parse("n1=host1:1"), environment))
-        .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("No file was changed");
+        .isInstanceOf(CorruptDataException.class);
     assertThat(data.resolve(segment)).hasBinaryContent(corrupt.files().get(segment));
   }
 

@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.host;
+package io.balsa.raft.internal.link;
 
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NodeStatus.Problem;
@@ -157,24 +157,26 @@ final class SharedLink implements Link {
   }
 
   @Override
-  public List<UnreachablePeer> unreachablePeers() {
-    List<UnreachablePeer> unreachable = List.of();
-    for (RemoteNode remote : remotes.values()) {
-      if (!remote.isOpen && peers.containsKey(remote.id)) {
-        unreachable = unreachable.isEmpty() ? new ArrayList<>() : unreachable;
-        Duration duration = Duration.ofNanos(host.nanoTime() - remote.closedSince);
-        unreachable.add(new UnreachablePeer(remote.id, whyUnreachable(remote), duration));
-      }
-    }
-    return unreachable;
+  public boolean isOpen(NodeId other) {
+    RemoteNode remote = remotes.get(other);
+    return remote != null && remote.isOpen;
   }
 
-  private String whyUnreachable(RemoteNode remote) {
-    for (UnreachablePeer peer : host.transport.unreachablePeers()) {
-      if (peer.id().equals(remote.id)) {
-        return peer.reason();
+  @Override
+  public List<UnreachablePeer> unreachablePeers() {
+    Map<NodeId, UnreachablePeer> unreachable = new TreeMap<>();
+    host.transport.unreachablePeers().forEach(peer -> unreachable.put(peer.id(), peer));
+    for (RemoteNode remote : remotes.values()) {
+      if (!remote.isOpen && !unreachable.containsKey(remote.id)) {
+        Duration duration = Duration.ofNanos(host.nanoTime() - remote.closedSince);
+        unreachable.put(remote.id, new UnreachablePeer(remote.id, whyClosed(remote), duration));
       }
     }
+    unreachable.keySet().retainAll(peers.keySet());
+    return List.copyOf(unreachable.values());
+  }
+
+  private String whyClosed(RemoteNode remote) {
     Refusal refusal = remote.refusal;
     if (refusal != null) {
       return refusal.reason;
@@ -377,10 +379,7 @@ final class SharedLink implements Link {
     }
     // A node that is not accepted presents itself again and again, until a leader adds it. The
     // acceptance is an event, too: it wakes a leader at rest, which can now reach the other node.
-    boolean isOfCluster =
-        remote.refusal == null
-            || remote.refusal == Refusal.OTHER_INCARNATION
-            || remote.refusal == Refusal.UNKNOWN_NODE;
+    boolean isOfCluster = remote.refusal == null || remote.refusal.isOfSameCluster();
     if ((isNew || !wasOpen || !remote.isOpen) && isOfCluster) {
       receiver.peerIdentified(remote.id, identity.incarnation(), identity.hasLog());
     }
@@ -423,7 +422,7 @@ final class SharedLink implements Link {
         receiver.disconnected(remote.id);
       }
       host.removeChannel(remote);
-      if (refusal != remote.refusal && refusal != Refusal.UNKNOWN_NODE) {
+      if (refusal != remote.refusal && !refusal.isQuiet()) {
         receiver.refused("refused node " + remote.id + ": " + refusal.reason);
       }
     }
@@ -449,9 +448,9 @@ final class SharedLink implements Link {
     } else if (hasLog == other.hasLog() && !clusterId.equals(other.clusterId())) {
       return hasLog
           ? Refusal.OTHER_CLUSTER
-          : peer == null || invitedBy != null ? Refusal.UNKNOWN_NODE : Refusal.OTHER_FOUNDERS;
+          : peer == null || invitedBy != null ? Refusal.NOT_AWAITED : Refusal.OTHER_FOUNDERS;
     } else if (!hasLog && invitedBy != null && !invitedBy.equals(other.clusterId())) {
-      return Refusal.UNKNOWN_NODE;
+      return Refusal.NOT_AWAITED;
     } else if (peer == null) {
       return hasLog && !other.hasLog() ? Refusal.UNKNOWN_NODE : null;
     }
