@@ -129,7 +129,7 @@ public final class SimulatedClient implements ClientThread {
       @Override
       public void connect(String address, ResponseReceiver receiver) {
         client = receiver;
-        connection = world.connect(address, () -> client.onConnected(null), client::onDisconnected);
+        connection = world.connect(address, client::onConnected, client::onDisconnected);
       }
 
       @Override

@@ -5,7 +5,6 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.transport.netty.codec.Welcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +91,7 @@ final class AdminConnection implements ResponseReceiver {
   }
 
   @Override
-  public void onConnected(Welcome welcome) {
+  public void onConnected() {
     isConnected = true;
     pending.forEach((id, p) -> connector.send(id, p.request, p.group));
   }

@@ -43,8 +43,7 @@ final class HostConnection implements MessageStream.Handler {
 
   private long lastChannel;
 
-  /** Null during the handshake. */
-  private Welcome welcome;
+  private boolean isOpen;
 
   private HostConnection(String address, Map<String, HostConnection> all, Reactor reactor) {
     this.address = address;
@@ -52,17 +51,17 @@ final class HostConnection implements MessageStream.Handler {
     this.stream = new MessageStream(reactor);
   }
 
-  private void open(TransportContext context, int role) {
+  private void open(TransportContext context, Hello hello) {
     all.put(address, this);
     Consumer<Welcome> onAccepted =
-        accepted -> {
-          welcome = accepted;
+        welcome -> {
+          isOpen = true;
           stream.establish(this, context.reactor().limits().messageBytes(), 0);
-          forEachChannel(receiver -> receiver.onConnected(accepted));
+          forEachChannel(ResponseReceiver::onConnected);
         };
-    new OutboundHandshake(
-            context, stream, Hello.ofClient(role), onAccepted, reason -> onClosed(reason, true))
-        .connect(address);
+    var handshake =
+        new OutboundHandshake(context, stream, hello, onAccepted, why -> onClosed(why, true));
+    handshake.begin().connect(address);
   }
 
   /** The receivers may add and remove channels meanwhile. */
@@ -134,9 +133,9 @@ final class HostConnection implements MessageStream.Handler {
       channel = ++connection.lastChannel;
       connection.channels.put(channel, receiver);
       if (shared == null) {
-        connection.open(context, role);
-      } else if (shared.welcome != null) {
-        receiver.onConnected(shared.welcome);
+        connection.open(context, Hello.ofClient(role));
+      } else if (shared.isOpen) {
+        receiver.onConnected();
       }
     }
 

@@ -2,7 +2,6 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -120,11 +119,7 @@ final class PendingRequests {
     if (now - firstDeadline < 0) {
       return List.of();
     }
-    long nextIn = RequestClock.LONGEST.toNanos();
-    for (PendingRequest request : all) {
-      nextIn = Math.min(nextIn, request.deadline - now);
-    }
-    firstDeadline = now + nextIn;
+    firstDeadline = now + all.stream().mapToLong(request -> request.deadline - now).min().orElse(0);
     return sorted(request -> request.deadline - now <= 0);
   }
 

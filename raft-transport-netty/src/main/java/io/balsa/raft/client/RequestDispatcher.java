@@ -9,7 +9,6 @@ import io.balsa.raft.SessionLostException;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.transport.netty.codec.Welcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -148,7 +147,7 @@ final class RequestDispatcher implements ResponseReceiver {
   // ---- events of the connection
 
   @Override
-  public void onConnected(Welcome welcome) {
+  public void onConnected() {
     leader.onConnected();
     advance();
   }

@@ -1,12 +1,11 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.transport.netty.codec.Welcome;
 
 /** Receives the responses to the requests of a client, and the other events of its connection. */
 interface ResponseReceiver {
   /** The node has accepted the connection, so that requests can be sent. */
-  void onConnected(Welcome welcome);
+  void onConnected();
 
   void onResponse(long messageId, ClientResponse response);
 

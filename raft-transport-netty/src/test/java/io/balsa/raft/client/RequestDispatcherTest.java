@@ -249,7 +249,7 @@ class RequestDispatcherTest {
   /** Completes the connection attempt; the node reports this leader. */
   private void connect(String leader) {
     String node = connector.last().substring(0, 1);
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     respond(status(node, leader));
   }
 
@@ -688,7 +688,7 @@ class RequestDispatcherTest {
     advance(LeaderConnection.CONNECT_TIMEOUT);
     advance(Duration.ofSeconds(1));
     assertThat(connector.connects).containsExactly("a:1", "b:1");
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     advance(LeaderConnection.CONNECT_TIMEOUT.multipliedBy(2));
     advance(Duration.ofSeconds(1));
     assertThat(connector.connects).containsExactly("a:1", "b:1", "c:1");
@@ -748,7 +748,7 @@ class RequestDispatcherTest {
     String node = connector.last().substring(0, 1);
     int before = connector.connects.size();
     connector.sent.clear();
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     while (connector.connects.size() == before && results.isEmpty()) {
       if (connector.sent.isEmpty()) {
         advance(LeaderConnection.ELECTION_POLL);
@@ -920,7 +920,7 @@ class RequestDispatcherTest {
   @Test
   void triesNewMembersAndConfiguredAddresses() {
     propose();
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     respond(status("a", null, 5, "x", "y"));
     connector.client.onDisconnected("test");
     List<String> attempts = new ArrayList<>();
@@ -1136,7 +1136,7 @@ class RequestDispatcherTest {
   void staysConnectedToFollowerIfReadsAreAllowedThere() {
     RaftClient reader = client(true, "b:1", "a:1");
     add(reader.read(new byte[1]));
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     respond(status("b", "a"));
     assertThat(connector.sent.peek().request()).isInstanceOf(ClientRequest.Read.class);
     assertThat(reader.token().index()).isZero();
@@ -1173,7 +1173,7 @@ class RequestDispatcherTest {
     connector.client.onDisconnected("test");
     advance(Duration.ofSeconds(1));
     connector.sent.clear();
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     ClientResponse.Status same = status("b", "b");
     respond(
         new ClientResponse.Status(
@@ -1194,7 +1194,7 @@ class RequestDispatcherTest {
     connector.client.onDisconnected("test");
     now += Duration.ofMinutes(1).toNanos();
     propose();
-    connector.client.onConnected(null);
+    connector.client.onConnected();
     connector.sent.removeIf(message -> !(message.request() instanceof ClientRequest.Status));
     ClientResponse.Status same = status("b", "b");
     respond(

@@ -150,12 +150,10 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
    */
   @Override
   public void close() {
-    reactor.call(
-        () ->
-            stop(
-                "the transport was closed while this node was running. Give each node or host its"
-                    + " own transport, which it closes itself"),
-        CLOSE_TIMEOUT);
+    String reason =
+        "the transport was closed while this node was running. Give each node or host its own"
+            + " transport, which it closes itself";
+    reactor.call(() -> stop(reason), CLOSE_TIMEOUT);
     closeNetwork();
     if (!reactor.close(CLOSE_TIMEOUT)) {
       context.log().warn("closed the transport, but its thread is still busy");

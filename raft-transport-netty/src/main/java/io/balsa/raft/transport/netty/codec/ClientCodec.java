@@ -16,7 +16,6 @@ import java.util.Arrays;
  * RecordCodec}, but needs no reflection for commands, queries and their results.
  */
 public final class ClientCodec {
-  private static final byte[] EMPTY = {};
 
   /** Room for the fields around a command, query or result, in bytes. */
   private static final int HEAD_BYTES = 96;
@@ -24,7 +23,7 @@ public final class ClientCodec {
   /** The group of the latest request, which the next one probably has, too. */
   private String group = "";
 
-  private byte[] groupBytes = EMPTY;
+  private byte[] groupBytes = {};
 
   /** Returns a request with its length field, in a buffer that needs no release. */
   public ByteBuf encode(ClientMessage.Request message) {
@@ -104,84 +103,49 @@ public final class ClientCodec {
 
   /** Reads a request without its length field. */
   public ClientMessage.Request decodeRequest(ByteBuf bytes) throws MalformedDataException {
-    Fields f = RecordCodec.decode(bytes, in -> new Fields(in, 4, 2, ClientRequest.class));
+    return RecordCodec.decode(bytes, this::readRequest);
+  }
+
+  private ClientMessage.Request readRequest(CodedInputStream in) throws IOException {
+    Fields f = new Fields().read(in, 4, 2, ClientRequest.class);
     if (!Arrays.equals(f.data, groupBytes)) {
       group = RecordCodec.text(f.data);
       groupBytes = f.data;
     }
-    try {
-      return new ClientMessage.Request(f.numbers[1], (ClientRequest) f.nested, f.numbers[3], group);
-    } catch (IllegalArgumentException e) {
-      throw new MalformedDataException(e.getMessage());
-    }
+    return new ClientMessage.Request(f.numbers[1], (ClientRequest) f.nested, f.numbers[3], group);
   }
 
   /** Reads a response without its length field. */
   public static ClientMessage.Response decodeResponse(ByteBuf bytes) throws MalformedDataException {
-    Fields f = RecordCodec.decode(bytes, in -> new Fields(in, 0, 2, ClientResponse.class));
+    Fields f = RecordCodec.decode(bytes, in -> new Fields().read(in, 0, 2, ClientResponse.class));
     return new ClientMessage.Response(f.numbers[1], (ClientResponse) f.nested, f.numbers[3]);
   }
 
-  private static Object read(Class<?> type, CodedInputStream in) throws IOException {
+  static Object read(Class<?> type, CodedInputStream in) throws IOException {
     if (type.isInterface()) {
       return RecordCodec.readChoice(type, in, ClientCodec::read);
     } else if (type == ClientRequest.Propose.class) {
-      Fields f = new Fields(in, 4, 1, SessionKey.class);
+      Fields f = new Fields().read(in, 4, 1, SessionKey.class);
       long[] n = f.numbers;
       MalformedDataException.require(
           (n[5] | n[6]) >>> Integer.SIZE == 0, "a number exceeds 32 bits");
       return new ClientRequest.Propose(
           (SessionKey) f.nested, n[2], n[3], f.data, (int) n[5], (int) n[6]);
     } else if (type == SessionKey.class) {
-      long[] n = new Fields(in, 0, 0, null).numbers;
+      long[] n = new Fields().read(in, 0).numbers;
       return new SessionKey(n[1], n[2]);
     } else if (type == ClientRequest.Read.class) {
-      Fields f = new Fields(in, 1, 2, ClientRequest.Consistency.class);
+      Fields f = new Fields().read(in, 1, 2, ClientRequest.Consistency.class);
       return new ClientRequest.Read(f.data, (ClientRequest.Consistency) f.nested);
     } else if (type == ClientRequest.Latest.class && in.isAtEnd()) {
       return new ClientRequest.Latest();
     } else if (type == ClientResponse.Executed.class) {
-      Fields f = new Fields(in, 2, 0, null);
+      Fields f = new Fields().read(in, 2);
       return new ClientResponse.Executed(f.numbers[1], f.data);
     } else if (type == ClientResponse.Value.class) {
-      Fields f = new Fields(in, 1, 0, null);
+      Fields f = new Fields().read(in, 1);
       return new ClientResponse.Value(f.data, f.numbers[2], f.numbers[3], f.numbers[4]);
     }
     return RecordCodec.read(type, in);
-  }
-
-  /** A message with some numbers, at most one array, and at most one nested message. */
-  private static final class Fields {
-    final long[] numbers = new long[7];
-    byte[] data = EMPTY;
-    Object nested;
-
-    /** Reads the message. The field number 0 stands for none. */
-    Fields(CodedInputStream in, int dataField, int nestedField, Class<?> type) throws IOException {
-      int seen = 0;
-      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-        int field = tag >>> 3;
-        boolean isNumber = field != dataField && field != nestedField;
-        int wireType = isNumber ? MessageWriter.VARINT : MessageWriter.LENGTH_DELIMITED;
-        if (field >= numbers.length || (tag & 7) != wireType) {
-          RecordCodec.skip(in, tag);
-          continue;
-        }
-        MalformedDataException.require((seen & 1 << field) == 0, "a field occurs twice");
-        seen |= 1 << field;
-        if (isNumber) {
-          numbers[field] = in.readRawVarint64();
-        } else if (field == dataField) {
-          data = in.readByteArray();
-        } else {
-          int outer = RecordCodec.enter(in);
-          nested = read(type, in);
-          in.popLimit(outer);
-        }
-      }
-      if (type != null && (seen & 1 << nestedField) == 0) {
-        nested = read(type, in); // no bytes are left, as for an empty message
-      }
-    }
   }
 }

@@ -12,8 +12,8 @@ import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Decodes messages between nodes. {@link RecordCodec} reads most packets, and special code reads
@@ -39,14 +39,10 @@ public final class PacketDecoder {
    */
   public record Decoded(long channel, Packet packet) {}
 
-  private static final byte[] EMPTY = {};
-
   private final CodedInputStream in;
 
-  /** The latest entry, proposal or outcome: its numbers by their fields, and its bytes. */
-  private final long[] numbers = new long[5];
-
-  private byte[] data = EMPTY;
+  /** The latest entry, proposal or outcome. */
+  private final Fields item = new Fields();
 
   private PacketDecoder(CodedInputStream in) {
     this.in = in;
@@ -96,12 +92,12 @@ public final class PacketDecoder {
     if (type == Message.AppendEntries.class) {
       return appendEntries();
     } else if (type == Message.AppendEntriesAccepted.class) {
-      readFields();
+      long[] numbers = item.read(in, 0).numbers;
       return new Message.AppendEntriesAccepted(numbers[1], numbers[2], numbers[3]);
     } else if (type == Packet.Proposals.class) {
-      return new Packet.Proposals(items(this::proposal));
+      return new Packet.Proposals(items(3, PacketDecoder::proposal));
     } else if (type == Packet.Outcomes.class) {
-      return new Packet.Outcomes(items(this::outcome));
+      return new Packet.Outcomes(items(4, PacketDecoder::outcome));
     }
     return RecordCodec.read(type, in);
   }
@@ -135,59 +131,35 @@ public final class PacketDecoder {
   }
 
   private Entry entry(long index) throws IOException {
-    readItem();
+    long[] numbers = readItem(3).numbers;
     require(numbers[4] >= 0, "log time exceeds 2^63-1");
-    return new Entry(numbers[1], index, entryType(numbers[2]), numbers[4], data);
+    return new Entry(numbers[1], index, entryType(numbers[2]), numbers[4], item.data);
   }
 
-  /** Reads the fields of an entry, proposal or outcome: some numbers and a byte array. */
-  private void readItem() throws IOException {
+  private Fields readItem(int dataField) throws IOException {
     int outer = RecordCodec.enter(in);
-    readFields();
+    item.read(in, dataField);
     in.popLimit(outer);
-  }
-
-  private void readFields() throws IOException {
-    Arrays.fill(numbers, 0);
-    data = EMPTY;
-    for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      int field = tag >>> 3;
-      boolean isKnown = field < numbers.length;
-      if (isKnown && (tag & 7) == MessageWriter.VARINT) {
-        numbers[field] = in.readRawVarint64();
-      } else if (isKnown && (tag & 7) == MessageWriter.LENGTH_DELIMITED) {
-        // Protobuf would use the last value, but repeated large fields waste memory.
-        require(data.length == 0, "a byte field occurs twice");
-        data = in.readByteArray();
-      } else {
-        RecordCodec.skip(in, tag);
-      }
-    }
+    return item;
   }
 
   /** A sender that keeps the rules of docs/releasing.md never sends an unknown type. */
-  private static EntryType entryType(long code) throws MalformedDataException {
+  private static EntryType entryType(long code) {
     EntryType known = code >>> 31 == 0 ? EntryType.ofCode((int) code) : null;
     if (known == null) { // no text is built for each entry
-      throw new MalformedDataException(
+      throw new IllegalArgumentException(
           "unknown entry type %d: this release knows only 0 to %d, so upgrade this node"
               .formatted(code, EntryType.values().length - 1));
     }
     return known;
   }
 
-  /** Creates an item from the fields that were read. */
-  private interface ItemReader<T> {
-    T read() throws MalformedDataException;
-  }
-
-  private <T> List<T> items(ItemReader<T> reader) throws IOException {
+  private <T> List<T> items(int dataField, Function<Fields, T> create) throws IOException {
     List<T> items = new ArrayList<>(capacity());
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == (1 << 3 | MessageWriter.LENGTH_DELIMITED)) {
         require(items.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " proposals or outcomes");
-        readItem();
-        items.add(reader.read());
+        items.add(create.apply(readItem(dataField)));
       } else {
         RecordCodec.skip(in, tag);
       }
@@ -195,16 +167,17 @@ public final class PacketDecoder {
     return items;
   }
 
-  private Packet.Proposal proposal() throws MalformedDataException {
-    EntryType type = entryType(numbers[2]);
+  private static Packet.Proposal proposal(Fields item) {
+    EntryType type = entryType(item.numbers[2]);
     if (type != EntryType.COMMAND && type != EntryType.SESSION) {
-      throw new MalformedDataException("invalid type of a proposal: " + type);
+      throw new IllegalArgumentException("invalid type of a proposal: " + type);
     }
-    return new Packet.Proposal(numbers[1], type, data);
+    return new Packet.Proposal(item.numbers[1], type, item.data);
   }
 
-  private Packet.Outcome outcome() {
-    return new Packet.Outcome(numbers[1], failure(numbers[2]), numbers[3], data);
+  private static Packet.Outcome outcome(Fields item) {
+    return new Packet.Outcome(
+        item.numbers[1], failure(item.numbers[2]), item.numbers[3], item.data);
   }
 
   /** Returns UNKNOWN for the failures of later releases, and null without a failure. */

@@ -26,13 +26,10 @@ final class ClientAdmission {
 
   ClientAdmission(Reactor reactor) {
     this.reactor = reactor;
-    this.memory =
+    memory =
         new ClientMemoryBudget(
             reactor.limits().clientBytes(),
-            () ->
-                reactor.problems.report(
-                    Condition.CONNECTIONS,
-                    "this node disconnects clients that use too much memory; the log names them"));
+            () -> report("disconnects clients that use too much memory"));
   }
 
   /** Takes a place until the end of the stream. Returns the reason for a refusal, or null. */
@@ -40,9 +37,7 @@ final class ClientAdmission {
     Shares places = role == Hello.ADMIN ? admins : clients;
     String full = places.take(client, 1);
     if (full != null) {
-      reactor.problems.report(
-          Condition.CONNECTIONS,
-          "this node refuses clients that have too many connections; the log names them");
+      report("refuses clients that have too many connections");
       return full;
     }
     count.incrementAndGet();
@@ -57,5 +52,9 @@ final class ClientAdmission {
   /** Returns the number of connected clients. Thread-safe. */
   int count() {
     return count.get();
+  }
+
+  private void report(String action) {
+    reactor.problems.report(Condition.CONNECTIONS, "this node " + action + "; the log names them");
   }
 }

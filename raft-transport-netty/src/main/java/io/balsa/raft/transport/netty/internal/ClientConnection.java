@@ -62,7 +62,7 @@ final class ClientConnection implements MessageStream.Handler {
     this.stream = stream;
     this.principal = principal;
     this.client = client;
-    this.memory = local.clients().memory.share(reason -> stream.close(reason, true));
+    this.memory = local.clients.memory.share(reason -> stream.close(reason, true));
   }
 
   void start() {
@@ -95,11 +95,11 @@ final class ClientConnection implements MessageStream.Handler {
               .formatted(local.id().node()));
       return;
     }
-    String group = request instanceof ClientRequest.Groups ? local.scope() : asked.group();
+    String group = request instanceof ClientRequest.Groups ? local.scope : asked.group();
     CompletableFuture<Boolean> permission =
         request instanceof ClientRequest.Status
-            ? local.authorizations().permitsClient(principal, group)
-            : local.authorizations().permits(principal, action(request), group);
+            ? local.authorizations.permitsClient(principal, group)
+            : local.authorizations.permits(principal, action(request), group);
     waiting.add(new Waiting(asked, permission, bytes));
     waitingBytes += bytes;
     handleWaiting();

@@ -56,20 +56,12 @@ public final class ConnectionLimiter {
       stream.close("the transport is closed", false);
     } else if (connections.size() >= limits.connections()
         || connectionsPerAddress.getOrDefault(address, 0) >= limits.connectionsPerAddress()) {
-      context
-          .log()
-          .warn(
-              "closed a connection from {}: the limit is {} connections, and {} from one address",
-              address,
-              limits.connections(),
-              limits.connectionsPerAddress());
-      context
-          .reactor()
-          .problems
-          .report(
-              Condition.CONNECTIONS,
-              "this node has too many connections; the log has their addresses");
-      stream.close("too many connections", false);
+      String limit = "the limit is %d connections, and %d from one address";
+      String reason = limit.formatted(limits.connections(), limits.connectionsPerAddress());
+      context.log().warn("closed a connection from {}: {}", address, reason);
+      String problem = "this node has too many connections; the log has their addresses";
+      context.reactor().problems.report(Condition.CONNECTIONS, problem);
+      stream.close(reason, false);
     } else {
       makeRoomForHandshake(address);
       countUntilClosed(stream, address);

@@ -37,10 +37,6 @@ final class ConnectionLog {
     log.info("{}: connected to {}", self, peer);
   }
 
-  void warn(String format, Object... arguments) {
-    problems.warn(format, arguments);
-  }
-
   /**
    * Called when a connection, or an attempt to connect, has ended.
    *

@@ -53,7 +53,7 @@ final class InboundHandshake implements MessageStream.Handler {
   private void onTimeout() {
     String reason = "the handshake was not complete in time";
     if (hello != null) {
-      process.get().authorizations().onLate();
+      process.get().authorizations.onLate();
       refuse(Refusal.NOT_PERMITTED, Authorizations.LATE);
     } else if (stream.hasData()) {
       context.log().info("closed a connection from {}: {}", host, reason);
@@ -97,7 +97,7 @@ final class InboundHandshake implements MessageStream.Handler {
       context
           .reactor()
           .after(
-              local.authorizations().permits(principal, Authorizer.Action.PEER, local.scope()),
+              local.authorizations.permits(principal, Authorizer.Action.PEER, local.scope),
               isPermitted -> admitPeer(local, principal, isPermitted));
     }
   }
@@ -105,7 +105,7 @@ final class InboundHandshake implements MessageStream.Handler {
   private void admitClient(LocalProcess local, Principal principal) {
     String client =
         principal instanceof Principal.Anonymous ? "the client at " + host : principal.toString();
-    String full = local.clients().takePlace(stream, hello.role(), client);
+    String full = local.clients.takePlace(stream, hello.role(), client);
     if (full != null) {
       refuse(Refusal.FULL, full + ": close unused ones");
     } else {

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 public final class LocalProcess {
   final TransportContext context;
   private final ProcessId id;
-  private final String scope;
+  final String scope;
   private final Transport.Receiver receiver;
-  private final Authorizations authorizations;
+  final Authorizations authorizations;
   private final Peers peers;
-  private final ClientAdmission clients;
+  final ClientAdmission clients;
   private boolean isStopped;
 
   /** See {@link Transport#start}. */
@@ -33,25 +33,13 @@ public final class LocalProcess {
     return id;
   }
 
-  String scope() {
-    return scope;
-  }
-
   /** Returns the beginning of each log line. */
   public String name() {
     return scope + "/" + id.node();
   }
 
-  Authorizations authorizations() {
-    return authorizations;
-  }
-
   public Peers peers() {
     return peers;
-  }
-
-  ClientAdmission clients() {
-    return clients;
   }
 
   public int clientCount() {

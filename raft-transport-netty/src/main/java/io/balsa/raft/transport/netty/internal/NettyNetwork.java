@@ -25,7 +25,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -127,19 +129,17 @@ public final class NettyNetwork implements Network {
         reactor.schedule(
             () -> listener.closed(new IOException("the name server does not respond")),
             reactor.limits().connectTimeout().plus(reactor.limits().handshakeTimeout()));
-    names
-        .lookUp(target.host())
-        .whenComplete(
-            (found, failure) ->
-                reactor.execute(
-                    () -> {
-                      timer.cancel(false);
-                      if (failure != null) {
-                        fail(connection, Wire.describe(failure));
-                      } else if (!connection.isClosed && reactor.isRunning()) {
-                        dial(connection, target, found[Reactor.RANDOM.nextInt(found.length)]);
-                      }
-                    }));
+    BiConsumer<InetAddress[], Throwable> onResolved =
+        (found, failure) -> {
+          timer.cancel(false);
+          if (failure != null) {
+            fail(connection, Wire.describe(failure));
+          } else if (!connection.isClosed && reactor.isRunning()) {
+            dial(connection, target, found[Reactor.RANDOM.nextInt(found.length)]);
+          }
+        };
+    CompletableFuture<InetAddress[]> lookUp = names.lookUp(target.host());
+    lookUp.whenComplete((found, why) -> reactor.execute(() -> onResolved.accept(found, why)));
     return connection;
   }
 

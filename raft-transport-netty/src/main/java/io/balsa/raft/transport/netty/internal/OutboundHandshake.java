@@ -8,6 +8,7 @@ import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.netty.buffer.ByteBuf;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -15,37 +16,23 @@ import java.util.function.Consumer;
  *
  * <p>A node is accepted only if its principal matches the id that it claims. If the {@code Hello}
  * names a target, it is sent to this node only.
+ *
+ * @param onAccepted must call {@link MessageStream#establish}
+ * @param onFailed gets the reason. Exactly one of the two callbacks follows {@link #begin}
  */
-public final class OutboundHandshake implements MessageStream.Handler {
-  private final TransportContext context;
-  private final MessageStream stream;
-  private final Hello hello;
-  private final Consumer<Welcome> onAccepted;
-  private final Consumer<String> onFailed;
-  private boolean isOpen;
-
-  /**
-   * Starts the time limit of the handshake. Exactly one of the callbacks follows.
-   *
-   * @param onAccepted must call {@link MessageStream#establish}
-   * @param onFailed gets the reason
-   */
-  public OutboundHandshake(
-      TransportContext context,
-      MessageStream stream,
-      Hello hello,
-      Consumer<Welcome> onAccepted,
-      Consumer<String> onFailed) {
-    this.context = context;
-    this.stream = stream;
-    this.hello = hello;
-    this.onAccepted = onAccepted;
-    this.onFailed = onFailed;
+public record OutboundHandshake(
+    TransportContext context,
+    MessageStream stream,
+    Hello hello,
+    Consumer<Welcome> onAccepted,
+    Consumer<String> onFailed)
+    implements MessageStream.Handler {
+  /** Starts the time limit. */
+  public OutboundHandshake begin() {
     TransportLimits limits = context.reactor().limits();
-    stream.begin(
-        this,
-        limits.connectTimeout().multipliedBy(2).plus(limits.handshakeTimeout()),
-        () -> stream.close("no response to the handshake", true));
+    Duration limit = limits.connectTimeout().multipliedBy(2).plus(limits.handshakeTimeout());
+    stream.begin(this, limit, () -> stream.close("no response to the handshake", true));
+    return this;
   }
 
   public void connect(String address) {
@@ -54,8 +41,7 @@ public final class OutboundHandshake implements MessageStream.Handler {
 
   @Override
   public void onOpened() {
-    if (!isOpen && (hello.target() == null || isNode(hello.target()))) {
-      isOpen = true;
+    if (hello.target() == null || isNode(hello.target())) {
       stream.send(RecordCodec.encode(hello));
     }
   }

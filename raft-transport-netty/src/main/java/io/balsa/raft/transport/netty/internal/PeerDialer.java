@@ -94,9 +94,10 @@ final class PeerDialer {
       stream = next;
       retry = null;
       var handshake = new OutboundHandshake(local.context, next, hello, this::onOpen, this::onLost);
+      handshake.begin();
       Principal principal = local.context.rules().principalOf(peer.id());
       reactor.after(
-          local.authorizations().permits(principal, Authorizer.Action.PEER, local.scope()),
+          local.authorizations.permits(principal, Authorizer.Action.PEER, local.scope),
           isPermitted -> {
             if (isPermitted) {
               handshake.connect(peer.address());

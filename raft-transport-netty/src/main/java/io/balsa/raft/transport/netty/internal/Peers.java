@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -55,12 +56,10 @@ public final class Peers {
       }
     }
     dialers = after;
-    before.forEach(
-        (peer, dialer) -> {
-          if (!after.containsKey(peer)) {
-            dialer.close();
-          }
-        });
+    before.keySet().stream()
+        .filter(peer -> !after.containsKey(peer))
+        .map(before::get)
+        .forEach(PeerDialer::close);
   }
 
   void close() {
@@ -131,19 +130,14 @@ public final class Peers {
 
   /** See {@link io.balsa.raft.spi.Transport#unreachablePeers}. */
   public List<UnreachablePeer> unreachable() {
-    Map<NodeId, UnreachablePeer> unreachable = new TreeMap<>();
-    List<NodeId> reached = new ArrayList<>();
-    dialers.forEach(
-        (peer, dialer) -> {
-          UnreachablePeer outage = dialer.unreachable();
-          if (outage == null) {
-            reached.add(peer.id());
-          } else {
-            unreachable.putIfAbsent(peer.id(), outage);
-          }
-        });
-    reached.forEach(unreachable::remove);
-    return List.copyOf(unreachable.values());
+    Map<NodeId, UnreachablePeer> outages = new TreeMap<>(); // null for a peer that is reached
+    for (Map.Entry<Member, PeerDialer> dialer : dialers.entrySet()) {
+      NodeId id = dialer.getKey().id();
+      if (!outages.containsKey(id) || outages.get(id) != null) {
+        outages.put(id, dialer.getValue().unreachable());
+      }
+    }
+    return outages.values().stream().filter(Objects::nonNull).toList();
   }
 
   /** Returns the size of the packets that wait for the network, for each peer. */

@@ -41,16 +41,6 @@ class ConnectionLogTest {
         .contains("n3 at 10.0.0.3:7000", "60 s", "connection refused");
   }
 
-  /** Each attempt of a copied node has another port. */
-  @Test
-  void repeatsProblemsThatDifferInThePortRarely() {
-    for (int port = 40_000; port < 40_100; port++) {
-      log.warn("two processes use the id of n3, at /10.0.0.3:{}", port);
-      now += Duration.ofSeconds(1).toNanos();
-    }
-    assertThat(lines).hasSize(2).allMatch(line -> line.startsWith("warn main/n1: two processes"));
-  }
-
   @Test
   void logsTheSameFailureAgainAfterAConnection() {
     log.failed("connection refused", ConnectionLog.WARN_AFTER);
