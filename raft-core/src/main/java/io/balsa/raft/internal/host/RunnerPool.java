@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Runner;
