@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
 import io.balsa.raft.internal.Tuning;
-import io.balsa.raft.internal.link.GroupEndpoint;
 import io.balsa.raft.internal.host.HostEnvironment;
+import io.balsa.raft.internal.link.GroupEndpoint;
 import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;

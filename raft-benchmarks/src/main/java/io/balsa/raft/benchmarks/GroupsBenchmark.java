@@ -1,10 +1,8 @@
 package io.balsa.raft.benchmarks;
 
-import io.balsa.raft.NodeStatus;
-import java.util.stream.IntStream;
-import java.util.function.Predicate;
 import com.sun.management.OperatingSystemMXBean;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -25,9 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -196,7 +195,8 @@ public final class GroupsBenchmark {
     }
   }
 
-  private static List<? extends RaftNode<?>> nodes(List<RaftHost<CommandCounter>> hosts, String group) {
+  private static List<? extends RaftNode<?>> nodes(
+      List<RaftHost<CommandCounter>> hosts, String group) {
     return hosts.stream().map(host -> host.group(group)).toList();
   }
 

@@ -1,18 +1,15 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.HealthMonitor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.UnreachablePeer;
 import io.balsa.raft.spi.Packet;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
  * Lets an idle group rest: its nodes get no ticks, and the leader sends no heartbeats. Confined to
@@ -61,7 +58,12 @@ final class GroupRest {
 
   private boolean isForbidden;
 
-  GroupRest(NodeContext context, LogClock clock, OpenRequests requests, HealthMonitor health, Membership membership) {
+  GroupRest(
+      NodeContext context,
+      LogClock clock,
+      OpenRequests requests,
+      HealthMonitor health,
+      Membership membership) {
     this.membership = membership;
     this.context = context;
     this.clock = clock;

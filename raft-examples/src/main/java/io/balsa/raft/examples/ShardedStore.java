@@ -1,7 +1,6 @@
 package io.balsa.raft.examples;
 
 import io.balsa.raft.RaftHost;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileHostStorage;

@@ -51,11 +51,20 @@ class ArchitectureTest {
           entry(".spi", Set.of(".model", "")),
           entry(".internal.session", Set.of(".model", "", ".spi")),
           entry(".internal.link", Set.of(".model", "", ".spi")),
- entry(".internal.monitor", Set.of(".model", "", ".core", ".spi", ".internal.link")),
+          entry(".internal.monitor", Set.of(".model", "", ".core", ".spi", ".internal.link")),
           entry(
               ".internal",
-              Set.of(".model", "", ".core", ".spi", ".internal.session", ".internal.monitor", ".internal.link")),
-          entry(".internal.host", Set.of(".model", "", ".spi", ".internal.monitor", ".internal.link")),
+              Set.of(
+                  ".model",
+                  "",
+                  ".core",
+                  ".spi",
+                  ".internal.session",
+                  ".internal.monitor",
+                  ".internal.link")),
+          entry(
+              ".internal.host",
+              Set.of(".model", "", ".spi", ".internal.monitor", ".internal.link")),
           entry(".storage", Set.of(".model", "", ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),

@@ -353,7 +353,7 @@ class IdleGroupsTest {
     }
     turns.runUntil(this::allRest);
     assertThat(reads)
-.noneMatch(read -> read.kind() == Operation.Kind.READ && read.toString().contains("/wal/"));
+        .noneMatch(read -> read.kind() == Operation.Kind.READ && read.toString().contains("/wal/"));
     System.gc();
     assertThat(commands).hasSize(300).allMatch(command -> command.get() == null);
   }

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;

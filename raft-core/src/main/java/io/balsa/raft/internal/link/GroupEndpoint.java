@@ -1,11 +1,11 @@
 package io.balsa.raft.internal.link;
 
-import java.util.function.Supplier;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** The endpoint of a group of a host. */
 public final class GroupEndpoint implements Endpoint {

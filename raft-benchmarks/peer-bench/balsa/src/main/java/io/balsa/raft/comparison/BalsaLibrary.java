@@ -1,6 +1,5 @@
 package io.balsa.raft.comparison;
 
-import java.util.function.Supplier;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Balsa with default settings. */

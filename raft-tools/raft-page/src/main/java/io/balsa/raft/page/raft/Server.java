@@ -27,7 +27,8 @@ import java.util.UUID;
  */
 final class Server {
   /** A tick is a millisecond. A message carries one entry, so that the reader can follow it. */
-  static final RaftOptions OPTIONS = new RaftOptions(150, 50, 1, 64, 1 << 20, 1 << 16, false, false);
+  static final RaftOptions OPTIONS =
+      new RaftOptions(150, 50, 1, 64, 1 << 20, 1 << 16, false, false);
 
   /** The time after which a lost request for a snapshot is repeated. */
   private static final int FETCH_INTERVAL = 100;
