@@ -928,8 +928,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       try {
         checkComplete();
       } catch (RuntimeException e) {
-        closeAfter(e, storage);
-        closeAfter(e, transport);
+        abandon(e, transport);
         throw e;
       }
       address = members == null ? address : members.member(id).address();
@@ -978,11 +977,15 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         return node;
       } catch (Throwable e) {
         taken.forEach(LeaderTask::giveBack);
-        closeAfter(e, storage);
-        closeAfter(e, endpoint);
-        BackgroundLogger.flush(FLUSH_MILLIS); // the process may end now
+        abandon(e, endpoint);
         throw e;
       }
+    }
+
+    private void abandon(Throwable failure, @Nullable AutoCloseable network) {
+      closeAfter(failure, storage);
+      closeAfter(failure, network);
+      BackgroundLogger.flush(FLUSH_MILLIS); // the process may end now
     }
 
     private void checkComplete() {
