@@ -98,7 +98,7 @@ class ArchitectureTest {
           c ->
               c.getName()
                   .matches(
-                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|NettyTransport|RaftClient)(\\$.*)?"));
+                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|NettyTransport|NetworkTransport|RaftClient)(\\$.*)?"));
 
   private static final JavaClasses LIBRARY =
       compiled("classes", "core", "storage", "transport-netty");
