@@ -32,6 +32,9 @@ final class RemoteNode {
 
   long sentAt;
 
+  /** Whether the local node has been told of the presented one, and so must learn of its loss. */
+  boolean isIdentified;
+
   /**
    * Whether the connection was lost since the other node presented itself. The other node may not
    * have noticed the loss, and then sends to a closed channel.

@@ -381,6 +381,7 @@ final class SharedLink implements Link {
     // acceptance is an event, too: it wakes a leader at rest, which can now reach the other node.
     boolean isOfCluster = remote.refusal == null || remote.refusal.isOfSameCluster();
     if ((isNew || !wasOpen || !remote.isOpen) && isOfCluster) {
+      remote.isIdentified = true;
       receiver.peerIdentified(remote.id, identity.incarnation(), identity.hasLog());
     }
   }
@@ -417,6 +418,7 @@ final class SharedLink implements Link {
     Refusal refusal = check(remote.presented, peers.get(remote.id));
     if (refusal == null) {
       host.addChannel(this, remote, incarnation);
+      remote.isIdentified = true;
     } else {
       if (remote.inbound != 0 && peers.containsKey(remote.id)) {
         receiver.disconnected(remote.id);
@@ -473,9 +475,10 @@ final class SharedLink implements Link {
     remote.sent = null;
     remote.refusal = null;
     remote.setOpen(false, host.nanoTime());
-    if (remote.presented != null) {
-      remote.presented = null;
-      remote.process = null;
+    remote.presented = null;
+    remote.process = null;
+    if (remote.isIdentified) {
+      remote.isIdentified = false;
       receiver.disconnected(remote.id);
     }
   }

@@ -226,7 +226,6 @@ class SharedLinkTest {
     assertThat(a.identified).isEmpty();
 
     Node b = memberBesideA();
-    a.lost.clear();
     runFor(3);
     disconnect(a, foreign);
     assertThat(exchange(a, b)).isTrue();

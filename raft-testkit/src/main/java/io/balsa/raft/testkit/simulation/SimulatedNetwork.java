@@ -191,7 +191,7 @@ final class SimulatedNetwork<M extends StateMachine> {
       endpoint.receiver.connected(foreigner);
       endpoint.receiver.received(foreigner, 0, cluster.encodeAndDecode(identity));
       cluster.counts().refused();
-      cluster.timeline().after(random.nextLong(RETRY), () -> endpoint.loseForeigner(foreigner));
+      cluster.timeline().after(RETRY / 2, () -> endpoint.loseForeigner(foreigner));
     }
   }
 

@@ -20,10 +20,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Writes a backup of running groups. */
 @Command(
@@ -40,7 +38,6 @@ final class BackupCommand implements Callable<Integer> {
   @ParentCommand private Balsa balsa;
   @Mixin private Connection connection;
   @Mixin private Output output;
-  @Spec private CommandSpec command;
 
   @Parameters(
       paramLabel = "PATH",
@@ -55,7 +52,7 @@ final class BackupCommand implements Callable<Integer> {
       check(file);
     }
     try (BackupSources sources = new BackupSources(connection)) {
-      sources.find(namedGroup());
+      sources.find(connection.namedGroup());
       List<String> groups = sources.groups();
       if (groups.size() > 1 && isStream) {
         throw new IllegalArgumentException(
@@ -65,7 +62,7 @@ final class BackupCommand implements Callable<Integer> {
         return writeDirectory(sources);
       }
       RaftAdmin admin = sources.open(groups.get(0));
-      if (namedGroup() == null) {
+      if (connection.namedGroup() == null) {
         sources.unreachable().forEach(balsa.err::println);
       }
       if (isStream) {
@@ -75,14 +72,6 @@ final class BackupCommand implements Callable<Integer> {
       }
       return ExitCode.OK;
     }
-  }
-
-  /** Returns the group that the user has named, or null. */
-  private String namedGroup() {
-    boolean isNamed =
-        command.commandLine().getParseResult().hasMatchedOption("--group")
-            || System.getenv("BALSA_GROUP") != null;
-    return isNamed ? connection.group() : null;
   }
 
   private static Backup write(RaftAdmin admin, Path target) throws StorageException {

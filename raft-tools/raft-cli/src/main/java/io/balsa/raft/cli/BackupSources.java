@@ -135,9 +135,15 @@ final class BackupSources implements AutoCloseable {
     return replica.summary.role() == Role.LEADER;
   }
 
-  /** Returns null if no replica has a log. A replica without a leader may be a leftover. */
+  /**
+   * Returns null if no replica has a log. A replica without a leader may be a leftover, and a
+   * founding one has served nothing.
+   */
   private static UUID cluster(String group, List<Replica> replicas) {
-    List<Replica> led = replicas.stream().filter(r -> r.summary.leader() != null).toList();
+    List<Replica> led =
+        replicas.stream()
+            .filter(r -> r.summary.leader() != null && !r.summary.configuration().isFounding())
+            .toList();
     List<UUID> clusters =
         (led.isEmpty() ? replicas : led)
             .stream().map(Replica::cluster).filter(Objects::nonNull).distinct().toList();

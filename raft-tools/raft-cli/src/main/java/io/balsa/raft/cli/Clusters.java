@@ -20,7 +20,7 @@ record Clusters(String group, Map<UUID, List<String>> addresses) {
   String problem() {
     return ("%s: %d clusters have the name %s: %s. Compare them with balsa status --group %s and"
             + " the --nodes of each. Then delete the wrong one: stop its single nodes, or run"
-            + " balsa groups delete %s with only its hosts in --nodes")
+            + " balsa groups delete %s --cluster ID")
         .formatted(Condition.TWO_CLUSTERS, addresses.size(), group, this, group, group);
   }
 

@@ -6,13 +6,17 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.model.Member;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a group on all hosts. */
@@ -20,8 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a group with all its data. Name all hosts with --nodes.",
-      "The exit code is 1 if a host was absent. Repeat the command for this host before you use"
-          + " the name again."
+      "The exit code is 1 if a host was absent. Repeat the command with --cluster for this host"
+          + " before you use the name again."
     })
 final class DeleteGroupCommand implements Callable<Integer> {
   @Mixin private Connection connection;
@@ -30,6 +34,12 @@ final class DeleteGroupCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "GROUP", description = "Name of the group.")
   private String name;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "ID",
+      description = "Deletes only the cluster with this id, and no other one with the name.")
+  private UUID cluster;
 
   private final List<String> deleted = new ArrayList<>();
 
@@ -40,7 +50,8 @@ final class DeleteGroupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (HostConnections hosts = connection.openHosts()) {
       HostsView view = hosts.read();
-      GroupView group = view.group(name);
+      GroupView all = view.group(name);
+      GroupView group = cluster == null ? all : all.ofCluster(cluster);
       if (group.clusters().areSeveral()) {
         throw new NotExecutedException(
             "the command would delete both clusters. " + group.clusters().problem());
@@ -48,13 +59,19 @@ final class DeleteGroupCommand implements Callable<Integer> {
       // Without replicas, the command still frees the name on hosts that the group has left.
       confirmation.require(
           group.replicas().isEmpty()
-              ? "No host in --nodes runs group %s. This deletes what they still store of it."
-                  .formatted(name)
+              ? "No host in --nodes runs %s. This deletes what they still store of it."
+                  .formatted(cluster == null ? "group " + name : "cluster " + cluster)
               : "This deletes group %s with all its data, on all its members %s."
                   .formatted(name, group.configuration().members()),
           name);
-      view.hosts().forEach(host -> delete(hosts, host));
+      Set<String> spared = new HashSet<>();
+      all.replicas().forEach(replica -> spared.add(replica.address()));
+      group.replicas().forEach(replica -> spared.remove(replica.address()));
+      view.hosts().stream()
+          .filter(host -> !spared.contains(host.address()))
+          .forEach(host -> delete(hosts, host));
       requireDeletion();
+      cluster = cluster == null ? group.configuration().clusterId() : cluster;
       for (Member member : group.configuration().members()) {
         if (group.host(member) == null) {
           absent.put(
@@ -64,7 +81,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
       }
       report(
           group.replicas().isEmpty()
-              ? "no host runs group %s; its name is free on %s"
+              ? "found no replica of %s to delete; the name is free on [%s]"
               : "deleted group %s on %s");
       return absent.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
@@ -84,7 +101,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
   }
 
   private void requireDeletion() {
-    if (deleted.isEmpty()) {
+    if (deleted.isEmpty() && !absent.isEmpty()) {
       throw absent.values().stream()
           .filter(OutcomeUnknownException.class::isInstance)
           .findFirst()
@@ -104,7 +121,8 @@ final class DeleteGroupCommand implements Callable<Integer> {
     reasons.forEach((host, reason) -> text.append("\n- %s was absent: %s".formatted(host, reason)));
     if (!absent.isEmpty()) {
       text.append("\nAn absent host deletes the group when it reaches one of the former members.")
-          .append("\nRepeat this command for the absent hosts before you use the name again.");
+          .append("\nBefore you use the name again, run for the absent hosts: balsa groups delete ")
+          .append(cluster == null ? name : name + " --cluster " + cluster);
     }
     output.print(text.toString(), Map.of("group", name, "deleted", deleted, "absent", reasons));
   }

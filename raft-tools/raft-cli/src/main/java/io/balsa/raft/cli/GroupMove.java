@@ -47,7 +47,8 @@ final class GroupMove {
   }
 
   /** Moves a group, and blocks until the change is committed. Idempotent. */
-  void move(GroupView group) throws InterruptedException {
+  void move(GroupView all) throws InterruptedException {
+    GroupView group = all.founded();
     if (group.clusters().areSeveral()) {
       throw new NotExecutedException(group.clusters().problem());
     }

@@ -85,6 +85,24 @@ final class GroupView {
     return new GroupView(name, replicas.stream().filter(r -> r != replica).toList(), hosts);
   }
 
+  /** Returns the group as the replicas of one cluster report it. */
+  GroupView ofCluster(UUID id) {
+    return new GroupView(
+        name, replicas.stream().filter(r -> id.equals(r.cluster())).toList(), hosts);
+  }
+
+  /**
+   * Returns the group without a second creation, which has served nothing. Its creator gives it up
+   * when it becomes a member of the first cluster.
+   */
+  GroupView founded() {
+    List<Replica> founded =
+        replicas.stream().filter(r -> !r.summary.configuration().isFounding()).toList();
+    return clusters().areSeveral() && founded.stream().anyMatch(r -> r.cluster() != null)
+        ? new GroupView(name, founded, hosts)
+        : this;
+  }
+
   /** Returns the replicas of the members of the latest configuration. */
   List<Replica> members() {
     return replicas.stream()

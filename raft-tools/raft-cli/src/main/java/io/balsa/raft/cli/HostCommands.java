@@ -18,7 +18,7 @@ final class HostCommands {
       description = {
         "Moves each group of a host to another host. The old host may be down.",
         "Start the new host first, and name all hosts with --nodes.",
-        "The exit code is 1 if a group did not move. Then, or after an interruption, repeat the"
+        "The exit code is 1 if a group did not move, or another host was absent. Then, or after an interruption, repeat the"
             + " command."
       })
   int replace(
@@ -49,13 +49,14 @@ final class HostCommands {
       output.print(
           summary + describe(failures) + describe(unasked, old),
           Map.of("moved", groups.size() - failures.size(), "failed", failures, "unasked", unasked));
-      return failures.isEmpty() ? ExitCode.OK : ExitCode.NO;
+      return failures.isEmpty() && unasked.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
   }
 
   /** The groups that cannot move come last, so that they keep no other group from moving. */
   private static List<GroupView> groupsOf(NodeId host, HostsView view) {
     return view.groups().stream()
+        .map(GroupView::founded)
         .filter(group -> group.hasMember(host))
         .sorted(Comparator.comparing(g -> g.clusters().areSeveral() || !g.hasWorkingMajority()))
         .toList();
@@ -64,7 +65,7 @@ final class HostCommands {
   /** Returns the other members that have not reported their groups. */
   private static List<String> unasked(HostsView view, NodeId old, Member next) {
     return view.groups().stream()
-        .flatMap(group -> group.absentMembers().stream())
+        .flatMap(group -> group.founded().absentMembers().stream())
         .filter(id -> !id.equals(old) && !id.equals(next.id()))
         .map(NodeId::value)
         .distinct()

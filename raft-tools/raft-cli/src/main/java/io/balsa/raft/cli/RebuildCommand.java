@@ -89,6 +89,11 @@ final class RebuildCommand implements Callable<Integer> {
       throw new NotExecutedException(
           "%s leads group %s. Run balsa leader transfer --group %s first"
               .formatted(host, name, name));
+    } else if (others.replicas().isEmpty()) {
+      throw new NotExecutedException(
+          ("no other host in --nodes has group %s. Name all hosts. If the group was deleted, run"
+                  + " balsa groups delete %s")
+              .formatted(name, name));
     } else if (!others.hasWorkingMajority()) {
       throw new NotExecutedException(
           ("the other hosts in --nodes have no leader or no majority of group %s, so the replica on"

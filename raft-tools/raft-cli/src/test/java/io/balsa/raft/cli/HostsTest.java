@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
@@ -17,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for hosts. At first, three hosts run the groups bills and orders. */
+@Tag("slow")
 class HostsTest {
   private LocalHosts hosts;
 
@@ -220,6 +223,29 @@ class HostsTest {
     hosts.balsa(OK, "status --wait=60" + hosts.nodes("h2", "h3", "h4"));
   }
 
+  /** The new host has taken over the role of the creator. */
+  @Test
+  void secondCreationBlocksNeitherBackupNorReplacement(@TempDir Path backups) throws IOException {
+    hosts.stop("h1");
+    hosts.start("h4");
+    RaftNode<?> second =
+        hosts
+            .host("h4")
+            .createGroup("orders", hosts.member("h2"), hosts.member("h3"), hosts.member("h4"));
+    await(() -> second.status().leader() != null, "the second cluster");
+    String running = hosts.nodes("h2", "h3", "h4");
+    hosts.awaitBalsa(OK, "backup --group=orders " + backups.resolve("orders") + running);
+
+    hosts.awaitBalsa(OK, "hosts replace h1 " + hosts.member("h4") + running);
+    assertHasData("h4", "orders");
+  }
+
+  @Test
+  void replacementFailsIfAnotherHostWasNotAsked() throws IOException {
+    hosts.start("h4");
+    hosts.balsa(NO, "hosts replace h1 " + hosts.member("h4") + hosts.nodes("h1", "h2"));
+  }
+
   @Test
   void replacementEndsEarlyIfTheNewHostIsDown() throws IOException {
     for (int i = 0; i < 2 * MoveQueue.PARALLEL; i++) {
@@ -262,7 +288,9 @@ class HostsTest {
     hosts.balsa(NOT_EXECUTED, "groups rebuild orders h4 --yes");
     hosts.balsa(NOT_EXECUTED, "groups move orders h1 h5=127.0.0.1:1");
 
-    hosts.balsa(OK, "groups delete orders --yes" + hosts.nodes("h4"));
+    String delete = "groups delete orders --yes --cluster " + members("h4", "orders").clusterId();
+    hosts.balsa(OK, delete);
+    hosts.balsa(OK, delete + hosts.nodes("h1", "h2")); // a repetition spares the other cluster
     hosts.balsa(OK, "status --wait=60");
     assertHasData("h1", "orders");
   }

@@ -8,6 +8,10 @@ import java.util.function.IntConsumer;
 
 /** Encodes a packet as a frame and decodes it. */
 public final class CodecRoundTrip {
+  /** A connection also uses its buffer again. */
+  private static final ThreadLocal<ByteBuffer> BUFFER =
+      ThreadLocal.withInitial(() -> ByteBuffer.allocate(512 << 10));
+
   private CodecRoundTrip() {}
 
   /** Encodes and decodes a packet. */
@@ -18,7 +22,7 @@ public final class CodecRoundTrip {
   /** Encodes and decodes a packet, and reports its size with the length field. */
   public static Packet of(Packet packet, IntConsumer size) {
     List<OutboundPacket> frames = List.of(new OutboundPacket(0, packet));
-    ByteBuf frame = OutboundPacket.encode(frames, ByteBuffer.allocate(0));
+    ByteBuf frame = OutboundPacket.encode(frames, BUFFER.get());
     try {
       size.accept(frame.readableBytes());
       return PacketDecoder.decode(frame.skipBytes(OutboundPacket.LENGTH_BYTES)).packet();
