@@ -50,7 +50,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   /** The time without a leader after which a node stops to join, in election timeouts. */
   private static final int JOIN_TIMEOUT = 10;
 
-  /** The pause after a failed start, in election timeouts. */
+  /** The pause after a failed start or deletion, in election timeouts. */
   private static final int RETRY = 5;
 
   /** Starts nodes, and tells the service about them. */
@@ -70,8 +70,12 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     void deleting(String group);
   }
 
-  /** A start that has failed. Corrupt data gets no further attempt. */
-  private record FailedStart(String reason, long at, boolean isStored, boolean isFinal) {}
+  /**
+   * A start or a deletion that has failed.
+   *
+   * @param retry the step after the pause, or null if the data is corrupt
+   */
+  private record Setback(String reason, long at, boolean isDeletion, @Nullable Step retry) {}
 
   private record Removal(HostedGroup report, long at) {}
 
@@ -89,7 +93,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   private final LogLimiter logLimiter;
 
   private final SortedMap<String, RaftNode<M>> nodes = new ConcurrentSkipListMap<>();
-  private final SortedMap<String, FailedStart> failures = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, Setback> failures = new ConcurrentSkipListMap<>();
 
   /** The nodes that join, with the latest time at which each has known a leader. */
   private final Map<String, Long> joining = new ConcurrentSkipListMap<>();
@@ -164,6 +168,10 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   synchronized RaftNode<M> create(String group, Configuration members) throws IOException {
     checkOpen();
+    Setback setback = failures.get(group);
+    if (setback != null && setback.isDeletion) {
+      setback.retry.run();
+    }
     RaftNode<M> node = nodes.get(group);
     if (node == null && storage.groups().contains(group)) {
       node = openStored(group);
@@ -213,8 +221,8 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
       if (first == null) { // the caller of a creation gets the exception
         String reason =
             "the group did not start: " + Objects.toString(e.getMessage(), e.toString());
-        boolean isFinal = e instanceof CorruptDataException;
-        failures.put(group, new FailedStart(reason, environment.nanoTime(), isStored, isFinal));
+        Step retry = isStored ? () -> openStored(group) : () -> failures.remove(group);
+        fail(group, reason, false, e instanceof CorruptDataException ? null : retry);
       }
       throw e;
     }
@@ -225,6 +233,10 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
       checkOpen();
     }
     return node;
+  }
+
+  private void fail(String group, String reason, boolean isDeletion, @Nullable Step retry) {
+    failures.put(group, new Setback(reason, environment.nanoTime(), isDeletion, retry));
   }
 
   private RaftNode<M> announce(String group, RaftNode<M> node) {
@@ -244,7 +256,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
     UUID moved = departures.movedCluster(group);
     if (isFounding && moved != null && !moved.equals(cluster) && !nodes.containsKey(group)) {
-      failures.put(group, new FailedStart(hasMoved(group), environment.nanoTime(), false, false));
+      fail(group, hasMoved(group), false, () -> failures.remove(group));
       return;
     }
     RaftNode<M> node = nodes.get(group);
@@ -352,8 +364,17 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
   }
 
-  /** Closes the node of a group, and deletes its data. */
+  /** Closes the node of a group, and deletes its data. Half of the data must never be opened. */
   private void remove(String group, @Nullable Departure trace) throws IOException {
+    try {
+      removeOnce(group, trace);
+    } catch (IOException | RuntimeException e) {
+      fail(group, "the group could not be deleted: " + e, true, () -> remove(group, trace));
+      throw e;
+    }
+  }
+
+  private void removeOnce(String group, @Nullable Departure trace) throws IOException {
     IOException failure = null;
     if (trace != null) {
       departures.add(trace); // first, so that the closing node tells the others of a tombstone
@@ -417,11 +438,16 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
     failures.forEach(
         (group, failure) -> {
-          if (!failure.isFinal && now - failure.at >= RETRY * electionNanos) {
-            attempt(
-                group, failure.isStored ? () -> openStored(group) : () -> failures.remove(group));
+          if (failure.retry != null && now - failure.at >= RETRY * electionNanos) {
+            attempt(group, () -> retryUnlessObsolete(group, failure));
           }
         });
+  }
+
+  private void retryUnlessObsolete(String group, Setback failure) throws IOException {
+    if (failures.get(group) == failure) { // a caller may have had the lock meanwhile
+      failure.retry.run();
+    }
   }
 
   /** The leader that has invited a node may have been replaced, or may have given up the change. */
@@ -479,7 +505,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     } else if (request instanceof ClientRequest.DiscardReplica) {
       submit(() -> discardReplica(group), reply);
     } else {
-      FailedStart failure = failures.isEmpty() ? null : failures.get(group);
+      Setback failure = failures.isEmpty() ? null : failures.get(group);
       if (failure == null) {
         return false;
       }

@@ -377,6 +377,22 @@ class GroupLifecycleTest {
   }
 
   @Test
+  void deletionIsCompletedWhenTheDiskWorksAgain() throws IOException {
+    startWithGroup();
+    disks.get(3).setReadOnly(true);
+    hosts.get(1).deleteGroup(G);
+    runFor(2);
+    assertThat(hosts.get(3).failedGroups()).containsKey(G);
+
+    disks.get(3).setReadOnly(false);
+    runFor(10);
+    stop(1, 2, 3);
+    start(3);
+    assertRunsOn();
+    assertThat(hosts.get(3).failedGroups()).isEmpty();
+  }
+
+  @Test
   void leaderThatMissedTheDeletionRevivesNoReplica() throws IOException {
     startWithGroup();
     network.cut("h1", "h3");

@@ -124,7 +124,8 @@ final class SeedRun<M extends StateMachine> {
         "each other group executes a request within 10 election timeouts",
         ELECTIONS * electionTimeout,
         cluster.otherGroups()::allRespond);
-    await("the idle groups rest, although a host is down", MINUTE, cluster.otherGroups()::allRest);
+    long untilRest = MINUTE + 2 * ELECTIONS * electionTimeout; // a moved group stays awake longer
+    await("the idle groups rest, although a host is down", untilRest, cluster.otherGroups()::allRest);
     cluster.startLateNode();
     await("all nodes are voters again", MINUTE, cluster.administrator()::allHostsAreVoters);
     cluster.clients().stop();
@@ -132,7 +133,7 @@ final class SeedRun<M extends StateMachine> {
     await("all state machines come to rest", MINUTE, this::allAreAtRest);
     await("all members become equal", MINUTE, this::allEqual);
     await("the members of other groups become equal", MINUTE, cluster.otherGroups()::allEqual);
-    await("the idle groups rest", MINUTE, cluster.otherGroups()::allRest);
+    await("the idle groups rest", untilRest, cluster.otherGroups()::allRest);
     await("all requests complete", 2 * ELECTIONS * electionTimeout, () -> !hasPendingRequests());
     await(
         "all administrative operations complete",

@@ -43,7 +43,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final Clients<M, ?, ?, ?> clients;
   private final List<SimulatedHost<M>> hosts = new ArrayList<>();
   private int startedProcesses;
-  private final Invariants invariants;
+  private Invariants invariants;
   private final LogTimeCheck logTime = new LogTimeCheck();
   private final Administrator<M> administrator;
   private final Set<NodeId> nodesWithLog = new TreeSet<>();
@@ -261,6 +261,13 @@ final class SimulatedCluster<M extends StateMachine> {
    */
   boolean isBootstrapped() {
     return nodesWithLog.size() == hosts.size() && hasBeenComplete;
+  }
+
+  /** A creator that has lost the first entry begins another cluster, which no other host knew. */
+  void onCreation() {
+    if (nodesWithLog.isEmpty()) {
+      invariants = Invariants.all(Configuration.NONE);
+    }
   }
 
   /** Returns whether the creation of the main group has ended, if hosts run it. */

@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit.simulation;
 
+import java.util.List;
+import java.util.TreeSet;
+import java.util.Set;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
@@ -39,6 +42,7 @@ final class SimulatedHost<M extends StateMachine> {
   private WatchedMachine.PersistedState persistedState;
   private SimulatedProcess<M> process;
   private SimulatedProcess<M> lastProcess;
+  private final Set<String> interruptedDeletions = new TreeSet<>();
   private int processCount;
   private boolean poweredOff;
   private boolean heldDown;
@@ -106,6 +110,11 @@ final class SimulatedHost<M extends StateMachine> {
   /** Returns the host of all groups, or null if none runs. */
   RaftHost<?> raftHost() {
     return process == null ? null : process.raftHost();
+  }
+
+  /** Returns the groups whose latest deletion has begun, and has not ended. */
+  Set<String> interruptedDeletions() {
+    return interruptedDeletions;
   }
 
   /** Returns whether the disk has had a fault since the start of the process. */
@@ -318,7 +327,10 @@ final class SimulatedHost<M extends StateMachine> {
     if (process == null) {
       return;
     }
-    if (process.hasLostMainGroup()
+    discardRemains();
+    if (process == null) {
+      return; // it has crashed meanwhile
+    } else if (process.hasLostMainGroup()
         || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
       cluster.note(id, "a node has left or failed: " + raftHost().failedGroups());
       if (!diskWasFaulty && process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
@@ -355,6 +367,20 @@ final class SimulatedHost<M extends StateMachine> {
               id
                   + " reports a storage failure, although its disk has no fault: "
                   + health.problem()));
+    }
+  }
+
+  /** On a full disk, a deletion begins with the snapshots. After a restart, the rest is corrupt. */
+  private void discardRemains() {
+    for (String group : List.copyOf(interruptedDeletions)) {
+      RaftHost<?> host = raftHost();
+      if (host != null && host.failedGroups().getOrDefault(group, "").contains(" is corrupt ")) {
+        try {
+          host.discardReplica(group);
+        } catch (IOException e) {
+          cluster.note(id, "could not discard " + group + ": " + e);
+        }
+      }
     }
   }
 

@@ -134,6 +134,7 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
             .onOpen(this::onOpen)
             .start();
     if (host == cluster.hosts().get(0) && !cluster.isFounded() && machine == null) {
+      cluster.onCreation();
       raftHost.createGroup(MAIN_GROUP, cluster.members());
     }
   }
@@ -244,7 +245,9 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
 
     @Override
     public void delete(String name) throws IOException {
+      host.interruptedDeletions().add(name);
       hostStorage.delete(name);
+      host.interruptedDeletions().remove(name);
     }
 
     @Override
