@@ -113,8 +113,11 @@ final class SeedRun<M extends StateMachine> {
       cluster.clients().stopRequests();
     }
     cluster.advance(RunParameters.LONGEST); // delivers delayed messages
-    int before = cluster.clients().responseCount();
     long electionTimeout = cluster.parameters().electionTimeout().toNanos();
+    if (cluster.otherGroups().count() > 0) { // the pause after a failed snapshot can delay it
+      await("the creation of the group ends", 3 * ELECTIONS * electionTimeout, cluster::isFounded);
+    }
+    int before = cluster.clients().responseCount();
     await(
         "a leader commits a request within 10 election timeouts",
         ELECTIONS * electionTimeout + uncommitted() * SLOWEST_ENTRY,
