@@ -143,13 +143,8 @@ public final class GroupsBenchmark {
               members[h] == null ? "127.0.0.1:0" : members[h].substring(id.length() + 1));
       members[h] = id + "=" + transport.address();
       transports.add(transport);
-      hosts.add(
-          RaftHost.builder(id, group -> new CommandCounter())
-              .storage(FileHostStorage.open(dir.resolve(id)))
-              .transport(transport)
-              .electionTimeout(electionTimeout)
-              .start());
     }
+    hosts.addAll(IntStream.range(0, HOSTS).parallel().mapToObj(this::startHost).toList());
     if (isNew) {
       IntStream.range(0, HOSTS).parallel().forEach(this::createGroups);
     }
@@ -160,6 +155,19 @@ public final class GroupsBenchmark {
         "%d %s: started after %.1f s, all have a leader and three voters after %.1f s (processor time %.1f s);"
             + " leaders of the hosts: %s%n",
         groups, what, started, seconds(start), cpuSeconds() - cpu, Arrays.toString(leaders()));
+  }
+
+  private RaftHost<CommandCounter> startHost(int index) {
+    String id = "h" + (index + 1);
+    try {
+      return RaftHost.builder(id, group -> new CommandCounter())
+          .storage(FileHostStorage.open(dir.resolve(id)))
+          .transport(transports.get(index))
+          .electionTimeout(electionTimeout)
+          .start();
+    } catch (IOException e) {
+      throw new IllegalStateException("could not start a host", e);
+    }
   }
 
   private void createGroups(int host) {
