@@ -185,8 +185,8 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Returns the groups whose latest start or deletion has failed. The host tries again after five election
-   * timeouts, unless the data is corrupt: then call {@link #discardReplica}.
+   * Returns the groups whose latest start or deletion has failed. The host tries again after five
+   * election timeouts, unless the data is corrupt: then call {@link #discardReplica}.
    *
    * @return the reasons by the names of the groups, sorted
    */

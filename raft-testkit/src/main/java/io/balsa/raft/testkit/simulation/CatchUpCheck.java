@@ -52,7 +52,9 @@ final class CatchUpCheck {
         NodeStatus leader = host.process().node().status();
         for (NodeStatus.Follower follower : leader.followers()) {
           SimulatedProcess<?> process = processes.get(follower.id());
-          if (process != null && process.node() != null && waitsForEntries(follower, process.node().status(), leader)) {
+          if (process != null
+              && process.node() != null
+              && waitsForEntries(follower, process.node().status(), leader)) {
             Wait wait = new Wait(process, leader.term(), follower.matchIndex());
             waits.put(wait, waitingSince.getOrDefault(wait, now));
             requireInTime(wait, waits.get(wait), leader);

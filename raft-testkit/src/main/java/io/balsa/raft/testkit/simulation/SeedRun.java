@@ -128,7 +128,8 @@ final class SeedRun<M extends StateMachine> {
         ELECTIONS * electionTimeout,
         cluster.otherGroups()::allRespond);
     long untilRest = MINUTE + 2 * ELECTIONS * electionTimeout; // a moved group stays awake longer
-    await("the idle groups rest, although a host is down", untilRest, cluster.otherGroups()::allRest);
+    await(
+        "the idle groups rest, although a host is down", untilRest, cluster.otherGroups()::allRest);
     cluster.startLateNode();
     await("all nodes are voters again", MINUTE, cluster.administrator()::allHostsAreVoters);
     cluster.clients().stop();

@@ -1,8 +1,5 @@
 package io.balsa.raft.testkit.simulation;
 
-import java.util.List;
-import java.util.TreeSet;
-import java.util.Set;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftHost;
@@ -18,6 +15,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
