@@ -68,7 +68,8 @@ final class DiskFaultInjector<M extends StateMachine> {
   void corruptSnapshot(SimulatedHost<M> target) {
     List<Fault> kinds = List.copyOf(RunParameters.CORRUPTION);
     Fault fault = kinds.get(random.nextInt(kinds.size()));
-    if (cluster.parameters().mayCorrupt() && corruptAnySnapshot(fault, target)) {
+    boolean isHosted = cluster.otherGroups().count() > 0; // no operator rebuilds a replica here
+    if (cluster.parameters().mayCorrupt() && !isHosted && corruptAnySnapshot(fault, target)) {
       cluster.injected(fault, target.id());
     }
   }

@@ -348,7 +348,9 @@ final class OtherGroup {
                         && numbers(r).equals(first));
   }
 
-  /** An operator must remove a replica if none of the members that it knows can tell it to go. */
+  /**
+   * An operator must remove a replica if it knows no member, or a later configuration than they do.
+   */
   private void discardOrphans() {
     List<Replica> members = members();
     for (Replica replica : replicas()) {
@@ -356,7 +358,10 @@ final class OtherGroup {
         call(replica.host, host -> host.deleteGroup(name));
       } else if (isSettled() && replica.cluster() != null && replica.status.leader() == null) {
         Configuration known = replica.status.configuration();
-        if (members.stream().allMatch(m -> known.member(m.host.id()) == null)) {
+        boolean hasUndoneChange =
+            latestConfiguration().member(replica.host.id()) == null
+                && replica.status.configurationIndex() > members.get(0).status.configurationIndex();
+        if (hasUndoneChange || members.stream().allMatch(m -> known.member(m.host.id()) == null)) {
           call(replica.host, host -> host.discardReplica(name));
         }
       }

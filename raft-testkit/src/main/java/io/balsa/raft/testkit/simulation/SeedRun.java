@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Runs one seed: a period of faults, then recovery without faults, then the final checks. */
 final class SeedRun<M extends StateMachine> {
@@ -114,6 +115,7 @@ final class SeedRun<M extends StateMachine> {
     }
     cluster.advance(RunParameters.LONGEST); // delivers delayed messages
     long electionTimeout = cluster.parameters().electionTimeout().toNanos();
+    await("no restarted process counts as a duplicate", MINUTE / 3, () -> !hasDuplicate());
     if (cluster.otherGroups().count() > 0) { // the pause after a failed snapshot can delay it
       await("the creation of the group ends", 3 * ELECTIONS * electionTimeout, cluster::isFounded);
     }
@@ -183,6 +185,15 @@ final class SeedRun<M extends StateMachine> {
       }
     }
     return leaks;
+  }
+
+  /** A node that has restarted beside its old connection takes no part for up to ten seconds. */
+  private boolean hasDuplicate() {
+    return cluster.hosts().stream()
+        .filter(SimulatedHost::isUp)
+        .flatMap(h -> Stream.concat(Stream.of(h.process().node()), h.process().others().stream()))
+        .flatMap(node -> node.status().unreachablePeers().stream())
+        .anyMatch(peer -> peer.reason().contains("an older process"));
   }
 
   /** Returns the number of entries to replicate before a leader can commit its first one. */
