@@ -50,6 +50,7 @@
     <module>raft-tools/raft-spring-boot-starter</module>
     <module>raft-tools/raft-spring-example</module>
     <module>raft-testkit</module>
+    <module>raft-examples/plug-ins</module>
     <module>raft-benchmarks</module>
     <module>raft-tools/raft-bom</module>
     <module>raft-tools/raft-install-test</module>
