@@ -63,7 +63,8 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-transport-netty</artifactId>
-      <scope>test</scope>
+      <!-- Only NetworkContract needs it. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -90,13 +91,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- The tests of the transport and these have one maker of certificates. -->
+          <!-- The tests of the transport and these share their certificates and random messages. -->
           <execution>
             <id>default-testCompile</id>
             <configuration>
               <compileSourceRoots>
                 <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/../raft-transport-netty/src/test/java/io/balsa/raft/transport/netty/certificates</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../raft-transport-netty/src/test/java/io/balsa/raft/transport/netty/records</compileSourceRoot>
               </compileSourceRoots>
             </configuration>
           </execution>

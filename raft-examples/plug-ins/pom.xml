@@ -59,5 +59,10 @@
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-examples</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

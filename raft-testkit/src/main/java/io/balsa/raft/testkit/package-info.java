@@ -5,7 +5,7 @@
  *   <li>{@link io.balsa.raft.testkit.StateMachineContract} tests your state machine.
  *   <li>{@link io.balsa.raft.testkit.LogStoreContract}, {@link
  *       io.balsa.raft.testkit.SnapshotStoreContract} and {@link
- *       io.balsa.raft.testkit.TransportContract} test your storage and your transport.
+ *       io.balsa.raft.testkit.NetworkContract} test your storage and your network.
  *   <li>{@link io.balsa.raft.testkit.MemoryNetwork} connects real nodes in one process, without
  *       sockets. {@link io.balsa.raft.testkit.disk.SimulatedDisk} keeps their files in memory.
  * </ul>

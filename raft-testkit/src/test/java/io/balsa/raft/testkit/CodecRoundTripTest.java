@@ -3,8 +3,8 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.testkit.records.RandomRecords;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
+import io.balsa.raft.transport.netty.records.RandomRecords;
 import org.junit.jupiter.api.Test;
 
 /**

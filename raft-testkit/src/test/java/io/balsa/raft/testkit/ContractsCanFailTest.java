@@ -7,11 +7,6 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -332,80 +327,5 @@ class ContractsCanFailTest {
   void acceptsATimerThatIsScheduledAgainUnchanged() {
     assertThat(red(schedulingOnce(now -> Instant.MAX))).isEmpty();
     assertThat(red(schedulingOnce(now -> Instant.EPOCH))).isEmpty();
-  }
-
-  /** Runs the contract on an in-memory network with a faulty transport. */
-  private static final class Networks extends TransportContract<Transport> {
-    private final UnaryOperator<Transport> mistake;
-    private MemoryNetwork network = new MemoryNetwork();
-
-    Networks(UnaryOperator<Transport> mistake) {
-      this.mistake = mistake;
-    }
-
-    @Override
-    protected Transport open() {
-      return mistake.apply(network.transport());
-    }
-
-    @Override
-    protected Transport openAt(String address) {
-      return open();
-    }
-
-    @Override
-    protected String address(Transport transport) {
-      return "memory:1";
-    }
-
-    List<String> red() throws IOException {
-      Map<String, ThrowingCallable> tests = new LinkedHashMap<>();
-      tests.put("unchanged", this::deliversPacketsOfEveryKindUnchanged);
-      tests.put("apart", this::keepsProcessesWithOneIdApart);
-      tests.put("once", this::startsOnlyOnce);
-      Map<String, ThrowingCallable> separate = new LinkedHashMap<>();
-      tests.forEach(
-          (name, test) ->
-              separate.put(
-                  name,
-                  () -> {
-                    network = new MemoryNetwork();
-                    try {
-                      test.call();
-                    } finally {
-                      closeAll();
-                    }
-                  }));
-      return ContractsCanFailTest.red(separate);
-    }
-  }
-
-  @Test
-  void acceptsMemoryNetwork() throws IOException {
-    assertThat(new Networks(ForwardingTransport::new).red()).isEmpty();
-  }
-
-  private static Packet swapped(Packet packet) {
-    return packet instanceof Packet.Raft raft
-            && raft.message() instanceof Message.RequestVote request
-        ? new Packet.Raft(
-            new Message.RequestVote(
-                request.last().term(),
-                new LogPosition(request.term(), request.last().index()),
-                request.transfer()))
-        : packet;
-  }
-
-  @Test
-  void detectsSwappedFields() throws IOException {
-    UnaryOperator<Transport> swapping =
-        inner ->
-            new ForwardingTransport(inner) {
-              @Override
-              public boolean send(ProcessId to, long channel, Packet packet) {
-                return super.send(to, channel, swapped(packet));
-              }
-            };
-    assertThat(new Networks(swapping).red()).containsExactly("unchanged");
   }
 }

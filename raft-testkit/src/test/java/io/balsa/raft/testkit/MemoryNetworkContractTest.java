@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,23 +10,23 @@ class MemoryNetworkContractTest extends TransportContract<Transport> {
   private final List<Transport> transports = new ArrayList<>();
 
   @Override
-  protected Transport open() {
+  Transport open(NodeId node) {
     transports.add(network.transport());
     return transports.get(transports.size() - 1);
   }
 
   @Override
-  protected Transport openAt(String address) {
-    return open();
+  Transport openAt(NodeId node, String address) {
+    return open(node);
   }
 
   @Override
-  protected String address(Transport transport) {
+  String address(Transport transport) {
     return "memory:" + (1 + transports.indexOf(transport));
   }
 
   @Override
-  protected boolean hasThreads() {
+  boolean hasThreads() {
     return false;
   }
 }

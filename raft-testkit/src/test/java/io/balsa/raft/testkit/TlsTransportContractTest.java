@@ -30,28 +30,17 @@ class TlsTransportContractTest extends TransportContract<NettyTransport> {
   }
 
   @Override
-  protected NettyTransport open(NodeId node) throws IOException {
+  NettyTransport open(NodeId node) throws IOException {
     return NettyTransport.bind("127.0.0.1:0", tls(node));
   }
 
   @Override
-  protected NettyTransport openAt(NodeId node, String address) throws IOException {
+  NettyTransport openAt(NodeId node, String address) throws IOException {
     return NettyTransport.bind(address, tls(node));
   }
 
-  /** The certificate of a node without an identity. */
   @Override
-  protected NettyTransport open() throws IOException {
-    return open(new NodeId("n1"));
-  }
-
-  @Override
-  protected NettyTransport openAt(String address) throws IOException {
-    return openAt(new NodeId("n1"), address);
-  }
-
-  @Override
-  protected String address(NettyTransport transport) {
+  String address(NettyTransport transport) {
     return transport.address();
   }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public interface Network extends Closeable {
-  /** No frame is larger. The frames of this release have at most 32 KiB. */
-  int MAX_FRAME_BYTES = 1 << 20;
+  /** The size of the largest frame, in bytes: 32 KiB. */
+  int MAX_FRAME_BYTES = 32 << 10;
 
   /**
    * Begins to accept connections. Called once, by the thread that creates the transport.

@@ -11,7 +11,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.records.RandomRecords;
+import io.balsa.raft.transport.netty.records.RandomRecords;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,34 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests a {@link Transport}. Extend this class in your tests and implement the methods that open a
- * transport and return its address:
- *
- * <pre>{@code
- * class NettyTransportContractTest extends TransportContract<NettyTransport> {
- *   @Override
- *   protected NettyTransport open() throws IOException {
- *     return NettyTransport.insecure("127.0.0.1:0");
- *   }
- *
- *   @Override
- *   protected NettyTransport openAt(String address) throws IOException {
- *     return NettyTransport.insecure(address);
- *   }
- *
- *   @Override
- *   protected String address(NettyTransport transport) {
- *     return transport.address();
- *   }
- * }
- * }</pre>
- *
- * <p>A transport may drop packets, so the tests send a packet again until it arrives.
- *
- * @param <T> the type of the transport under test
+ * Tests the bundled implementations of {@link Transport}. A transport may drop packets, so the
+ * tests send a packet again until it arrives.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
-public abstract class TransportContract<T extends Transport> {
+abstract class TransportContract<T extends Transport> {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(60);
 
   /** More 1 MiB packets than a transport may queue for one peer. */
@@ -61,66 +38,16 @@ public abstract class TransportContract<T extends Transport> {
 
   private final List<TransportEnd> ends = new ArrayList<>();
 
-  /** Creates the contract; called by subclasses. */
-  protected TransportContract() {}
+  /** Opens the transport of one more node, at its own address. */
+  abstract T open(NodeId node) throws IOException;
 
-  /**
-   * Opens the transport of one more node, at its own address. All transports of one test can reach
-   * each other.
-   *
-   * @return the transport
-   * @throws IOException if the transport cannot be opened
-   */
-  protected abstract T open() throws IOException;
+  /** Opens a transport at the address of a closed one. */
+  abstract T openAt(NodeId node, String address) throws IOException;
 
-  /**
-   * Opens a transport at the address of a closed transport, to simulate a restart of the node.
-   *
-   * @param address the address of a closed transport
-   * @return the transport
-   * @throws IOException if the transport cannot be opened
-   */
-  protected abstract T openAt(String address) throws IOException;
+  abstract String address(T transport);
 
-  /**
-   * Opens a transport for one node. Override this if the transport needs the node's id, for example
-   * for its certificate.
-   *
-   * @param node the only node that uses the transport
-   * @return the transport; by default the result of {@link #open()}
-   * @throws IOException if the transport cannot be opened
-   */
-  protected T open(NodeId node) throws IOException {
-    return open();
-  }
-
-  /**
-   * Opens a transport for one node, at the address of a closed transport.
-   *
-   * @param node the only node that uses the transport
-   * @param address the address of a closed transport
-   * @return the transport; by default the result of {@link #openAt(String)}
-   * @throws IOException if the transport cannot be opened
-   */
-  protected T openAt(NodeId node, String address) throws IOException {
-    return openAt(address);
-  }
-
-  /**
-   * Returns the address at which other nodes reach a transport.
-   *
-   * @param transport an open transport
-   * @return the address as {@code host:port}
-   */
-  protected abstract String address(T transport);
-
-  /**
-   * Returns whether the transport calls receivers on separate threads. With separate threads, a
-   * blocked receiver must not block the sender.
-   *
-   * @return by default true; an in-memory transport may return false
-   */
-  protected boolean hasThreads() {
+  /** Returns false if the transport calls receivers on the thread of the sender. */
+  boolean hasThreads() {
     return true;
   }
 

@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit.records;
+package io.balsa.raft.transport.netty.records;
 
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;

@@ -7,7 +7,7 @@ import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
-import io.balsa.raft.testkit.records.RandomRecords;
+import io.balsa.raft.transport.netty.records.RandomRecords;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
