@@ -110,4 +110,60 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Runs DecoderFuzzer; see docs/testing.md. -->
+    <profile>
+      <id>fuzz</id>
+      <properties>
+        <balsa.fuzz.seconds>600</balsa.fuzz.seconds>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer</artifactId>
+          <version>0.30.0</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fuzz</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <workingDirectory>${project.build.directory}/fuzz</workingDirectory>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>-ea</argument>
+                    <argument>-Xmx512m</argument>
+                    <argument>-classpath</argument>
+                    <classpath/>
+                    <argument>com.code_intelligence.jazzer.Jazzer</argument>
+                    <argument>--target_class=io.balsa.raft.transport.netty.DecoderFuzzer</argument>
+                    <argument>--target_args=corpus</argument>
+                    <argument>--instrumentation_includes=io.balsa.**${path.separator}com.google.protobuf.**</argument>
+                    <!-- This hook throws on the queues of Netty. -->
+                    <argument>--disabled_hooks=com.code_intelligence.jazzer.sanitizers.UnsafeSanitizer</argument>
+                    <argument>--coverage_report=coverage.txt</argument>
+                    <argument>-max_len=4096</argument>
+                    <argument>-timeout=60</argument>
+                    <argument>-max_total_time=${balsa.fuzz.seconds}</argument>
+                    <argument>corpus</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
