@@ -236,7 +236,7 @@ public record Backup(
   }
 
   private static HostStorage open(Path directory, Environment environment) throws IOException {
-    return new FileHostStorage(new DataDirectory(directory), environment, true);
+    return new FileHostStorage(new DataDirectory(directory), null, environment, true);
   }
 
   private Configuration restore(

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import java.util.Collection;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.spi.BackgroundLogger;
@@ -32,6 +33,9 @@ final class DataDirectory {
   private final Path wal;
   private final Path groups;
 
+  /** Exists instead of {@link #wal} if the log is in a {@link LogStorage}. */
+  private final Path ownerFile;
+
   DataDirectory(Path path) throws StorageException {
     if (Files.exists(path) && !Files.isDirectory(path)) {
       throw new StorageException(path + " is a file, not a directory. Choose another path");
@@ -39,6 +43,7 @@ final class DataDirectory {
     this.path = path.toAbsolutePath();
     this.wal = this.path.resolve("wal");
     this.groups = this.path.resolve("groups");
+    this.ownerFile = this.path.resolve("owner");
   }
 
   Path path() {
@@ -114,11 +119,38 @@ final class DataDirectory {
 
   /** Returns whether the directory has a log, or has lost it. */
   boolean isInUse() throws IOException {
-    return FileIo.exists(groups) || !segments().isEmpty();
+    return hasGroups() || FileIo.exists(ownerFile) || !segments().isEmpty();
+  }
+
+  /** Returns whether the creation of the directory and its log was completed. */
+  boolean hasGroups() throws IOException {
+    return FileIo.exists(groups);
+  }
+
+  /** Stores the owner of a directory without segments, as the header of an empty segment. */
+  void saveOwner(Owner owner) throws IOException {
+    FileIo.createDurably(path);
+    FileIo.replace(ownerFile, new SegmentHeader(owner, 0, WalFormat.SEGMENT_HEADER, 0, 0).encode());
+  }
+
+  /** Refuses a directory with the bundled log. */
+  void checkHasNoSegments() throws IOException {
+    if (FileIo.exists(wal)) {
+      throw otherLog("the bundled log, but was opened with a LogStorage");
+    }
+  }
+
+  private StorageException otherLog(String fault) {
+    return new StorageException(
+        (path + " uses " + fault + ". To change the storage, start one node at a time with an")
+            + " empty directory; the cluster adds it again");
   }
 
   /** Returns the owner of the directory, null if it is empty. Changes nothing. */
   Owner owner() throws IOException {
+    if (FileIo.exists(ownerFile)) {
+      return SegmentHeader.read(ownerFile, 1).owner();
+    }
     List<Long> segments = segments();
     return segments.isEmpty()
         ? null
@@ -155,12 +187,12 @@ final class DataDirectory {
    * Creates the directory of the groups, or removes the files of groups whose deletion a crash has
    * interrupted. Keeps unknown files.
    */
-  void prepareGroups(GroupLogs logs) throws IOException {
+  void prepareGroups(Collection<Integer> numbers) throws IOException {
     if (!FileIo.exists(groups)) {
       FileIo.createDurably(groups);
     }
     Set<String> present = new HashSet<>();
-    logs.all().forEach(log -> present.add(Integer.toString(log.number())));
+    numbers.forEach(number -> present.add(number.toString()));
     try (DirectoryStream<Path> found = Files.newDirectoryStream(groups)) {
       for (Path group : found) {
         String name = group.getFileName().toString();
@@ -185,7 +217,9 @@ final class DataDirectory {
   /** Returns the numbers of the segments in ascending order. Only a new directory has none. */
   List<Long> segments() throws IOException {
     List<Long> numbers = FileIo.exists(wal) ? findSegments() : List.of();
-    if (numbers.isEmpty() && FileIo.exists(groups)) {
+    if (numbers.isEmpty() && FileIo.exists(ownerFile)) {
+      throw otherLog("a LogStorage, but was opened without it");
+    } else if (numbers.isEmpty() && FileIo.exists(groups)) {
       throw corruptForAll(segment(1), 0, 1, "the segments of the log are missing");
     }
     return numbers;

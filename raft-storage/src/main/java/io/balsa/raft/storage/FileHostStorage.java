@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import java.util.Objects;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.NodeId;
@@ -39,6 +40,9 @@ public final class FileHostStorage implements HostStorage {
   private final DataDirectory directory;
   private final Environment environment;
 
+  /** The storage of the service for the log; null for the bundled log. */
+  private final LogStorage records;
+
   /** Whether the directory is refused as a whole if its only group is corrupt. */
   private final boolean isOfNode;
 
@@ -52,7 +56,7 @@ public final class FileHostStorage implements HostStorage {
   private final Set<String> informed = new HashSet<>();
 
   private DirectoryLock lock;
-  private SharedLog log;
+  private HostLog log;
 
   /** The traces of the groups that have left; null before {@link #claim}. */
   private DepartureFile departures;
@@ -60,7 +64,8 @@ public final class FileHostStorage implements HostStorage {
   private Owner owner;
   private volatile boolean closed;
 
-  FileHostStorage(DataDirectory directory, Environment environment, boolean isOfNode) {
+  FileHostStorage(DataDirectory directory, LogStorage records, Environment environment, boolean isOfNode) {
+    this.records = records;
     this.directory = directory;
     this.environment = environment;
     this.isOfNode = isOfNode;
@@ -80,6 +85,21 @@ public final class FileHostStorage implements HostStorage {
   }
 
   /**
+   * Returns the storage for a directory whose log is in a storage of the service; see {@link
+   * FileStorage#open(Path, LogStorage)}.
+   *
+   * @param directory the data directory of the host; it need not exist
+   * @param log stores the logs of all groups; the host opens and closes it
+   * @return the storage, to be passed to the builder of a host
+   * @throws StorageException if the path is a file
+   * @throws IOException if the file system fails
+   */
+  public static FileHostStorage open(Path directory, LogStorage log) throws IOException {
+    Objects.requireNonNull(log, "log");
+    return new FileHostStorage(new DataDirectory(directory), log, Environment.system(), false);
+  }
+
+  /**
    * Does the same as {@link #open(Path)} for a simulator, which replaces the environment.
    *
    * @param directory the data directory of the host; it need not exist
@@ -90,7 +110,7 @@ public final class FileHostStorage implements HostStorage {
    * @throws IOException if the file system fails
    */
   public static FileHostStorage open(Path directory, Environment environment) throws IOException {
-    return new FileHostStorage(new DataDirectory(directory), environment, false);
+    return new FileHostStorage(new DataDirectory(directory), null, environment, false);
   }
 
   @Override
@@ -134,7 +154,7 @@ public final class FileHostStorage implements HostStorage {
   public Storage group(String name) throws IOException {
     checkName(name);
     checkOpen();
-    return new FileStorage(directory, this, name);
+    return new FileStorage(directory, records, this, name);
   }
 
   static void checkName(String group) {
@@ -160,7 +180,7 @@ public final class FileHostStorage implements HostStorage {
    */
   @Override
   public Set<String> groups() throws IOException {
-    SharedLog present = log(null, false);
+    HostLog present = log(null, false);
     return present == null ? Set.of() : present.names();
   }
 
@@ -169,14 +189,14 @@ public final class FileHostStorage implements HostStorage {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
     try {
       checkIsClosed(name);
-      GroupLog known = log == null || !log.hasFailed() ? null : log.find(name);
-      if (known != null) {
+      int known = log == null || !log.hasFailed() ? 0 : log.numberOf(name);
+      if (known > 0) {
         // A full disk lets the log open again only then.
-        DataDirectory.removeAll(directory.group(known.number()));
+        DataDirectory.removeAll(directory.group(known));
       }
-      GroupLog deleted = deleteInLog(name);
-      if (deleted != null) {
-        DataDirectory.removeAll(directory.group(deleted.number()));
+      int deleted = deleteInLog(name);
+      if (deleted > 0) {
+        DataDirectory.removeAll(directory.group(deleted));
       }
     } finally {
       restore(interrupted);
@@ -189,15 +209,15 @@ public final class FileHostStorage implements HostStorage {
     }
   }
 
-  /** Deletes the records of a group. Returns the group, null if there is none. */
-  synchronized GroupLog deleteInLog(String name) throws IOException {
+  /** Deletes the records of a group. Returns its number, 0 if there is no such group. */
+  synchronized int deleteInLog(String name) throws IOException {
     checkIsClosed(name);
-    SharedLog present = log(null, false);
-    GroupLog group = present == null ? null : present.find(name);
-    if (group != null) {
-      present.delete(group);
+    HostLog present = log(null, false);
+    int number = present == null ? 0 : present.numberOf(name);
+    if (number > 0) {
+      present.delete(name);
     }
-    return group;
+    return number;
   }
 
   private void checkIsClosed(String group) throws StorageException {
@@ -215,30 +235,18 @@ public final class FileHostStorage implements HostStorage {
    *
    * @param again whether the same node has opened the log before
    */
-  GroupLogStore open(String name, Identity node, boolean again) throws IOException {
+  GroupStore open(String name, Identity node, boolean again) throws IOException {
     beginUse(name);
     try {
-      SharedLog shared = log(name, node, again);
-      if (again && shared.find(name) == null) {
+      HostLog shared = log(name, node, again);
+      if (again && shared.numberOf(name) == 0) {
         // A new log with the old identity could vote again in the same term.
         throw new StorageException(
             (directory.path() + ": group " + name + " has lost its data")
                 + ". If its other members have a majority, run \"balsa groups rebuild GROUP HOST\","
                 + " or restart a node that has no RaftHost: the cluster adds it as a new node");
       }
-      GroupLog group = shared.findOrCreate(name, node.incarnation());
-      Identity identity = new Identity(node.clusterId(), node.nodeId(), group.incarnation());
-      FileSnapshots snapshots =
-          new FileSnapshots(directory.snapshots(group.number()), name, environment::timeOfDay);
-      GroupLogStore store =
-          new GroupLogStore(
-              shared,
-              group,
-              directory.group(group.number()),
-              snapshots,
-              identity,
-              () -> open.remove(name));
-      return store;
+      return shared.open(name, node, () -> open.remove(name));
     } catch (Throwable e) {
       open.remove(name);
       throw e;
@@ -255,7 +263,7 @@ public final class FileHostStorage implements HostStorage {
    * Returns a log that accepts writes. All groups of a host try to open it again after a failure of
    * the disk. An attempt reads the whole log, so its failure counts for each of them.
    */
-  private synchronized SharedLog log(String group, Identity node, boolean again)
+  private synchronized HostLog log(String group, Identity node, boolean again)
       throws IOException {
     if (again && failure != null && informed.add(group)) {
       throw new StorageException(failure.getMessage(), failure);
@@ -281,7 +289,7 @@ public final class FileHostStorage implements HostStorage {
    * @param reread whether to read and check all data again, also if the log works
    * @return null if no node is given and the directory has no data
    */
-  private synchronized SharedLog log(NodeId node, boolean reread) throws IOException {
+  private synchronized HostLog log(NodeId node, boolean reread) throws IOException {
     checkOpen();
     try {
       if (log == null && node == null && !directory.isInUse()) {
@@ -298,11 +306,11 @@ public final class FileHostStorage implements HostStorage {
         owner.check(directory.path(), node);
       }
       if (log == null) {
-        log = SharedLog.open(directory, owner, environment, true, isOfNode);
+        log = openLog(true);
       } else if (!log.isUsable() || reread) {
         log.close();
         directory.checkIsStillOf(owner);
-        log = SharedLog.open(directory, owner, environment, false, isOfNode);
+        log = openLog(false);
       }
       return log;
     } catch (StorageException e) {
@@ -314,6 +322,12 @@ public final class FileHostStorage implements HostStorage {
         unlock();
       }
     }
+  }
+
+  private HostLog openLog(boolean first) throws IOException {
+    return records == null
+        ? SharedLog.open(directory, owner, environment, first, isOfNode)
+        : RecordLog.open(records, directory, owner, environment);
   }
 
   private void unlock() throws IOException {

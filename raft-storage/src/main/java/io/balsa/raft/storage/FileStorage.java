@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import java.util.Objects;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
@@ -35,17 +36,21 @@ import java.util.Set;
 public final class FileStorage implements Storage {
   private final DataDirectory directory;
 
+  /** The storage of the service for the log; null for the bundled log. */
+  private final LogStorage records;
+
   /** The name of the group, null if the directory has no other groups. */
   private final String group;
 
   /** The directory with its groups; null before the first call of {@link #open} if alone. */
   private FileHostStorage host;
 
-  private GroupLogStore store;
+  private GroupStore store;
   private boolean closed;
 
   /** Creates the storage for one group of a host, or for a directory without other groups. */
-  FileStorage(DataDirectory directory, FileHostStorage host, String group) {
+  FileStorage(DataDirectory directory, LogStorage records, FileHostStorage host, String group) {
+    this.records = records;
     this.directory = directory;
     this.host = host;
     this.group = group;
@@ -61,7 +66,26 @@ public final class FileStorage implements Storage {
    * @throws IOException if the file system fails
    */
   public static FileStorage open(Path directory) throws IOException {
-    return new FileStorage(new DataDirectory(directory), null, null);
+    return new FileStorage(new DataDirectory(directory), null, null, null);
+  }
+
+  /**
+   * Returns the storage for a directory whose log, term and vote are in a storage of the service.
+   * The directory keeps the snapshots. This method changes nothing.
+   *
+   * <p>The directory and the log storage belong together. The node refuses to start if only one of
+   * them is empty, or if they were used with others. The log storage may keep its files in a
+   * subdirectory {@code log} of the directory.
+   *
+   * @param directory the data directory of the node; it need not exist
+   * @param log stores the log; the node opens and closes it
+   * @return the storage, to be passed to the builder of a node
+   * @throws StorageException if the path is a file
+   * @throws IOException if the file system fails
+   */
+  public static FileStorage open(Path directory, LogStorage log) throws IOException {
+    Objects.requireNonNull(log, "log");
+    return new FileStorage(new DataDirectory(directory), log, null, null);
   }
 
   /**
@@ -78,7 +102,7 @@ public final class FileStorage implements Storage {
       throw new StorageException(directory.path() + ": the storage is closed");
     }
     if (host == null) {
-      host = new FileHostStorage(directory, environment, true);
+      host = new FileHostStorage(directory, records, environment, true);
     }
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
     try {

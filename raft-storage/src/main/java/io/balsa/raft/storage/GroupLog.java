@@ -23,7 +23,7 @@ import java.util.UUID;
  *   <li>A missing record does no harm if later records have the state and all entries of the log.
  * </ul>
  */
-final class GroupLog {
+final class GroupLog implements LogExtent {
   private final int number;
   private final GroupIndex index = new GroupIndex();
   private final TreeMap<Long, Entry> configurations = new TreeMap<>();
@@ -190,27 +190,8 @@ final class GroupLog {
     return isDamaged() ? damagedFrom : covered + (start.index() > covered ? 1 : 0);
   }
 
-  /**
-   * Compares the log with the latest snapshot, which covers committed entries only.
-   *
-   * @param snapshot the latest snapshot; null if there is none
-   * @return why the log cannot be used, null if it can
-   */
-  String fault(SnapshotMetadata snapshot) {
-    long covered = snapshot == null ? 0 : snapshot.index();
-    if (start.index() > covered) {
-      return "no snapshot covers the removed entries up to " + start.index();
-    }
-    return covered <= commitIndex && !reaches(snapshot)
-        ? "the log is committed up to "
-            + commitIndex
-            + " but does not have the last entry of the "
-            + snapshot
-        : null;
-  }
-
-  /** Returns whether the log has the last entry of a snapshot, or begins right after it. */
-  boolean reaches(SnapshotMetadata snapshot) {
+  @Override
+  public  boolean reaches(SnapshotMetadata snapshot) {
     return snapshot == null || toRecoveredLog().contains(snapshot.last());
   }
 
@@ -258,29 +239,23 @@ final class GroupLog {
     return state == null ? new UUID(0, 0) : state.incarnation();
   }
 
-  HardState hardState() {
+  @Override
+  public HardState hardState() {
     return state == null ? HardState.INITIAL : state.hardState();
   }
 
-  /**
-   * Returns term and vote of a node whose log restarts after a snapshot. The snapshot can be
-   * durable before the term in which the node got it. The node has not voted in that term then.
-   */
-  HardState hardStateAfter(LogPosition snapshot) {
-    return hardState().term() < snapshot.term()
-        ? new HardState(snapshot.term(), null)
-        : hardState();
-  }
-
-  LogPosition start() {
+  @Override
+  public LogPosition start() {
     return start;
   }
 
-  LogPosition last() {
+  @Override
+  public LogPosition last() {
     return index.last(start);
   }
 
-  long commitIndex() {
+  @Override
+  public long commitIndex() {
     return commitIndex;
   }
 

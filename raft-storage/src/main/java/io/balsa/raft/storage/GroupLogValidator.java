@@ -14,7 +14,7 @@ final class GroupLogValidator {
    * @throws IllegalArgumentException if an entry leaves a gap, replaces a committed entry, is of a
    *     later term than the node, or is too large
    */
-  static void checkEntries(GroupLog log, List<Entry> entries) {
+  static void checkEntries(LogExtent log, List<Entry> entries) {
     long last = log.last().index();
     for (Entry entry : entries) {
       String fault = fault(log, entry, last);
@@ -25,7 +25,7 @@ final class GroupLogValidator {
     }
   }
 
-  private static String fault(GroupLog log, Entry entry, long last) {
+  private static String fault(LogExtent log, Entry entry, long last) {
     if (entry.index() > last + 1) {
       return "leaves a gap: the log ends at " + last;
     }
@@ -45,7 +45,7 @@ final class GroupLogValidator {
    *
    * @throws IllegalArgumentException if it does not
    */
-  static void checkCovered(GroupLog log, long upTo, long snapshot) {
+  static void checkCovered(LogExtent log, long upTo, long snapshot) {
     long covered = Math.min(snapshot, log.last().index());
     if (upTo > covered) {
       throw new IllegalArgumentException(
@@ -59,7 +59,7 @@ final class GroupLogValidator {
    *
    * @throws IllegalArgumentException if it is
    */
-  static void checkCommitted(GroupLog log, LogPosition position) {
+  static void checkCommitted(LogExtent log, LogPosition position) {
     if (position.index() < log.commitIndex()) {
       throw new IllegalArgumentException(
           position + " is below the commit index " + log.commitIndex());
@@ -71,7 +71,7 @@ final class GroupLogValidator {
    *
    * @throws IndexOutOfBoundsException if the log does not contain it
    */
-  static void checkRange(GroupLog log, long from, long to) {
+  static void checkRange(LogExtent log, long from, long to) {
     long first = log.start().index() + 1;
     long last = log.last().index();
     if (from < first || from > to || to > last) {

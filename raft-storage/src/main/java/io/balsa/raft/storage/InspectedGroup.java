@@ -115,7 +115,7 @@ public final class InspectedGroup {
    * @return the file, null if the state has not diverged
    */
   public @Nullable Path divergence() {
-    Path marker = directory.group(log.number()).resolve(GroupLogStore.DIVERGED);
+    Path marker = directory.group(log.number()).resolve(GroupStore.DIVERGED);
     return Files.exists(marker) ? marker : null;
   }
 
@@ -208,7 +208,7 @@ public final class InspectedGroup {
         List.of(
             new Entry(term, index + 1, EntryType.CONFIGURATION, alone(address, cluster).toBytes()),
             new Entry(term, index + 2, EntryType.NO_OP, text));
-    try (FileHostStorage host = new FileHostStorage(directory, environment, false);
+    try (FileHostStorage host = new FileHostStorage(directory, null, environment, false);
         Storage storage = host.group(name())) {
       LogStore store = storage.open(name(), identity(), environment);
       checkUnchanged(store);

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.spi.Identity;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.Entry;
@@ -36,7 +37,7 @@ import java.util.function.Supplier;
  *       Nothing is retried. {@link FileHostStorage} opens the log again.
  * </ul>
  */
-final class SharedLog implements Closeable {
+final class SharedLog implements HostLog {
   private static final BackgroundLogger LOG = new BackgroundLogger(SharedLog.class);
   private static final Runnable NONE = () -> {};
 
@@ -168,7 +169,7 @@ final class SharedLog implements Closeable {
       appender.resume(end);
     }
     // Not before: the first segment, or a deletion, may not have been durable yet.
-    directory.prepareGroups(groups);
+    directory.prepareGroups(groups.all().stream().map(GroupLog::number).toList());
     listedIn = appender.segment();
   }
 
@@ -188,21 +189,30 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Returns a sorted view of the names of all groups. */
-  Set<String> names() {
+  @Override
+  public Set<String> names() {
     return groups.names();
   }
 
   /** Returns the log of a group, null if there is none. */
-  GroupLog find(String name) {
+  private GroupLog find(String name) {
     return locked(() -> groups.find(name));
   }
 
-  /**
-   * Returns the log of a group. Creates it durably if it does not exist: the other members know a
-   * node by the random id of its data, and would not accept its votes with another one.
-   */
-  GroupLog findOrCreate(String name, UUID incarnation) throws IOException {
+  @Override
+  public int numberOf(String name) {
+    GroupLog group = find(name);
+    return group == null ? 0 : group.number();
+  }
+
+  @Override
+  public GroupStore open(String name, Identity node, Closeable onClose) throws IOException {
+    GroupLog group = findOrCreate(name, node.incarnation());
+    Identity identity = new Identity(node.clusterId(), node.nodeId(), group.incarnation());
+    return new GroupLogStore(this, group, directory, identity, environment, onClose);
+  }
+
+  private  GroupLog findOrCreate(String name, UUID incarnation) throws IOException {
     GroupLog found = find(name);
     if (found != null) {
       return found;
@@ -245,8 +255,9 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Deletes a group durably. Its number is never used again. */
-  void delete(GroupLog group) throws IOException {
+  @Override
+  public void delete(String name) throws IOException {
+    GroupLog group = find(name);
     write(
         "delete a group",
         NONE,
@@ -332,13 +343,13 @@ final class SharedLog implements Closeable {
     }
   }
 
-  /** Returns whether a write or sync has failed. */
-  boolean hasFailed() {
+  @Override
+  public boolean hasFailed() {
     return failure != null;
   }
 
-  /** Returns whether the log accepts writes. */
-  boolean isUsable() {
+  @Override
+  public boolean isUsable() {
     return failure == null && !closed;
   }
 

@@ -3,8 +3,7 @@
  *
  * <ul>
  *   <li>{@link io.balsa.raft.testkit.StateMachineContract} tests your state machine.
- *   <li>{@link io.balsa.raft.testkit.LogStoreContract}, {@link
- *       io.balsa.raft.testkit.SnapshotStoreContract} and {@link
+ *   <li>{@link io.balsa.raft.testkit.LogStorageContract} and {@link
  *       io.balsa.raft.testkit.TransportContract} test your storage and your transport.
  *   <li>{@link io.balsa.raft.testkit.MemoryNetwork} connects real nodes in one process, without
  *       sockets. {@link io.balsa.raft.testkit.disk.SimulatedDisk} keeps their files in memory.

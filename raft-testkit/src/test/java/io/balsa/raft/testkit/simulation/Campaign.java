@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.storage.Journal;
 import io.balsa.raft.coordination.LockWorkload;
 import io.balsa.raft.coordination.MapWorkload;
 import io.balsa.raft.storage.FileHostStorage;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * --stop-at-first   stop at the first failure
  * --trace           print each decision; for a single seed
  * --workload W      registers (default), locks or map
+ * --own-log         keep the logs in a LogStorage
  * </pre>
  */
 public final class Campaign {
@@ -59,6 +61,7 @@ public final class Campaign {
       int threads,
       boolean stopAtFirst,
       boolean trace,
+      boolean ownLog,
       String workload) {
     static Arguments parse(String[] args) {
       long seeds = 1000;
@@ -67,6 +70,7 @@ public final class Campaign {
       int threads = Runtime.getRuntime().availableProcessors();
       boolean stopAtFirst = false;
       boolean trace = false;
+      boolean ownLog = false;
       String workload = "registers";
       for (int i = 0; i < args.length; i++) {
         switch (args[i]) {
@@ -79,11 +83,12 @@ public final class Campaign {
           case "--threads" -> threads = Integer.parseInt(args[++i]);
           case "--stop-at-first" -> stopAtFirst = true;
           case "--trace" -> trace = true;
+          case "--own-log" -> ownLog = true;
           case "--workload" -> workload = args[++i];
           default -> throw new IllegalArgumentException("unknown argument " + args[i]);
         }
       }
-      return new Arguments(seeds, minutes, first, threads, stopAtFirst, trace, workload);
+      return new Arguments(seeds, minutes, first, threads, stopAtFirst, trace, ownLog, workload);
     }
   }
 
@@ -132,8 +137,11 @@ public final class Campaign {
           default -> throw new IllegalArgumentException("no workload " + arguments.workload);
         };
     Simulation simulation =
-        Simulation.of(workload, FileStorage::open, CodecRoundTrip::of)
-            .withHosts(FileHostStorage::open);
+        arguments.ownLog
+            ? Simulation.of(workload, Journal::ofNode, CodecRoundTrip::of)
+                .withHosts(Journal::ofHost)
+            : Simulation.of(workload, FileStorage::open, CodecRoundTrip::of)
+                .withHosts(FileHostStorage::open);
     if (workload instanceof Registers registers) {
       simulation = simulation.withRemoteClients(cluster -> new NetworkClients(cluster, registers));
     }
@@ -179,8 +187,8 @@ public final class Campaign {
       failed.add(result);
       System.out.println(
           result.report(
-              "raft-testkit/campaign.sh --workload %s --trace --seeds 1 --first %d"
-                  .formatted(arguments.workload, result.seed())));
+              "raft-testkit/campaign.sh --workload %s%s --trace --seeds 1 --first %d"
+                  .formatted(arguments.workload, arguments.ownLog ? " --own-log" : "", result.seed())));
       result.failure().printStackTrace(System.out);
     }
     if (System.nanoTime() >= nextProgress) {

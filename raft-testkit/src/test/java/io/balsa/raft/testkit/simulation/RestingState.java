@@ -103,6 +103,9 @@ final class RestingState {
           "GroupLogs.groups",
           "GroupLogs.names",
           "FileHostStorage.open",
+          "RecordLog.groups",
+          "RecordLog.numbers",
+          "Journal.records",
           "SharedTask.done");
 
   /** Names of numbers that count pending work. */

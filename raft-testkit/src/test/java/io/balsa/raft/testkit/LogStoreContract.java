@@ -18,24 +18,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a {@link io.balsa.raft.spi.Storage} and the {@link LogStore} that it opens. {@link
- * SnapshotStoreContract} tests the snapshots. Extend this class in your tests and implement the
- * method that opens the storage:
- *
- * <pre>{@code
- * class FileStorageContractTest extends LogStoreContract {
- *   @Override
- *   protected Storage open(Path directory) throws IOException {
- *     return FileStorage.open(directory);
- *   }
- * }
- * }</pre>
- */
-public abstract class LogStoreContract extends StoragePlace {
-  /** Creates the contract; called by subclasses. */
-  protected LogStoreContract() {}
-
+/** Tests each {@link LogStore}. {@link SnapshotStoreContract} tests its snapshots. */
+abstract class LogStoreContract extends StoragePlace {
   @Test
   void newStoreIsEmpty() {
     assertThat(log.identity()).isEqualTo(IDENTITY);

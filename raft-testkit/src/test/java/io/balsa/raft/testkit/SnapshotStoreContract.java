@@ -34,10 +34,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a {@link SnapshotStore}, and its {@link LogStore} after a snapshot has replaced entries of
- * the log. Extend this class in the same way as {@link LogStoreContract}. The tests simulate a
+ * the log. The tests simulate a
  * second node, which sends snapshots and has its own directory.
  */
-public abstract class SnapshotStoreContract extends StoragePlace {
+abstract class SnapshotStoreContract extends StoragePlace {
   /** A node of another cluster. A new node learns its cluster from the first snapshot. */
   private static final Identity PEER =
       new Identity(new UUID(8, 8), new NodeId("n2"), new UUID(3, 3));
@@ -49,9 +49,6 @@ public abstract class SnapshotStoreContract extends StoragePlace {
   private final Random random = new Random(7);
   private Storage peerStorage;
   private SnapshotStore peer;
-
-  /** Creates the contract; called by subclasses. */
-  protected SnapshotStoreContract() {}
 
   @BeforeEach
   void openPeer() throws IOException {
