@@ -224,9 +224,19 @@ public final class HostLink implements Transport.Receiver {
     UUID other = remote.presented.incarnation();
     if (remote.inbound == 0) {
       remote.inbound = channel(other, own);
+      remote.lastInbound = remote.inbound;
       channels.put(remote.inbound, new Channel(remote.process, group.group, group.receiver));
       remote.route = new RemoteNode.Route(remote.process, channel(own, other));
     }
+  }
+
+  /** Closes the channels of a node that ends, and tells the other node. */
+  void reportAbsence(RemoteNode remote, HostedGroup absence) {
+    if (remote.lastInbound != 0) {
+      processesOf(remote.id).values().forEach(p -> p.absences.put(remote.lastInbound, absence));
+    }
+    removeChannel(remote);
+    present(remote.id, absence);
   }
 
   void removeChannel(RemoteNode remote) {
@@ -327,6 +337,19 @@ public final class HostLink implements Transport.Receiver {
         downloads.end(open.group);
       }
       open.to.received(from.node(), packet);
+    } else {
+      repeatAbsence(from, channel);
+      flush();
+    }
+  }
+
+  /** A process that still sends to a closed node has missed its report. */
+  private synchronized void repeatAbsence(ProcessId to, long channel) {
+    RemoteProcess process = processes.get(to);
+    HostedGroup absence = process == null ? null : process.absences.get(channel);
+    SharedLink successor = absence == null ? null : groups.get(absence.name());
+    if (absence != null && (successor == null || successor.closedBecause != null)) {
+      present(to, absence);
     }
   }
 

@@ -44,6 +44,9 @@ final class RemoteNode {
   /** The channel for the packets of the other node, or 0 if they are refused. */
   long inbound;
 
+  /** The latest {@link #inbound} channel, which the other node may still use, or 0. */
+  long lastInbound;
+
   /** Null if the packets of the other node are refused. */
   volatile Route route;
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.link;
 
+import java.util.HashMap;
 import io.balsa.raft.spi.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,6 +9,9 @@ import java.util.Map;
 final class RemoteProcess {
   /** The latest identity of each group that the transport has not taken yet. */
   final Map<String, Packet.HostedGroup> unsent = new LinkedHashMap<>();
+
+  /** The reports of the nodes that were closed, by the channels on which they received. */
+  final Map<Long, Packet.HostedGroup> absences = new HashMap<>();
 
   /** Whether the process gets a packet even without an identity. */
   boolean needsPacket = true;

@@ -240,8 +240,7 @@ final class SharedLink implements Link {
         closedBecause = reason;
         Standing standing = host.isDeleted(group, clusterId) ? Standing.DELETED : Standing.UNKNOWN;
         for (RemoteNode remote : remotes.values()) {
-          host.removeChannel(remote);
-          host.present(remote.id, HostLink.absence(group, clusterId, standing));
+          host.reportAbsence(remote, HostLink.absence(group, clusterId, standing));
         }
         host.countAddresses(peers.values(), -1);
         host.countAddresses(own, -1);

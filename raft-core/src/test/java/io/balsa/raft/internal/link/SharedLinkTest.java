@@ -355,6 +355,21 @@ class SharedLinkTest {
   }
 
   @Test
+  void packetForAClosedNodeRepeatsItsLostReport() {
+    Node b = memberBesideA();
+    isLost = packet -> true;
+    a.host.disconnected(b.process); // only this side notices
+    a.host.connected(b.process);
+    a.link.close("test");
+    isLost = packet -> false;
+    assertThat(b.link.isOpen(a.id())).isTrue();
+
+    assertThat(b.reaches(a)).isFalse();
+
+    assertThat(b.lost).containsExactly(a.id());
+  }
+
+  @Test
   void transportGetsEachAddressUntilItsLastGroupIsClosed() {
     Node b = memberBesideA();
     Member mistaken = new Member(b.id(), "b:9");

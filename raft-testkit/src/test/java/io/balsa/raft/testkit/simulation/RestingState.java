@@ -103,7 +103,8 @@ final class RestingState {
           "GroupLogs.groups",
           "GroupLogs.names",
           "FileHostStorage.open",
-          "RecordLog.groups",
+          "RemoteProcess.absences",
+"RecordLog.groups",
           "RecordLog.numbers",
           "Journal.records",
           "SharedTask.done");
