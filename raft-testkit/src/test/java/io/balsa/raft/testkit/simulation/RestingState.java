@@ -103,6 +103,10 @@ final class RestingState {
           "GroupLogs.groups",
           "GroupLogs.names",
           "FileHostStorage.open",
+          "RemoteProcess.absences",
+"RecordLog.groups",
+          "RecordLog.numbers",
+          "Journal.records",
           "SharedTask.done");
 
   /** Names of numbers that count pending work. */
