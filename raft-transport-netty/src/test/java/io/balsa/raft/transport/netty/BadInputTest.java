@@ -190,6 +190,9 @@ class BadInputTest {
             "of groups deep in a message", RawConnection.framed(BadInput.hex("1202" + "0b0b"))),
         Arguments.of(
             "of two packets", RawConnection.framed(BadInput.hex("120452020801".repeat(2)))),
+        Arguments.of(
+            "with an unknown message in the reserved field of a packet",
+            RawConnection.framed(BadInput.hex("1a06" + "0a04" + "0a02" + "7a00"))),
         Arguments.of("without a snapshot id", RawConnection.framed(BadInput.hex("1a023a00"))));
   }
 

@@ -127,7 +127,7 @@ public final class DecoderFuzzer {
   }
 
   /** Returns the messages before the first malformed one. */
-  static List<Record> receive(Class<?> type, byte[] stream, int frameBytes) {
+  private static List<Record> receive(Class<?> type, byte[] stream, int frameBytes) {
     FrameSequence sender = new FrameSequence();
     FrameSequence receiver = new FrameSequence();
     MessageAssembler assembler = new MessageAssembler();

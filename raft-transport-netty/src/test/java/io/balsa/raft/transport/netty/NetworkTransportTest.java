@@ -231,6 +231,32 @@ class NetworkTransportTest {
   }
 
   @Test
+  void heartbeatsPassDataThatIsStuckInTheNetwork() throws IOException {
+    Node a = node("a");
+    Node b = node("b");
+    connect(a, b);
+    List<byte[]> bulkLane = a.network.recordings.get(1);
+    a.network.fault = frame -> bulkLane.contains(frame) ? List.of() : List.of(frame);
+    TestNode.until(() -> !a.send(b, TestNode.proposal(1, 1 << 20)));
+
+    assertThat(a.send(b, TestNode.heartbeat(7))).isTrue();
+    assertThat(TestNode.round(b.inbox.next().packet())).isEqualTo(7);
+  }
+
+  @Test
+  void refusesTheNodeThatTheNetworkReachesInPlaceOfAnother() throws IOException {
+    Node a = node("a");
+    Node b = node("b");
+    Node other = node("other");
+    networks.put(b.member.address(), other.network);
+
+    a.transport.setPeers(List.of(b.member));
+    TestNode.until(() -> a.transport.unreachablePeers().toString().contains("node other"));
+    assertThat(a.inbox.connections).isEmpty();
+    assertThat(other.inbox.connections).isEmpty();
+  }
+
+  @Test
   void keepsFewFramesOfAStrangerWhileItsThreadIsBusy() throws IOException {
     Node a = node("a");
     Node b = node("b");

@@ -99,6 +99,7 @@ public final class PacketDecoder {
     } else if (type == Packet.Outcomes.class) {
       return new Packet.Outcomes(items(4, PacketDecoder::outcome));
     }
+    require(type != Packet.Raft.class, "a packet uses the reserved field 1");
     return RecordCodec.read(type, in);
   }
 
