@@ -438,7 +438,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
     /**
      * Sets the transport to the other hosts and to clients. The host closes it.
      *
-     * @param transport for example a {@code NettyTransport}
+     * @param transport a {@code NettyTransport}, or a {@code NetworkTransport} for another network
      * @return this
      */
     public Builder<M> transport(Transport transport) {

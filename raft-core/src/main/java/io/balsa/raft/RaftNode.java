@@ -794,7 +794,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      * Sets the transport to the other nodes. Each node needs its own transport object, because the
      * node closes the transport, also after a failed start.
      *
-     * @param transport for example a {@code NettyTransport}
+     * @param transport a {@code NettyTransport}, or a {@code NetworkTransport} for another network
      * @return this
      */
     public Builder<M> transport(Transport transport) {

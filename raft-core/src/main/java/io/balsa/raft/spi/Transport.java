@@ -14,6 +14,9 @@ import java.util.function.Consumer;
  * Delivers packets between processes. A service creates a transport and passes it to the builder of
  * a node or host, which alone calls its methods. Thread-safe.
  *
+ * <p>To use another network, implement the smaller interface {@code Network} of {@code
+ * raft-transport-netty}, and not this one.
+ *
  * <ul>
  *   <li>A transport knows neither groups nor clusters. The nodes check each other's identities
  *       themselves, and keep their packets apart by channels.

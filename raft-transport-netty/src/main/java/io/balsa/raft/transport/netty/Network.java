@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Order.</b> A connection delivers its frames in order. A frame that is lost, duplicated,
  *       reordered or corrupt does no harm, but ends its connection.
+ *   <li><b>Independence.</b> The frames of one connection do not wait behind those of another.
+ *       Otherwise, data can delay heartbeats and cause elections.
  *   <li><b>Memory.</b> {@link Connection#send} may buffer without a limit, because the transport
  *       limits the bytes that the other side has not acknowledged.
  *   <li><b>Threads.</b> The event loop of the node calls {@link #connect} and the methods of all
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Failures.</b> An exception of these methods ends only the connection. An {@link Error}
  *       fails the node.
  * </ul>
+ *
+ * <p>{@code NetworkContract} of the test kit tests an implementation.
  */
 public interface Network extends Closeable {
   /** The size of the largest frame, in bytes: 32 KiB. */
@@ -102,7 +106,7 @@ public interface Network extends Closeable {
   interface Listener {
     /**
      * Reports that the connection accepts frames, and knows its {@linkplain Connection#principal
-     * principal}. Optional for an inbound connection.
+     * principal}. Required for an outbound connection, and optional for an inbound one.
      */
     void opened();
 
