@@ -5,6 +5,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -42,7 +44,9 @@ final class Connection {
   /** The only group of the hosts, once they have reported it. */
   private String onlyGroup;
 
-  @ArgGroup(exclusive = false, heading = "%nTLS, all or none of these options:%n")
+  @ArgGroup(
+      exclusive = false,
+      heading = "%nTLS, which needs the cluster name and the three files:%n")
   private Keys keys;
 
   /** The options for TLS. */
@@ -73,6 +77,14 @@ final class Connection {
         paramLabel = "FILE",
         description = "Certificates of the trusted authorities, in PEM format.")
     private Path authorities;
+
+    @Option(
+        names = "--node-name",
+        paramLabel = "REGEX",
+        description =
+            "For certificates without a raft:// name: matches an alternative name or the subject"
+                + " of each node. The first group is the node id.")
+    private Pattern nodeName;
   }
 
   /** Returns the addresses. A list of members is accepted, too: n1=host1:7001. */
@@ -167,6 +179,7 @@ final class Connection {
         .certificateChain(keys.certificate)
         .privateKey(keys.key)
         .trustedAuthorities(keys.authorities)
+        .identities(keys.nodeName == null ? IdentityMapper.RAFT_URI : new NodeNames(keys.nodeName))
         .build();
   }
 
@@ -245,7 +258,7 @@ final class Connection {
 
   private static String nextStep(String reasons) {
     if (reasons.contains("expected a certificate for")) {
-      return "Check --certificate and --key";
+      return "Check --certificate, --key and --node-name";
     }
     return reasons.contains("TLS handshake failed")
         ? "Check --authorities, and the certificates of the nodes"

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.Authorizer;
+import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.certificates.Authority;
@@ -36,6 +37,10 @@ class TlsTest {
   }
 
   private Tls tls(String uri, String name) throws IOException {
+    return settings(uri, name).build();
+  }
+
+  private Tls.Builder settings(String uri, String name) throws IOException {
     AUTHORITY.issue(uri).writeTo(directory, name);
     Files.writeString(file("authorities.pem"), AUTHORITY.certificate());
     return Tls.builder()
@@ -43,8 +48,7 @@ class TlsTest {
         .certificateChain(file(name + ".pem"))
         .privateKey(file(name + ".key"))
         .trustedAuthorities(file("authorities.pem"))
-        .authorizer(Authorizer.administrators("ops"))
-        .build();
+        .authorizer(Authorizer.administrators("ops"));
   }
 
   private RaftNode<?> start(NettyTransport transport) throws IOException {
@@ -93,6 +97,28 @@ class TlsTest {
       assertThat(balsa("ops", address, "backup", file)).as("%s", output).isEqualTo(ExitCode.OK);
       assertThat(file("orders.backup")).isNotEmptyFile();
       assertThat(node.resources().certificateExpiry()).isAfter(Instant.now());
+    }
+  }
+
+  @Test
+  void administersNodesWithDnsNames() throws IOException {
+    Tls tls =
+        settings("DNS:N1.example.com", "n1")
+            .identities(
+                IdentityMapper.dnsNames(List.of("n*.example.com"), List.of("ops.example.com")))
+            .authorizer(Authorizer.administrators("ops.example.com"))
+            .build();
+    AUTHORITY.issue("DNS:ops.example.com").writeTo(directory, "ops");
+    NettyTransport transport = NettyTransport.bind("127.0.0.1:0", tls);
+    try (RaftNode<?> node = start(transport)) {
+      String[] right = {"backup", file("backup").toString(), "--node-name=(n\\d)\\.example\\.com"};
+      assertThat(balsa("ops", "authorities.pem", transport.address(), right))
+          .as("%s", output)
+          .isEqualTo(ExitCode.OK);
+      String[] wrong = {"status", "--node-name=(n\\d)\\.example\\.org"};
+      assertThat(balsa("ops", "authorities.pem", transport.address(), wrong))
+          .isEqualTo(ExitCode.NOT_EXECUTED);
+      assertThat(output.toString(UTF_8)).contains(node.status().id() + ".example.com");
     }
   }
 
@@ -162,7 +188,7 @@ class TlsTest {
           .isEqualTo(ExitCode.OK);
       assertThat(output.toString(UTF_8))
           .contains("the cluster works")
-          .contains("- warning: n1: CERTIFICATE: ", " expires at ", "Replace the file");
+          .contains("- warning: n1: CERTIFICATE: ", " expires at ");
       assertThat(node.status().health().problem()).isEmpty();
     }
   }

@@ -54,7 +54,7 @@ public final class NettyTransport extends NetworkTransport {
    * every connection must present the certificate of the node that they claim to be.
    *
    * @param hostPort {@code host:port}; port 0 chooses a free port
-   * @param tls the key files and the cluster they belong to
+   * @param tls the keys and the cluster they belong to
    * @return the open transport
    * @throws IllegalArgumentException if the address is not {@code host:port}
    * @throws IOException if the keys cannot be used, the host is unknown or belongs to another

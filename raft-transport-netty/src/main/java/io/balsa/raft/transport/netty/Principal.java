@@ -2,10 +2,13 @@ package io.balsa.raft.transport.netty;
 
 import io.balsa.raft.model.NodeId;
 
-/** The authenticated identity at the other end of a connection. */
+/**
+ * The authenticated identity at the other end of a connection. An {@link IdentityMapper} finds it
+ * in the certificate.
+ */
 public sealed interface Principal {
   /**
-   * A node with a certificate for {@code raft://<cluster>/node/<id>}.
+   * A node, printed as {@code raft://<cluster>/node/<id>}.
    *
    * @param cluster the name of its cluster
    * @param id its node id
@@ -18,8 +21,8 @@ public sealed interface Principal {
   }
 
   /**
-   * A program with a certificate for {@code raft://<cluster>/client/<name>}. The program is not a
-   * member of the cluster.
+   * A program that is not a member of the cluster, printed as {@code
+   * raft://<cluster>/client/<name>}.
    *
    * @param cluster the name of the cluster that it may use
    * @param name its name

@@ -4,23 +4,30 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of a node or client: its key files and the name of its cluster.
+ * The TLS settings of a node or client: its keys, the authorities that it trusts, and the name of
+ * its cluster. Immutable.
  *
- * <p>Both ends of every connection present a certificate. The certificate contains the identity of
- * the node or client as a URI among its subject alternative names: {@code
- * raft://<cluster>/node/<node id>} for a node, {@code raft://<cluster>/client/<name>} for a client.
+ * <p>Both ends of every connection present a certificate, which an {@link IdentityMapper} maps to a
+ * node or client. The authorities of a process must also trust its own certificate.
  *
- * <p>All key files have the PEM format. The transport checks the key files for changes every few
- * seconds, and uses new keys for new connections. {@code docs/operations.md} describes key
- * rotation.
+ * <p>The keys and the authorities come from PEM files, or from key and trust managers. The
+ * transport reads them again every 10 s, and uses new keys for new connections. {@code
+ * docs/operations.md} describes key rotation.
  */
 public final class Tls {
   private final String clusterName;
-  private final Path certificateChain;
-  private final Path privateKey;
-  private final Path trustedAuthorities;
+  private final @Nullable Path certificateChain;
+  private final @Nullable Path privateKey;
+  private final @Nullable Path trustedAuthorities;
+  private final @Nullable Supplier<KeyManager[]> keyManagers;
+  private final @Nullable Supplier<TrustManager[]> trustManagers;
+  private final IdentityMapper identities;
   private final Authorizer authorizer;
 
   private Tls(Builder builder) {
@@ -28,6 +35,9 @@ public final class Tls {
     this.certificateChain = builder.certificateChain;
     this.privateKey = builder.privateKey;
     this.trustedAuthorities = builder.trustedAuthorities;
+    this.keyManagers = builder.keyManagers;
+    this.trustManagers = builder.trustManagers;
+    this.identities = builder.identities;
     this.authorizer = builder.authorizer;
   }
 
@@ -44,16 +54,28 @@ public final class Tls {
     return clusterName;
   }
 
-  public Path certificateChain() {
+  public @Nullable Path certificateChain() {
     return certificateChain;
   }
 
-  public Path privateKey() {
+  public @Nullable Path privateKey() {
     return privateKey;
   }
 
-  public Path trustedAuthorities() {
+  public @Nullable Path trustedAuthorities() {
     return trustedAuthorities;
+  }
+
+  public @Nullable Supplier<KeyManager[]> keyManagers() {
+    return keyManagers;
+  }
+
+  public @Nullable Supplier<TrustManager[]> trustManagers() {
+    return trustManagers;
+  }
+
+  public IdentityMapper identities() {
+    return identities;
   }
 
   public Authorizer authorizer() {
@@ -62,21 +84,26 @@ public final class Tls {
 
   @Override
   public String toString() {
-    return "TLS for cluster %s with the certificate in %s".formatted(clusterName, certificateChain);
+    return "TLS for cluster %s with the certificate in %s"
+        .formatted(clusterName, keyManagers == null ? certificateChain : "the key manager");
   }
 
-  /** Collects the TLS settings. All settings except the authorizer are required. */
+  /** Collects the TLS settings. The cluster name, the keys and the authorities are required. */
   public static final class Builder {
     private String clusterName;
     private Path certificateChain;
     private Path privateKey;
     private Path trustedAuthorities;
+    private Supplier<KeyManager[]> keyManagers;
+    private Supplier<TrustManager[]> trustManagers;
+    private IdentityMapper identities = IdentityMapper.RAFT_URI;
     private Authorizer authorizer = Authorizer.DEFAULT;
 
     private Builder() {}
 
     /**
-     * Sets the name of the cluster, which must match the name in the certificates.
+     * Sets the name of the cluster, which is part of each {@link Principal}. With {@link
+     * IdentityMapper#RAFT_URI}, it must match the name in the certificates.
      *
      * @param name 1 to 64 characters, each a letter, a digit, {@code .}, {@code _} or {@code -}
      * @return this builder
@@ -116,14 +143,56 @@ public final class Tls {
     }
 
     /**
-     * Sets the trusted certificate authorities. Use an authority for this cluster alone, because a
-     * public authority can issue certificates with the same names to others.
+     * Sets the trusted certificate authorities. Each of them can create nodes of this cluster, by
+     * issuing a certificate with the name of a node.
      *
      * @param file a PEM file
      * @return this builder
      */
     public Builder trustedAuthorities(Path file) {
       trustedAuthorities = Objects.requireNonNull(file, "file");
+      return this;
+    }
+
+    /**
+     * Sets the source of the own key and certificate, instead of {@link #certificateChain} and
+     * {@link #privateKey}. The transport uses the RSA or EC key whose certificate maps to an
+     * identity. Several such certificates must have the same identity; the one that expires last is
+     * used.
+     *
+     * @param managers for example {@code keyManagerFactory::getKeyManagers}. Called when a
+     *     transport or client is opened, and then every 10 s on a background thread. The first
+     *     {@link javax.net.ssl.X509KeyManager} is used
+     * @return this builder
+     */
+    public Builder keyManagers(Supplier<KeyManager[]> managers) {
+      keyManagers = Objects.requireNonNull(managers, "managers");
+      return this;
+    }
+
+    /**
+     * Sets the source of the trust manager, instead of {@link #trustedAuthorities}. The transport
+     * calls its checks without a socket or engine. If the manager drops an accepted issuer, the
+     * transport also checks all open connections, on the thread of the node.
+     *
+     * @param managers for example {@code trustManagerFactory::getTrustManagers}. Called as for
+     *     {@link #keyManagers}. The first {@link javax.net.ssl.X509TrustManager} is used
+     * @return this builder
+     */
+    public Builder trustManagers(Supplier<TrustManager[]> managers) {
+      trustManagers = Objects.requireNonNull(managers, "managers");
+      return this;
+    }
+
+    /**
+     * Sets the function from certificates to nodes and clients. The default is {@link
+     * IdentityMapper#RAFT_URI}.
+     *
+     * @param mapper the function, for example {@link IdentityMapper#dnsNames}
+     * @return this builder
+     */
+    public Builder identities(IdentityMapper mapper) {
+      identities = Objects.requireNonNull(mapper, "mapper");
       return this;
     }
 
@@ -140,18 +209,26 @@ public final class Tls {
     }
 
     /**
-     * Returns the settings. The transport or client reads the key files when it is opened.
+     * Returns the settings. The transport or client reads the keys when it is opened.
      *
      * @return the settings
-     * @throws IllegalArgumentException if a required setting is missing; the message names each of
-     *     them
+     * @throws IllegalArgumentException if a required setting is missing, or if both files and
+     *     managers are set for the same purpose
      */
     public Tls build() {
       List<String> missing = new ArrayList<>();
       addIfNull(clusterName, "clusterName", missing);
-      addIfNull(certificateChain, "certificateChain", missing);
-      addIfNull(privateKey, "privateKey", missing);
-      addIfNull(trustedAuthorities, "trustedAuthorities", missing);
+      if (keyManagers == null) {
+        addIfNull(certificateChain, "certificateChain", missing);
+        addIfNull(privateKey, "privateKey", missing);
+      } else if (certificateChain != null || privateKey != null) {
+        throw new IllegalArgumentException("set keyManagers or the key files, but not both");
+      }
+      if (trustManagers == null) {
+        addIfNull(trustedAuthorities, "trustedAuthorities", missing);
+      } else if (trustedAuthorities != null) {
+        throw new IllegalArgumentException("set trustManagers or trustedAuthorities, but not both");
+      }
       if (!missing.isEmpty()) {
         throw new IllegalArgumentException("missing TLS settings: " + missing);
       }

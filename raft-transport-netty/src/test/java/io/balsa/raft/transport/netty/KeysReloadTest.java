@@ -134,11 +134,11 @@ class KeysReloadTest {
             "n3", KeyDirectory.of(old, KeyDirectory.node("n3")).tls(), new LogLines().logger())) {
       TestNode.connect(n1, n2, n3);
     }
+    Files.writeString(keys1.file("own.key"), good);
     Files.delete(keys1.file("ca.pem"));
     assertThat(security1.reload()).isFalse();
     assertThat(security1.reload()).isFalse();
     assertThat(log).hasSize(2);
-    Files.writeString(keys1.file("own.key"), good);
     keys1.trusting(old);
     assertThat(security1.reload()).as("nothing has changed").isFalse();
     assertThat(n1.conditions()).doesNotContain(Condition.KEYS);

@@ -90,7 +90,7 @@ class TlsPeersTest {
     try (TestNode host = SecureNodes.named("n1")) {
       assertThat(answer(host, "https://n2").reason()).contains("does not identify a node");
       assertThat(answer(host, "raft://orders/node/").reason())
-          .contains("invalid identity raft://orders/node/");
+          .contains("does not identify", "raft://orders/node/");
     }
   }
 

@@ -145,11 +145,11 @@ class TlsSettingsTest {
     assertRefused(KeyDirectory.of(AUTHORITY), "does not identify a node");
     assertRefused(KeyDirectory.of(AUTHORITY, "https://x/y"), "does not identify a node");
     assertRefused(
-        KeyDirectory.of(AUTHORITY, "raft://orders/n1"), "invalid identity raft://orders/n1");
-    assertRefused(KeyDirectory.of(AUTHORITY, "raft://orders/node/a/b"), "invalid identity");
+        KeyDirectory.of(AUTHORITY, "raft://orders/n1"), "does not identify", "raft://orders/n1");
+    assertRefused(KeyDirectory.of(AUTHORITY, "raft://orders/node/a/b"), "does not identify");
     assertRefused(
         KeyDirectory.of(AUTHORITY, KeyDirectory.node("n1"), KeyDirectory.node("n2")),
-        "two identities");
+        "several identities");
     assertRefused(KeyDirectory.of(AUTHORITY, "raft://bills/node/n1"), "raft://bills/node/n1");
     assertRefused(
         KeyDirectory.of(AUTHORITY, KeyDirectory.client("shop")), "raft://orders/client/shop");

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
-/** Java's own validation of certificates, with errors that name the certificate. */
+/** Wraps a trust manager, so that its errors name the certificate. */
 final class CertificateValidator implements X509TrustManager {
   /** The key type that Java reports for TLS 1.3. */
   static final String ANY_KEY = "UNKNOWN";
@@ -18,7 +18,7 @@ final class CertificateValidator implements X509TrustManager {
   /** The time for which the refusal of an early or expired certificate is a warning. */
   private static final Duration NOTICE = Duration.ofMinutes(1);
 
-  private final X509TrustManager delegate;
+  volatile X509TrustManager delegate;
 
   /** The end of that warning. */
   private volatile Instant warnsUntil = Instant.MIN;
@@ -85,7 +85,7 @@ final class CertificateValidator implements X509TrustManager {
     return issuers.stream().anyMatch(issuer -> isSigned(certificate, issuer));
   }
 
-  private static boolean isSigned(X509Certificate certificate, X509Certificate issuer) {
+  static boolean isSigned(X509Certificate certificate, X509Certificate issuer) {
     try {
       certificate.verify(issuer.getPublicKey());
       return true;
@@ -102,12 +102,9 @@ final class CertificateValidator implements X509TrustManager {
   }
 
   private static String nameOf(X509Certificate certificate) {
-    String issuer = " issued by " + certificate.getIssuerX500Principal().getName();
-    try {
-      return CertificateName.of(certificate) + issuer;
-    } catch (CertificateException e) {
-      return certificate.getSubjectX500Principal().getName() + issuer;
-    }
+    return Identities.names(certificate)
+        + " issued by "
+        + certificate.getIssuerX500Principal().getName();
   }
 
   private static String rootOf(Throwable failure) {

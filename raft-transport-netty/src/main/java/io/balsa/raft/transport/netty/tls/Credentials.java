@@ -2,12 +2,8 @@ package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
-import io.balsa.raft.transport.netty.codec.Wire;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -16,12 +12,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * A key pair, its certificate chain and the trusted authorities, checked and ready for use.
@@ -36,6 +29,7 @@ final class Credentials {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
   private static final Duration MAX_NOTICE = Duration.ofDays(14);
 
+  private final KeyMaterial keys;
   private final SSLContext context;
   private final CertificateValidator trust;
   private final Principal self;
@@ -45,129 +39,56 @@ final class Credentials {
 
   private final Instant begin;
 
-  private Credentials(
-      SSLContext context, CertificateValidator trust, Principal self, List<X509Certificate> chain) {
-    this.context = context;
-    this.trust = trust;
-    this.self = self;
+  Credentials(Tls tls, KeyMaterial keys) throws IOException {
+    this.keys = keys;
+    List<X509Certificate> chain = keys.own().chain;
     begin = chain.get(0).getNotBefore().toInstant();
     firstToExpire = Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
-  }
-
-  static Credentials of(Tls tls, KeyFiles files) throws IOException {
-    List<X509Certificate> chain = files.chain().certificates();
-    X509Certificate own = chain.get(0);
-    String algorithm = own.getPublicKey().getAlgorithm();
-    if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
-      throw files.chain().invalid("has an unsupported key type, " + algorithm + "; use EC or RSA");
-    }
-    PrivateKey key = files.key().privateKey(own.getPublicKey());
+    trust = new CertificateValidator(keys.trust());
     try {
-      checkBelongs(key, own, files);
-      checkOrder(chain, files.chain());
-      CertificateValidator trust = trust(files.authorities());
-      Principal self = nameOf(own, tls.clusterName(), files.chain());
-      checkTrusted(chain, trust, files);
-      SSLContext context = SSLContext.getInstance("TLSv1.3");
-      context.init(keyManagers(key, chain), new TrustManager[] {trust}, null);
-      return new Credentials(context, trust, self, chain);
+      self = ownIdentity(chain.get(0), tls);
+      checkTrusted(chain.toArray(X509Certificate[]::new), tls);
+      context = SSLContext.getInstance("TLSv1.3");
+      context.init(new KeyManager[] {keys.own()}, new TrustManager[] {trust}, null);
     } catch (GeneralSecurityException e) {
-      throw new IOException(
-          "cannot use the key files %s, %s and %s: %s"
-              .formatted(files.chain(), files.key(), files.authorities(), Wire.describe(e)),
-          e);
+      throw new IOException(KeyMaterial.chainSource(tls) + ": " + e.getMessage(), e);
     }
   }
 
-  private static void checkBelongs(PrivateKey key, X509Certificate own, KeyFiles files)
-      throws GeneralSecurityException, IOException {
-    String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
-    byte[] sample = own.getEncoded();
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    signature.update(sample);
-    byte[] signed = signature.sign();
-    signature.initVerify(own.getPublicKey());
-    signature.update(sample);
-    if (!signature.verify(signed)) {
-      throw files
-          .key()
-          .invalid("does not belong to the first certificate in " + files.chain().path());
-    }
-  }
-
-  private static void checkOrder(List<X509Certificate> chain, PemFile file) throws IOException {
-    for (int i = 1; i < chain.size(); i++) {
-      try {
-        chain.get(i - 1).verify(chain.get(i).getPublicKey());
-      } catch (GeneralSecurityException e) {
-        throw new IOException(
-            file
-                + " is not a chain: certificate "
-                + (i + 1)
-                + " is not the issuer of certificate "
-                + i,
-            e);
-      }
-    }
-  }
-
-  private static Principal nameOf(X509Certificate own, String clusterName, PemFile chain)
-      throws IOException {
-    Principal name;
-    try {
-      name = CertificateName.of(own);
-    } catch (CertificateException e) {
-      throw new IOException(chain + ": " + e.getMessage(), e);
-    }
+  private static Principal ownIdentity(X509Certificate own, Tls tls) throws CertificateException {
+    Principal name = Identities.of(own, tls);
     String cluster =
         name instanceof Principal.Node node ? node.cluster() : ((Principal.Client) name).cluster();
-    if (!cluster.equals(clusterName)) {
-      throw chain.invalid("is for " + name + ", but the cluster name is " + clusterName);
+    if (!cluster.equals(tls.clusterName())) {
+      throw new CertificateException(
+          "the certificate is for " + name + ", but the cluster name is " + tls.clusterName());
     }
     return name;
   }
 
-  private static CertificateValidator trust(PemFile authorities)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = emptyStore();
-    List<X509Certificate> certificates = authorities.certificates();
-    for (int i = 0; i < certificates.size(); i++) {
-      store.setCertificateEntry("authority-" + i, certificates.get(i));
-    }
-    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-    factory.init(store);
-    return new CertificateValidator((X509TrustManager) factory.getTrustManagers()[0]);
-  }
-
-  private static void checkTrusted(
-      List<X509Certificate> chain, CertificateValidator trust, KeyFiles files) throws IOException {
+  /** A node uses its certificate at both ends of connections. */
+  private void checkTrusted(X509Certificate[] chain, Tls tls) throws CertificateException {
     try {
-      X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
-      trust.checkClientTrusted(certificates, CertificateValidator.ANY_KEY);
-      if (CertificateName.of(chain.get(0)) instanceof Principal.Node) {
-        trust.checkServerTrusted(certificates, CertificateValidator.ANY_KEY);
+      check(chain, false);
+      if (self instanceof Principal.Node) {
+        check(chain, true);
       }
     } catch (CertificateException e) {
-      throw new IOException(
-          files.chain() + " is not trusted by " + files.authorities() + ": " + e.getMessage(), e);
+      throw new CertificateException(
+          "not trusted by " + KeyMaterial.trustSource(tls) + ": " + e.getMessage(), e);
     }
   }
 
-  private static KeyManager[] keyManagers(PrivateKey key, List<X509Certificate> chain)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = emptyStore();
-    store.setKeyEntry("self", key, new char[0], chain.toArray(X509Certificate[]::new));
-    KeyManagerFactory factory = KeyManagerFactory.getInstance("SunX509");
-    factory.init(store, new char[0]);
-    return factory.getKeyManagers();
-  }
-
-  /** Returns a key store in memory. */
-  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
+  /**
+   * Returns whether these credentials can stay in use, because the certificates have not changed.
+   * They then take over the trust manager, which may have newer revocation lists.
+   */
+  boolean continueWith(KeyMaterial latest) {
+    boolean isSame = keys.hasSameCertificates(latest);
+    if (isSame) {
+      trust.delegate = latest.trust();
+    }
+    return isSame;
   }
 
   /** Returns the identity in the own certificate. */
@@ -206,8 +127,7 @@ final class Credentials {
 
   /** Returns whether these credentials trust each authority that others trust. */
   boolean trustsAllOf(Credentials others) {
-    return List.of(trust.getAcceptedIssuers())
-        .containsAll(List.of(others.trust.getAcceptedIssuers()));
+    return keys.authorities().containsAll(others.keys.authorities());
   }
 
   /** Returns whether a certificate of a trusted authority was recently refused for its dates. */

@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The credentials in use, replaced when their files change.
+ * The credentials in use, replaced when their certificates change.
  *
  * <ul>
- *   <li>Invalid files are logged once, and the old credentials stay in use. The files are tried
- *       again, since a certificate may become valid later.
+ *   <li>Invalid keys are logged once, and the old credentials stay in use. The keys are read again,
+ *       since a certificate may become valid later.
  *   <li>The identity never changes.
  *   <li>Any thread calls {@code current}.
  * </ul>
@@ -28,15 +28,13 @@ final class ReloadingCredentials {
   private final Tls tls;
   private final BackgroundLogger log;
   private volatile Credentials current;
-  private KeyFiles used;
   private volatile String lastError = "";
   private Instant nextNotice = Instant.MIN;
 
   ReloadingCredentials(Tls tls, BackgroundLogger log) throws IOException {
     this.tls = tls;
     this.log = log;
-    this.used = KeyFiles.read(tls);
-    this.current = Credentials.of(tls, used);
+    this.current = new Credentials(tls, KeyMaterial.read(tls));
     warnBeforeExpiry();
   }
 
@@ -44,9 +42,9 @@ final class ReloadingCredentials {
     return current;
   }
 
-  /** Reads the files again. Returns true if new credentials are in use. */
+  /** Reads the keys again. Returns true if new credentials are in use. */
   synchronized boolean reload() {
-    boolean isNew = readFiles();
+    boolean isNew = readKeys();
     warnBeforeExpiry();
     return isNew;
   }
@@ -82,32 +80,34 @@ final class ReloadingCredentials {
     if (now.isBefore(own.begin())) {
       return ("the certificate in %s is not valid before %s, so new connections may fail. Correct the"
               + " time of day of this machine")
-          .formatted(tls.certificateChain(), own.begin());
+          .formatted(KeyMaterial.chainSource(tls), own.begin());
     }
     return now.isBefore(own.renewalDue())
         ? ""
-        : "the certificate in %s %s at %s. Replace the file; no restart is necessary"
+        : "the certificate in %s %s at %s. Replace it; no restart is necessary"
             .formatted(
-                tls.certificateChain(), now.isBefore(own.end()) ? "expires" : "expired", own.end());
+                KeyMaterial.chainSource(tls),
+                now.isBefore(own.end()) ? "expires" : "expired",
+                own.end());
   }
 
-  private boolean readFiles() {
+  private boolean readKeys() {
     try {
-      KeyFiles now = KeyFiles.read(tls);
-      if (now.equals(used)) {
+      KeyMaterial now = KeyMaterial.read(tls);
+      if (current.continueWith(now)) {
         lastError = "";
         return false;
       }
-      Credentials next = Credentials.of(tls, now);
+      Credentials next = new Credentials(tls, now);
       if (!next.self().equals(current.self())) {
-        throw now.chain()
-            .invalid("is for " + next.self() + ", but this process is " + current.self());
+        throw new IOException(
+            "the certificate in %s is for %s, but this process is %s"
+                .formatted(KeyMaterial.chainSource(tls), next.self(), current.self()));
       }
-      used = now;
       current = next;
       nextNotice = Instant.MIN;
       lastError = "";
-      log.info("{}: now uses the new keys from {}", next.self(), now.chain().path());
+      log.info("{}: now uses the new keys from {}", next.self(), KeyMaterial.chainSource(tls));
       return true;
     } catch (IOException | RuntimeException e) {
       String error = e instanceof IOException ? e.getMessage() : e.toString();

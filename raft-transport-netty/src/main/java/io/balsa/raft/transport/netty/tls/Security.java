@@ -33,7 +33,7 @@ public interface Security {
   AccessRules rules();
 
   /**
-   * Starts to check the key files for changes.
+   * Starts to check the keys for changes.
    *
    * @param loop runs tasks on the thread that owns the channels
    * @param periodically repeats a task on that thread
@@ -64,7 +64,7 @@ public interface Security {
     return List.of();
   }
 
-  /** Reads the key files immediately. Returns true if the transport now uses new keys. */
+  /** Reads the keys immediately. Returns true if the transport now uses new keys. */
   default boolean reload() {
     return false;
   }

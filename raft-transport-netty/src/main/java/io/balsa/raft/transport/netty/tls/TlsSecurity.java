@@ -47,7 +47,7 @@ final class TlsSecurity implements Security {
   /** The credentials that all channels were checked with. */
   private volatile Credentials checked;
 
-  /** The latest check of the key files. Only the loop's thread uses it. */
+  /** The latest check of the keys. Only the loop's thread uses it. */
   private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
@@ -63,9 +63,9 @@ final class TlsSecurity implements Security {
     if (!(keys.current().self() instanceof Principal.Node)) {
       close();
       throw new IOException(
-          ("the certificate chain %s is for %s; a node needs a certificate for"
+          ("the certificate in %s is for %s; a node needs a certificate for"
                   + " raft://%s/node/<node id>")
-              .formatted(tls.certificateChain(), keys.current().self(), tls.clusterName()));
+              .formatted(KeyMaterial.chainSource(tls), keys.current().self(), tls.clusterName()));
     }
     return this;
   }
@@ -102,11 +102,9 @@ final class TlsSecurity implements Security {
   @Override
   public Principal principal(Channel channel) throws CertificateException {
     try {
-      return CertificateName.of(certificates(channel)[0]);
+      return Identities.of(certificates(channel)[0], tls);
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException("the other side presented no certificate", e);
-    } catch (CertificateException e) {
-      throw new CertificateException(Wire.printable(e.getMessage()), e);
     }
   }
 
@@ -125,7 +123,7 @@ final class TlsSecurity implements Security {
     if (!self.equals(rules().principalOf(id))) {
       throw new IllegalArgumentException(
           "node %s cannot use the certificate in %s, which is for %s"
-              .formatted(id, tls.certificateChain(), self));
+              .formatted(id, KeyMaterial.chainSource(tls), self));
     }
   }
 
@@ -155,7 +153,7 @@ final class TlsSecurity implements Security {
       String reason = isRenewal ? null : distrustReason(channel, now);
       if (reason != null) {
         log.warn(
-            "closed the connection to {}, because the new key files of this node do not trust it: {}",
+            "closed the connection to {}, because the new keys of this node do not trust it: {}",
             channel.remoteAddress(),
             reason);
         channel.close();

@@ -74,7 +74,7 @@ public final class Authority {
   /**
    * Issues a certificate that is valid from yesterday for some months.
    *
-   * @param uris the alternative names
+   * @param uris the alternative names; one with the prefix {@code DNS:} is a DNS name
    * @return the certificate and its key
    */
   public Issued issue(String... uris) {
@@ -93,6 +93,18 @@ public final class Authority {
   public Issued issue(Instant from, Instant until, String... uris) {
     KeyPair subject = newKeys();
     byte[] der = signed("subject", subject, List.of(uris), false, from, until);
+    return new Issued(
+        pem("CERTIFICATE", der), pem("PRIVATE KEY", subject.getPrivate().getEncoded()));
+  }
+
+  /** Issues a certificate whose extended key usage is only serverAuth, or only clientAuth. */
+  public Issued issueForOneSide(boolean isServer, String... uris) {
+    byte[] purposes = Der.sequence(Der.oid(1, 3, 6, 1, 5, 5, 7, 3, isServer ? 1 : 2));
+    byte[] usage = Der.sequence(Der.oid(2, 5, 29, 37), Der.octets(purposes));
+    KeyPair subject = newKeys();
+    Instant now = Instant.now();
+    byte[] der =
+        signed("subject", subject, List.of(uris), false, now.minus(DAY), now.plus(DAY), usage);
     return new Issued(
         pem("CERTIFICATE", der), pem("PRIVATE KEY", subject.getPrivate().getEncoded()));
   }
@@ -174,7 +186,10 @@ public final class Authority {
       List<String> uris,
       boolean isAuthority,
       Instant from,
-      Instant to) {
+      Instant to,
+      byte[]... moreExtensions) {
+    List<byte[]> extensions = new ArrayList<>(List.of(moreExtensions));
+    extensions.add(isAuthority ? authority() : alternatives(uris));
     byte[] body =
         Der.sequence(
             Der.tagged(0xa0, Der.integer(BigInteger.TWO)),
@@ -184,7 +199,7 @@ public final class Authority {
             Der.sequence(Der.time(from), Der.time(to)),
             distinguished(subject),
             of.getPublic().getEncoded(),
-            Der.tagged(0xa3, Der.sequence(isAuthority ? authority() : alternatives(uris))));
+            Der.tagged(0xa3, Der.sequence(extensions.toArray(byte[][]::new))));
     try {
       Signature signature = Signature.getInstance("SHA256withECDSA");
       signature.initSign(keys.getPrivate());
@@ -231,7 +246,8 @@ public final class Authority {
   private static byte[] alternatives(List<String> uris) {
     List<byte[]> names = new ArrayList<>();
     for (String uri : uris) {
-      names.add(Der.tagged(0x86, uri.getBytes(StandardCharsets.US_ASCII)));
+      byte[] text = uri.replaceFirst("^DNS:", "").getBytes(StandardCharsets.US_ASCII);
+      names.add(Der.tagged(uri.startsWith("DNS:") ? 0x82 : 0x86, text));
     }
     byte[] all = Der.sequence(names.toArray(byte[][]::new));
     return uris.isEmpty() ? new byte[0] : Der.sequence(Der.oid(2, 5, 29, 17), Der.octets(all));
