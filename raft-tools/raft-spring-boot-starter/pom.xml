@@ -130,6 +130,16 @@
               </annotationProcessorPaths>
             </configuration>
           </execution>
+          <!-- The tests of the transport and these have one maker of certificates. -->
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../../raft-transport-netty/src/test/java/io/balsa/raft/transport/netty/certificates</compileSourceRoot>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -28,20 +28,28 @@ public record BalsaProperties(
     @Nullable Keys tls) {
 
   /**
-   * The files for TLS. All files have the PEM format, and can be replaced while the service runs.
+   * The settings for TLS. The keys come from an SSL bundle or from three PEM files.
    *
-   * @param cluster The name of the cluster, which is part of all certificates:
+   * @param cluster The name of the cluster. Without node-names, it is part of all certificates:
    *     raft://CLUSTER/node/ID.
+   * @param bundle The name of an SSL bundle with a key store and a trust store, instead of the
+   *     files.
    * @param certificate The file with the certificate of this process.
    * @param key The file with the private key of the certificate.
    * @param authorities The file with the trusted certificate authorities.
+   * @param nodeNames The DNS names in the certificates of the nodes, such as orders-*.example.com.
+   *     The first label is the node id. They must match no other service.
+   * @param clientNames The DNS names in the certificates of the clients, in the same form.
    * @param administrators The clients that may change the members and make backups, for example
-   *     with the command-line tool. Their certificates contain raft://CLUSTER/client/NAME.
+   *     with the command-line tool: their DNS names, or the NAME in raft://CLUSTER/client/NAME.
    */
   public record Keys(
       @Nullable String cluster,
+      @Nullable String bundle,
       @Nullable String certificate,
       @Nullable String key,
       @Nullable String authorities,
+      @DefaultValue List<String> nodeNames,
+      @DefaultValue List<String> clientNames,
       @DefaultValue List<String> administrators) {}
 }

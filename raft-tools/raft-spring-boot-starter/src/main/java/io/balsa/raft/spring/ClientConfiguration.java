@@ -8,6 +8,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -21,7 +22,7 @@ class ClientConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  RaftClient raftClient(BalsaProperties properties) throws IOException {
+  RaftClient raftClient(BalsaProperties properties, BeanFactory beans) throws IOException {
     ClusterMembers cluster = ClusterMembers.of(properties);
     Level level = properties.id() == null ? Level.INFO : Level.WARN; // the id may be a mistake
     LOG.atLevel(level)
@@ -29,7 +30,7 @@ class ClientConfiguration {
             "this process, {}, is not in balsa.members, so it has no node and is a client of {}",
             cluster.id(),
             cluster.nodes());
-    Tls tls = ConnectionSecurity.of(properties);
+    Tls tls = ConnectionSecurity.of(properties, beans);
     RaftClient.Builder builder =
         RaftClient.builder(cluster.nodes().stream().map(Member::address).toArray(String[]::new));
     return tls == null ? builder.insecure().open() : builder.tls(tls).open();

@@ -3,6 +3,7 @@ package io.balsa.raft.spring;
 import io.balsa.raft.spring.BalsaProperties.Keys;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Authorizer.Action;
+import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import java.nio.file.Files;
@@ -11,39 +12,75 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.NoSuchSslBundleException;
+import org.springframework.boot.ssl.SslBundles;
 
 /** Reads the TLS settings from the properties. */
 final class ConnectionSecurity {
   private ConnectionSecurity() {}
 
   /** Returns the settings, or null if the service uses no TLS. */
-  static @Nullable Tls of(BalsaProperties properties) {
+  static @Nullable Tls of(BalsaProperties properties, BeanFactory beans) {
     Keys keys = properties.tls();
     if (properties.insecure() == (keys != null)) {
       throw new InvalidPropertyException(
           properties.insecure()
               ? "balsa.insecure is true, but balsa.tls is set, too."
               : "balsa.members is %s, but balsa.tls is missing.".formatted(properties.members()),
-          "Set balsa.tls.cluster, certificate, key and authorities; or only balsa.insecure=true, on"
+          "Set balsa.tls.cluster and the keys; or only balsa.insecure=true, on"
               + " one machine or in a trusted network.",
           null);
     }
-    return keys == null ? null : read(keys);
+    return keys == null ? null : read(keys, beans);
   }
 
-  private static Tls read(Keys keys) {
+  private static Tls read(Keys keys, BeanFactory beans) {
     try {
-      return Tls.builder()
-          .clusterName(require("cluster", keys.cluster()))
-          .certificateChain(file("certificate", keys.certificate()))
-          .privateKey(file("key", keys.key()))
-          .trustedAuthorities(file("authorities", keys.authorities()))
+      Tls.Builder tls = Tls.builder().clusterName(require("cluster", keys.cluster()));
+      if (keys.bundle() != null) {
+        useBundle(tls, keys, beans);
+      } else {
+        tls.certificateChain(file("certificate", keys.certificate()))
+            .privateKey(file("key", keys.key()))
+            .trustedAuthorities(file("authorities", keys.authorities()));
+      }
+      return tls.identities(identities(keys, beans))
           .authorizer(authorizer(keys.administrators()))
           .build();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | NoSuchSslBundleException e) {
       throw new InvalidPropertyException(
           "balsa.tls is invalid: %s.".formatted(e.getMessage()), "Correct this value.", e);
     }
+  }
+
+  /** The transport asks for the managers every 10 s, and so follows the reloads of the bundle. */
+  private static void useBundle(Tls.Builder tls, Keys keys, BeanFactory beans) {
+    String name = keys.bundle();
+    SslBundles bundles =
+        beans.getBeanProvider(SslBundles.class).getIfAvailable(DefaultSslBundleRegistry::new);
+    if (keys.certificate() != null || keys.key() != null || keys.authorities() != null) {
+      throw new IllegalArgumentException("set a bundle or the files, but not both");
+    } else if (bundles.getBundle(name).getStores().getTrustStore() == null) {
+      throw new InvalidPropertyException(
+          "The SSL bundle %s has no trust store, so it trusts all public authorities."
+              .formatted(name),
+          "Add a trust store with the authorities of this cluster to the bundle.",
+          null);
+    }
+    tls.keyManagers(() -> bundles.getBundle(name).getManagers().getKeyManagers())
+        .trustManagers(() -> bundles.getBundle(name).getManagers().getTrustManagers());
+  }
+
+  private static IdentityMapper identities(Keys keys, BeanFactory beans) {
+    return beans
+        .getBeanProvider(IdentityMapper.class)
+        .getIfAvailable(
+            () ->
+                keys.nodeNames().isEmpty() && keys.clientNames().isEmpty()
+                    ? IdentityMapper.RAFT_URI
+                    : IdentityMapper.dnsNames(keys.nodeNames(), keys.clientNames()));
   }
 
   /** A new node adds itself to the cluster; see {@link ClusterJoiner}. */
@@ -70,7 +107,7 @@ final class ConnectionSecurity {
     if (value == null) {
       throw new InvalidPropertyException(
           "balsa.tls.%s is missing.".formatted(name),
-          "TLS needs balsa.tls.cluster, certificate, key and authorities.",
+          "TLS needs balsa.tls.cluster, and either bundle or certificate, key and authorities.",
           null);
     }
     return value;

@@ -5,6 +5,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -27,6 +28,7 @@ class NodeConfiguration {
   @Bean
   NodeProcess nodeProcess(
       BalsaProperties properties,
+      BeanFactory beans,
       CoordinationState locks,
       ObjectProvider<StateMachine> stateMachines,
       ObjectProvider<NodeCustomizer> customizers) {
@@ -37,7 +39,7 @@ class NodeConfiguration {
       builder.decorate(locks::beside);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return NodeProcess.start(properties, cluster, builder);
+    return NodeProcess.start(properties, beans, cluster, builder);
   }
 
   /** Returns the state machine of the service, or the one for locks if the service has none. */

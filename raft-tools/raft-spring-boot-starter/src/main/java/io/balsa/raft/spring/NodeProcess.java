@@ -16,6 +16,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.StringUtils;
@@ -49,12 +50,15 @@ final class NodeProcess implements DisposableBean {
    * @param builder has the state machine and the settings without a property
    */
   static NodeProcess start(
-      BalsaProperties properties, ClusterMembers cluster, RaftNode.Builder<StateMachine> builder) {
+      BalsaProperties properties,
+      BeanFactory beans,
+      ClusterMembers cluster,
+      RaftNode.Builder<StateMachine> builder) {
     Member self = cluster.self();
     try {
       return self == null
           ? startAlone(properties, cluster, builder)
-          : startMember(properties, cluster, self, builder);
+          : startMember(properties, beans, cluster, self, builder);
     } catch (IOException e) {
       throw new InvalidPropertyException(
           "The node %s cannot start: %s.".formatted(cluster.id(), e.getMessage()),
@@ -104,6 +108,7 @@ final class NodeProcess implements DisposableBean {
 
   private static NodeProcess startMember(
       BalsaProperties properties,
+      BeanFactory beans,
       ClusterMembers cluster,
       Member self,
       RaftNode.Builder<StateMachine> builder)
@@ -119,7 +124,7 @@ final class NodeProcess implements DisposableBean {
               .formatted(self.id()),
           null);
     }
-    Tls tls = ConnectionSecurity.of(properties);
+    Tls tls = ConnectionSecurity.of(properties, beans);
     String address = listenAddress(self);
     RaftNode<StateMachine> node =
         builder
