@@ -5,6 +5,7 @@ module io.balsa.raft.core {
   requires static org.jspecify;
 
   exports io.balsa.raft;
+  exports io.balsa.raft.core;
   exports io.balsa.raft.model;
   exports io.balsa.raft.spi;
 }

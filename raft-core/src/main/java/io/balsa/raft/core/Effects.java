@@ -7,6 +7,7 @@ import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions that the driver must perform after one or more calls of {@link Raft#step}. The driver
@@ -30,14 +31,14 @@ import java.util.List;
 public record Effects(
     List<Envelope> messages,
     List<Replication> replications,
-    Save save,
-    Fetch fetch,
+    @Nullable Save save,
+    @Nullable Fetch fetch,
     long discardable,
     List<Readable> readable,
     List<Long> unreadable,
     List<Completed> completed,
     List<Decision> notable,
-    String failure) {
+    @Nullable String failure) {
 
   /**
    * A message and its receiver.
@@ -83,8 +84,8 @@ public record Effects(
    */
   public record Save(
       long token,
-      HardState hardState,
-      SnapshotMetadata snapshot,
+      @Nullable HardState hardState,
+      @Nullable SnapshotMetadata snapshot,
       List<Entry> entries,
       long commitIndex) {}
 
@@ -104,7 +105,7 @@ public record Effects(
    * @param failure the reason of the failure, or null if the operation has succeeded
    * @param mayBeExecuted whether a failed operation may still succeed under another leader
    */
-  public record Completed(long id, String failure, boolean mayBeExecuted) {}
+  public record Completed(long id, @Nullable String failure, boolean mayBeExecuted) {}
 
   /**
    * Returns whether the node has kept its role, and no operation has ended.

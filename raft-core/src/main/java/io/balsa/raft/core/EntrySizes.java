@@ -11,20 +11,20 @@ package io.balsa.raft.core;
  *       maxWindow} of them.
  * </ul>
  */
-public final class EntrySizes {
+final class EntrySizes {
   private final int maxWindow;
   private long[] totals = new long[1 << 8];
   private long base;
   private long last;
 
   /** Creates an empty window. {@code maxWindow} is a power of two, at least 256. */
-  public EntrySizes(long lastIndex, int maxWindow) {
+  EntrySizes(long lastIndex, int maxWindow) {
     this.maxWindow = maxWindow;
     base = lastIndex;
     last = lastIndex;
   }
 
-  public void add(long size) {
+  void add(long size) {
     if (last - base == totals.length - 1) {
       makeRoom();
     }
@@ -45,7 +45,7 @@ public final class EntrySizes {
     totals = bigger;
   }
 
-  public void truncate(long index) {
+  void truncate(long index) {
     last = Math.min(last, index - 1);
     if (last < base) {
       base = last;
@@ -54,7 +54,7 @@ public final class EntrySizes {
   }
 
   /** Returns whether the size of an entry of the log is known. */
-  public boolean knows(long index) {
+  boolean knows(long index) {
     return index > base;
   }
 
@@ -62,12 +62,12 @@ public final class EntrySizes {
    * Returns the total size of the entries {@code first} to {@code lastIndex}, all of which must be
    * known.
    */
-  public long bytes(long first, long lastIndex) {
+  long bytes(long first, long lastIndex) {
     return total(lastIndex) - total(first - 1);
   }
 
   /** Returns the total size of the entries after an index, without those of unknown size. */
-  public long knownBytesAfter(long index) {
+  long knownBytesAfter(long index) {
     return total(last) - total(Math.max(index, base));
   }
 
@@ -75,7 +75,7 @@ public final class EntrySizes {
    * Returns the index of the last entry that fits into a message that starts with the entry {@code
    * first} and has at most {@code maxBytes}. The message contains at least the entry {@code first}.
    */
-  public long lastWithin(long first, long maxBytes) {
+  long lastWithin(long first, long maxBytes) {
     if (bytes(first, last) <= maxBytes) {
       return last;
     }

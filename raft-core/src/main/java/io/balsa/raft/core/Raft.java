@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Raft algorithm for one node, as in the dissertation. The driver passes events to {@link
@@ -28,10 +29,10 @@ import java.util.UUID;
  *
  * <ul>
  *   <li>The term never falls. Within a term the node votes for at most one candidate.
- *   <li>There is always exactly one {@link RoleState}; a transition creates a complete new one.
- *   <li>Terms are compared only in {@link #receive}. Later code handles messages of the current
- *       term only. A pre-vote belongs to no term and is handled before.
- *   <li>A message that makes a promise is released once the promise is durable; see {@link
+ *   <li>There is always exactly one {@code RoleState}; a transition creates a complete new one.
+ *   <li>Terms are compared only in {@code receive}. Later code handles messages of the current term
+ *       only. A pre-vote belongs to no term and is handled before.
+ *   <li>A message that makes a promise is released once the promise is durable; see {@code
  *       EffectsBuilder}.
  * </ul>
  *
@@ -74,18 +75,20 @@ public final class Raft implements RaftView {
    * @param initial the configuration before any in the snapshot or the log
    * @param snapshot the latest snapshot, or null
    * @param recovered the log, which contains all later entries
-   * @param random the source of randomness
+   * @param random the source of randomness. Its numbers must differ at each start, so that the node
+   *     recognizes responses to its earlier process
    * @param observer the receiver of all decisions, or null
+   * @throws IllegalArgumentException if the recovered log is inconsistent
    */
   public Raft(
       NodeId self,
-      UUID incarnation,
+      @Nullable UUID incarnation,
       RaftOptions options,
       Configuration initial,
-      SnapshotMetadata snapshot,
+      @Nullable SnapshotMetadata snapshot,
       RecoveredLog recovered,
       RandomSource random,
-      RaftObserver observer) {
+      @Nullable RaftObserver observer) {
     this.self = self;
     this.incarnation = incarnation;
     this.options = options;
@@ -708,7 +711,7 @@ public final class Raft implements RaftView {
   }
 
   @Override
-  public NodeId votedFor() {
+  public @Nullable NodeId votedFor() {
     return votedFor;
   }
 
@@ -718,7 +721,7 @@ public final class Raft implements RaftView {
   }
 
   @Override
-  public NodeId leader() {
+  public @Nullable NodeId leader() {
     return role.leader();
   }
 
@@ -728,7 +731,7 @@ public final class Raft implements RaftView {
   }
 
   @Override
-  public SnapshotMetadata snapshot() {
+  public @Nullable SnapshotMetadata snapshot() {
     return snapshot;
   }
 
@@ -810,7 +813,7 @@ public final class Raft implements RaftView {
    *
    * @return false only because of a bug
    */
-  public boolean invariantsHold() {
+  boolean invariantsHold() {
     return term >= last().term()
         && log.invariantsHold()
         && output.invariantsHold()

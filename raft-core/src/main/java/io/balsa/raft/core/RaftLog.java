@@ -18,7 +18,7 @@ import java.util.List;
  *   <li>{@code commitIndex} never falls, and no entry up to it is ever truncated.
  * </ul>
  */
-public final class RaftLog {
+final class RaftLog {
   /** The first known position of each term, in order. Most lookups concern the end. */
   private final List<LogPosition> termStarts = new ArrayList<>();
 
@@ -29,7 +29,7 @@ public final class RaftLog {
   private long persistedIndex;
   private long commitIndex;
 
-  public RaftLog(RecoveredLog recovered, int sizeWindow) {
+  RaftLog(RecoveredLog recovered, int sizeWindow) {
     this.sizeWindow = sizeWindow;
     start = recovered.start();
     if (start.index() > 0) {
@@ -72,7 +72,7 @@ public final class RaftLog {
   }
 
   /** Returns the term of an entry of this log, or of its start. */
-  public long termAt(long index) {
+  long termAt(long index) {
     require(index >= start.index() && index <= lastIndex, "read", index);
     int run = runOf(index);
     return run < 0 ? 0 : termStarts.get(run).term();
@@ -111,7 +111,7 @@ public final class RaftLog {
     }
   }
 
-  public void append(Entry entry) {
+  void append(Entry entry) {
     require(entry.index() == lastIndex + 1, "append", entry.index());
     lastIndex = entry.index();
     addTerm(lastIndex, entry.term());
@@ -119,7 +119,7 @@ public final class RaftLog {
   }
 
   /** Removes the entries from an index on, which must be above the commit index. */
-  public void truncate(long index) {
+  void truncate(long index) {
     require(index > commitIndex, "truncate", index);
     lastIndex = index - 1;
     persistedIndex = Math.min(persistedIndex, lastIndex);
@@ -153,7 +153,7 @@ public final class RaftLog {
     persistedIndex = Math.max(persistedIndex, index);
   }
 
-  public void commit(long index) {
+  void commit(long index) {
     require(index >= commitIndex && index <= lastIndex, "commit", index);
     commitIndex = index;
   }
@@ -188,7 +188,7 @@ public final class RaftLog {
     return sizes;
   }
 
-  public boolean invariantsHold() {
+  boolean invariantsHold() {
     return start.index() <= commitIndex && commitIndex <= lastIndex && persistedIndex <= lastIndex;
   }
 }

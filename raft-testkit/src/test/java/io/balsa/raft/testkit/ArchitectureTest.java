@@ -87,7 +87,7 @@ class ArchitectureTest {
 
   private static final DescribedPredicate<JavaClass> EXPORTED =
       resideInAnyPackage(
-          Stream.of("", ".model", ".spi", ".storage", NETTY, ".client")
+          Stream.of("", ".core", ".model", ".spi", ".storage", NETTY, ".client")
               .map(BASE::concat)
               .toArray(String[]::new));
 
