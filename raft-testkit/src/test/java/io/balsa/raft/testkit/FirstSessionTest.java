@@ -3,24 +3,31 @@ package io.balsa.raft.testkit;
 import static io.balsa.raft.testkit.TurnCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FirstSessionTest {
 
-  @Test
-  void firstProposeOnceSurvivesTheLossOfTheLeader() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void firstProposeOnceSurvivesTheLossOfTheLeader(boolean leaderHasAppended) {
     try (TurnCluster cluster = new TurnCluster(THREE)) {
       THREE.forEach(id -> cluster.start(id, new Rows()));
       cluster.makeLeader("n1");
       cluster.settle();
       long before = cluster.node("n1").status().lastIndex();
-      CompletableFuture<?> first = cluster.node("n2").proposeOnce(Rows.command("row"));
-      cluster.runUntil(() -> cluster.node("n1").status().lastIndex() > before);
+      var calls =
+          IntStream.range(0, 20)
+              .mapToObj(i -> cluster.node("n2").proposeOnce(Rows.command("row" + i)))
+              .toList();
+      if (leaderHasAppended) {
+        cluster.runUntil(() -> cluster.node("n1").status().lastIndex() > before);
+      }
       cluster.network.cut("n1", "n2");
       cluster.network.cut("n1", "n3");
-      cluster.result(first);
-      assertThat(cluster.result(cluster.<Rows>node("n3").read(Rows::count))).isOne();
+      calls.forEach(cluster::result);
+      assertThat(cluster.result(cluster.<Rows>node("n3").read(Rows::count))).isEqualTo(20);
     }
   }
 }
