@@ -58,7 +58,6 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-storage</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

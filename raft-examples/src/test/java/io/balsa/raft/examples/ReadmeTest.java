@@ -60,6 +60,10 @@ class ReadmeTest {
     assertContains("state-machines.md", tests + "Presence.java");
     assertContains("state-machines.md", tests + "PresenceTest.java");
     assertContains("state-machines.md", "../raft-testkit/" + tests + "PresenceRulesTest.java");
+    assertContains("state-machines.md", "../raft-testkit/" + tests + "PresenceClusterTest.java");
+    assertContains(
+        "operations.md",
+        "../raft-transport-netty/src/test/java/io/balsa/raft/transport/netty/CompanyCertificatesTest.java");
     assertContains(
         "upgrading.md", "../raft-testkit/src/test/java/io/balsa/raft/testkit/JsonUpgradeTest.java");
     assertContains("groups.md", tests + "GroupsGuideTest.java");

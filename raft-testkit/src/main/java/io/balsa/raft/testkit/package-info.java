@@ -6,6 +6,7 @@
  *   <li>{@link io.balsa.raft.testkit.LogStoreContract}, {@link
  *       io.balsa.raft.testkit.SnapshotStoreContract} and {@link
  *       io.balsa.raft.testkit.TransportContract} test your storage and your transport.
+ *   <li>{@link io.balsa.raft.testkit.MemoryCluster} runs your state machine on three nodes.
  *   <li>{@link io.balsa.raft.testkit.MemoryNetwork} connects real nodes in one process, without
  *       sockets. {@link io.balsa.raft.testkit.disk.SimulatedDisk} keeps their files in memory.
  * </ul>
