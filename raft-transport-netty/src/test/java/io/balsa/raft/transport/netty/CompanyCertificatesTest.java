@@ -12,8 +12,6 @@ import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.tls.PemFile;
 import io.balsa.raft.transport.netty.tls.Security;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
@@ -22,44 +20,41 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Real handshakes with PKCS #12 key stores, and with certificates that have only DNS names. */
 class CompanyCertificatesTest {
   private static final Authority COMPANY = new Authority("company");
   private static final char[] PASSWORD = "secret".toCharArray();
+  private static final KeyStore.PasswordProtection QUICK_PROTECTION =
+      new KeyStore.PasswordProtection(
+          PASSWORD, "PBEWithHmacSHA256AndAES_256", new PBEParameterSpec(new byte[16], 1));
   private static final String NODE_1 = "DNS:orders-1.example.com";
   private static final String NODE_2 = "DNS:orders-2.example.com";
   private static final String SHOP = "DNS:shop.example.com";
   private static final IdentityMapper NAMES =
       IdentityMapper.dnsNames(List.of("orders-*.example.com"), List.of("shop.example.com"));
 
-  @TempDir private Path directory;
-
   private static X509Certificate parse(String pem) throws IOException {
     return new PemFile("", Path.of(""), pem).certificates().get(0);
   }
 
-  private KeyManagerFactory keys(Issued... entries) throws Exception {
+  private static KeyManagerFactory keys(Issued... entries) throws Exception {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     for (Issued entry : entries) {
       X509Certificate[] chain = {parse(entry.certificate())};
       PemFile key = new PemFile("", Path.of(""), entry.key());
-      store.setKeyEntry(
-          "key" + store.size(), key.privateKey(chain[0].getPublicKey()), PASSWORD, chain);
-    }
-    Path file = directory.resolve("keys.p12");
-    try (OutputStream out = Files.newOutputStream(file)) {
-      store.store(out, PASSWORD);
+      var own = new KeyStore.PrivateKeyEntry(key.privateKey(chain[0].getPublicKey()), chain);
+      store.setEntry("key" + store.size(), own, QUICK_PROTECTION);
     }
     KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
-    factory.init(KeyStore.getInstance(file.toFile(), PASSWORD), PASSWORD);
+    factory.init(store, PASSWORD);
     return factory;
   }
 
@@ -74,7 +69,7 @@ class CompanyCertificatesTest {
     return factory;
   }
 
-  private Tls.Builder withKeyStore(Issued... entries) throws Exception {
+  private static Tls.Builder withKeyStore(Issued... entries) throws Exception {
     return Tls.builder()
         .clusterName(KeyDirectory.CLUSTER)
         .keyManagers(keys(entries)::getKeyManagers)
@@ -259,9 +254,9 @@ class CompanyCertificatesTest {
 
   @Test
   void rejectsFilesBesideManagers() throws Exception {
-    assertThatThrownBy(withKeyStore().privateKey(directory)::build)
+    assertThatThrownBy(withKeyStore().privateKey(Path.of("a.pem"))::build)
         .hasMessageContaining("keyManagers");
-    assertThatThrownBy(withKeyStore().trustedAuthorities(directory)::build)
+    assertThatThrownBy(withKeyStore().trustedAuthorities(Path.of("a.pem"))::build)
         .hasMessageContaining("trustManagers");
   }
 }

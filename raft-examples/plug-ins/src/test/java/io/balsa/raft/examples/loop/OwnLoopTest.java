@@ -35,6 +35,7 @@ class OwnLoopTest {
     final List<String> state = new ArrayList<>();
     OwnLoop loop;
     boolean isCutOff;
+    boolean losesEntries;
     boolean crashesAtNextWrite;
 
     Node(NodeId id) {
@@ -64,7 +65,7 @@ class OwnLoopTest {
 
     void run(List<Packet> arrived) {
       for (Packet packet : arrived) {
-        if (packet.to.equals(id) && !isCutOff && !packet.from.isCutOff) {
+        if (packet.to.equals(id) && !isLost(packet)) {
           loop.receive(packet.from.id, packet.message);
         }
       }
@@ -74,6 +75,11 @@ class OwnLoopTest {
       } catch (UncheckedIOException powerCut) {
         loop = null;
       }
+    }
+
+    boolean isLost(Packet packet) {
+      boolean hasEntries = packet.message instanceof Message.AppendEntries m && !m.entries().isEmpty();
+      return isCutOff || packet.from.isCutOff || losesEntries && hasEntries;
     }
 
     CompletableFuture<Boolean> propose(String command) {
@@ -126,20 +132,17 @@ class OwnLoopTest {
   }
 
   @Test
-  void readOnALaggingFollowerSeesEarlierCommands() {
+  void readOnAFollowerWaitsForEarlierCommands() {
     Node follower = followers().get(0);
-    follower.isCutOff = true;
-    CompletableFuture<Boolean> applied = leader().propose("x");
-    CompletableFuture<List<String>> seen =
-        applied
-            .thenCompose(
-                ok -> {
-                  follower.isCutOff = false;
-                  return follower.loop.readBarrier();
-                })
-            .thenApply(isReadable -> isReadable ? List.copyOf(follower.state) : null);
+    follower.losesEntries = true;
+    commit("x");
+    CompletableFuture<Boolean> read = follower.loop.readBarrier();
     settle();
-    assertThat(seen).isCompletedWithValue(List.of("x"));
+    assertThat(read).isNotDone();
+    follower.losesEntries = false;
+    settle();
+    assertThat(read).isCompletedWithValue(true);
+    assertAllHave("x");
   }
 
   @Test
