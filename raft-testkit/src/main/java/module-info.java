@@ -1,11 +1,13 @@
 /** Simulation, faults and checkers, for this library and for the state machines of its users. */
 module io.balsa.raft.testkit {
   requires transitive io.balsa.raft.core;
+  requires transitive io.balsa.raft.storage;
   requires transitive org.assertj.core;
   requires transitive org.junit.jupiter.api;
   requires transitive org.junit.jupiter.params;
   requires io.balsa.raft.storage;
   requires org.slf4j;
+  requires static io.balsa.raft.transport.netty; // for NetworkContract
   requires static org.jspecify;
 
   exports io.balsa.raft.testkit;
