@@ -5,7 +5,6 @@ module io.balsa.raft.testkit {
   requires transitive org.assertj.core;
   requires transitive org.junit.jupiter.api;
   requires transitive org.junit.jupiter.params;
-  requires io.balsa.raft.storage;
   requires org.slf4j;
   requires static io.balsa.raft.transport.netty; // for NetworkContract
   requires static org.jspecify;

@@ -78,7 +78,8 @@ class OwnLoopTest {
     }
 
     boolean isLost(Packet packet) {
-      boolean hasEntries = packet.message instanceof Message.AppendEntries m && !m.entries().isEmpty();
+      boolean hasEntries =
+          packet.message instanceof Message.AppendEntries m && !m.entries().isEmpty();
       return isCutOff || packet.from.isCutOff || losesEntries && hasEntries;
     }
 
