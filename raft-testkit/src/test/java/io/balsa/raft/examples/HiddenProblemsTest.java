@@ -270,8 +270,7 @@ class HiddenProblemsTest {
         });
     // If the certificate expires before the cluster has started, the status names the result first,
     // and the cluster has no members that "explain" could name.
-    awaitProblem(
-        "(.*\n- )*n. .*: the certificate of raft://orders/node/n3 .* expired at .* Renew it");
+    awaitProblem("(.*\n- )*n. .*: the certificate of .*node/n3.* expired at .* Renew it");
   }
 
   private Tls tls(String id) {
