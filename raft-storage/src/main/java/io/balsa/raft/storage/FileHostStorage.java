@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import java.util.Objects;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.NodeId;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -64,7 +64,8 @@ public final class FileHostStorage implements HostStorage {
   private Owner owner;
   private volatile boolean closed;
 
-  FileHostStorage(DataDirectory directory, LogStorage records, Environment environment, boolean isOfNode) {
+  FileHostStorage(
+      DataDirectory directory, LogStorage records, Environment environment, boolean isOfNode) {
     this.records = records;
     this.directory = directory;
     this.environment = environment;
@@ -263,8 +264,7 @@ public final class FileHostStorage implements HostStorage {
    * Returns a log that accepts writes. All groups of a host try to open it again after a failure of
    * the disk. An attempt reads the whole log, so its failure counts for each of them.
    */
-  private synchronized HostLog log(String group, Identity node, boolean again)
-      throws IOException {
+  private synchronized HostLog log(String group, Identity node, boolean again) throws IOException {
     if (again && failure != null && informed.add(group)) {
       throw new StorageException(failure.getMessage(), failure);
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import java.util.Objects;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
@@ -8,6 +7,7 @@ import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 
 /**

@@ -191,7 +191,7 @@ final class GroupLog implements LogExtent {
   }
 
   @Override
-  public  boolean reaches(SnapshotMetadata snapshot) {
+  public boolean reaches(SnapshotMetadata snapshot) {
     return snapshot == null || toRecoveredLog().contains(snapshot.last());
   }
 

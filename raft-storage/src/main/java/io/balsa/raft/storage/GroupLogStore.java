@@ -1,21 +1,14 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.spi.Environment;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.RecoveredLog;
-import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The log of one group in the {@link SharedLog} of a host. Thread-safe. */

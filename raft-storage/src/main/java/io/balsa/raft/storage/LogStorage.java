@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public interface LogStorage {
-  /** No record is larger. A record has about the size of its command. */
-  int MAX_RECORD_BYTES = 65 << 20;
+  /** No record is larger. A record has about the size of its command, or of a part of it. */
+  int MAX_RECORD_BYTES = 5 << 20;
 
   /**
    * The place of a record.

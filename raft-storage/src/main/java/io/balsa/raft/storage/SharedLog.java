@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.model.Entry;
@@ -10,6 +9,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
@@ -212,7 +212,7 @@ final class SharedLog implements HostLog {
     return new GroupLogStore(this, group, directory, identity, environment, onClose);
   }
 
-  private  GroupLog findOrCreate(String name, UUID incarnation) throws IOException {
+  private GroupLog findOrCreate(String name, UUID incarnation) throws IOException {
     GroupLog found = find(name);
     if (found != null) {
       return found;

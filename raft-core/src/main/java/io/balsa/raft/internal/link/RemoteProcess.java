@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.link;
 
-import java.util.HashMap;
 import io.balsa.raft.spi.Packet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

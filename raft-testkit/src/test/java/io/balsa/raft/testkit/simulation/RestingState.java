@@ -104,7 +104,7 @@ final class RestingState {
           "GroupLogs.names",
           "FileHostStorage.open",
           "RemoteProcess.absences",
-"RecordLog.groups",
+          "RecordLog.groups",
           "RecordLog.numbers",
           "Journal.records",
           "SharedTask.done");
