@@ -369,6 +369,29 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
     }
 
     /**
+     * Sets the growth of the log between snapshots; see {@link RaftNode.Builder#snapshotThreshold}.
+     *
+     * @param bytes positive, default 4 MiB
+     * @return this
+     */
+    public GroupSettings<M> snapshotThreshold(long bytes) {
+      node.snapshotThreshold(bytes);
+      return this;
+    }
+
+    /**
+     * Sets the log that stays for lagging followers; see {@link RaftNode.Builder#retainedLog}. Set
+     * it for each large state on disk. Each retained entry needs up to 60 bytes of heap.
+     *
+     * @param bytes not negative, default 0
+     * @return this
+     */
+    public GroupSettings<M> retainedLog(long bytes) {
+      node.retainedLog(bytes);
+      return this;
+    }
+
+    /**
      * Sets the executor for callbacks; see {@link RaftNode.Builder#callbackExecutor}.
      *
      * @param executor runs one task for each request

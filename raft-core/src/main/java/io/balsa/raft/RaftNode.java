@@ -100,7 +100,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
    *
    * @param id the id of the node: 1 to 64 letters, digits, '.', '_' or '-'
    * @param stateMachine the state machine in its initial state. From now on, use it only in queries
-   *     such as those of {@link #read(Function)}.
+   *     such as those of {@link #read(Function)}, or after a {@link #readBarrier()}.
    * @param <M> the type of the state machine
    * @return a builder
    * @throws IllegalArgumentException if the id is invalid
@@ -210,6 +210,22 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
       Function<? super M, ? extends T> query) {
     return runtime.submit(
         new ReadRequest.Linearizable<>(bind(query), runtime.serviceRequests, deadline()));
+  }
+
+  /**
+   * Waits until the state machine of this node contains every command that had a response before
+   * this call, on any node (dissertation section 6.4). Afterwards, the caller reads its database
+   * linearizably on its own thread, so a long query delays no command.
+   *
+   * <p>{@link StateMachine#batchApplied} has been called for these commands. The node continues to
+   * call {@link StateMachine#apply} and {@link StateMachine#restore} during the caller's read. The
+   * state must therefore be thread-safe, and show no part of a command or of a restore.
+   *
+   * @return a future that completes when the caller may read. Fails as {@link #read(Function)}
+   *     does.
+   */
+  public CompletableFuture<Void> readBarrier() {
+    return runtime.submit(new ReadRequest.Barrier(runtime.serviceRequests, deadline()));
   }
 
   /**
@@ -336,7 +352,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
 
   /**
    * Takes a snapshot of the state machine on this node and discards the part of the log that the
-   * snapshot covers (dissertation section 5.1). Nodes also take snapshots automatically as the log
+   * snapshot covers (dissertation section 5.1), except the {@linkplain Builder#retainedLog retained
+   * log}. Nodes also take snapshots automatically as the log
    * grows. If the node is already writing a snapshot, it takes another one afterwards.
    *
    * @return the last index that the snapshot covers, once the snapshot is durable. There is no
@@ -666,6 +683,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     private Duration electionTimeout = Duration.ofSeconds(1);
     private @Nullable Duration requestTimeout;
     private @Nullable Executor callbackExecutor;
+    private @Nullable Long snapshotThreshold;
+    private @Nullable Long retainedLog;
     private int version = 1;
     private String skipped = System.getProperty(Call.SKIP_PROPERTY, "");
     private final List<RaftListener> listeners = new ArrayList<>();
@@ -723,7 +742,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      *
      * @param decorator returns a state machine that contains the given one; the same on all
      *     members. It must override each default method that the given one overrides, and pass the
-     *     calls on. Beside a state on disk, it can have no state of its own in memory
+     *     calls on, also that of {@link SnapshotWriter#close}. Beside a state on disk, it can have no state of its own in memory
      * @return this
      */
     public Builder<M> decorate(UnaryOperator<StateMachine> decorator) {
@@ -837,6 +856,45 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      */
     public Builder<M> requestTimeout(Duration timeout) {
       requestTimeout = RequestClock.check(timeout);
+      return this;
+    }
+
+    /**
+     * Sets the growth of the log after which the node takes a snapshot (dissertation section
+     * 5.1.3). A restart reads the log after the latest snapshot. If that snapshot is larger than
+     * the threshold, its size counts instead. The node takes snapshots earlier if its disk is small
+     * or its commands are slow.
+     *
+     * @param bytes positive; default 256 MiB, and 4 MiB in a {@link RaftHost}
+     * @return this
+     * @throws IllegalArgumentException if the number is not positive
+     */
+    public Builder<M> snapshotThreshold(long bytes) {
+      if (bytes <= 0) {
+        throw new IllegalArgumentException("snapshot threshold must be positive: " + bytes);
+      }
+      snapshotThreshold = bytes;
+      return this;
+    }
+
+    /**
+     * Sets how much log the node keeps although a snapshot covers it. A follower that has missed
+     * less gets entries instead of the whole state. Choose the bytes that the cluster writes during
+     * the longest usual outage of a node, and use the same value on all members.
+     *
+     * <p>The node always keeps the entries since the previous snapshot. It retains at most a
+     * quarter of the free disk space, and estimates the size of entries from before its start.
+     *
+     * @param bytes not negative; default 1 GiB for a {@linkplain StateMachine#appliedIndex state on
+     *     disk} outside of a {@link RaftHost}, otherwise 0
+     * @return this
+     * @throws IllegalArgumentException if the number is negative
+     */
+    public Builder<M> retainedLog(long bytes) {
+      if (bytes < 0) {
+        throw new IllegalArgumentException("retained log must not be negative: " + bytes);
+      }
+      retainedLog = bytes;
       return this;
     }
 
@@ -960,6 +1018,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     address,
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
+                    Objects.requireNonNullElse(snapshotThreshold, environment.limits().snapshotBytes()),
+                    retainedLog,
                     environment.instrument(replicated),
                     replicated.digest(),
                     Decorators.withState(modules),

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -9,7 +10,7 @@ import java.io.OutputStream;
  * state, use a copy, a persistent data structure, or a snapshot of a database.
  */
 @FunctionalInterface
-public interface SnapshotWriter {
+public interface SnapshotWriter extends Closeable {
 
   /**
    * Writes the captured state. The node calls this method at most once, on a different thread than
@@ -23,4 +24,16 @@ public interface SnapshotWriter {
    *     abandoned, the log is kept, and the node tries again later.
    */
   void writeTo(OutputStream out) throws IOException;
+
+  /**
+   * Releases the captured state, for example a checkpoint of a database. Does nothing by default.
+   *
+   * <p>The node calls this method exactly once: after {@link #writeTo} has returned or failed, or
+   * instead of it if the snapshot is no longer needed. The call may run beside any method of the
+   * state machine, and may block. A crash skips the call, so remove leftovers at the start.
+   *
+   * @throws IOException if the state cannot be released. The node logs the exception and continues.
+   */
+  @Override
+  default void close() throws IOException {}
 }

@@ -83,13 +83,13 @@ public interface StateMachine {
    * durable in the state machine's own storage. Override this method only if the state machine
    * keeps its state on disk, together with the index of each command. At its start, the node then
    * neither restores a snapshot nor applies the commands up to this index again. The node writes a
-   * snapshot only when another node needs one.
+   * snapshot only when another node or a backup needs one, and removes it afterwards.
    *
    * <p>Also store the index that {@link #batchApplied} gets. Otherwise, a restart applies rejected
    * commands again, and a release with another validation would execute them.
    *
    * <p>The node calls this method at its start, and later between two commands. Flush buffered
-   * writes before you return the index. The node keeps a command in its log until the returned
+   * writes, also those of {@link #restore}, before you return the index. The node keeps a command in its log until the returned
    * index covers the command.
    *
    * @return an index that survives any crash, 0 if there is none yet, or {@link #IN_MEMORY}
@@ -124,7 +124,8 @@ public interface StateMachine {
   /**
    * Captures the state for a snapshot. Later commands wait until this method returns, so it must be
    * quick: copy the state, or share parts that do not change any more. The node calls the returned
-   * writer later, while it applies further commands.
+   * writer later, while it applies further commands, and always {@linkplain SnapshotWriter#close
+   * closes} it.
    *
    * <p>Nodes with the previous release may restore the snapshot until the new version is active.
    * Write a new format only after a command with that {@link CommandContext#version}.

@@ -120,8 +120,19 @@ public sealed interface Event {
    * A snapshot of the state machine is durable (section 5.1).
    *
    * @param snapshot the snapshot; its position was committed and durable
+   * @param retainedAfter the log keeps the entries after this index, and those after the previous
+   *     snapshot
    */
-  record SnapshotTaken(SnapshotMetadata snapshot) implements Event {}
+  record SnapshotTaken(SnapshotMetadata snapshot, long retainedAfter) implements Event {
+    /**
+     * Creates an event after which the log keeps only the entries since the previous snapshot.
+     *
+     * @param snapshot the snapshot
+     */
+    public SnapshotTaken(SnapshotMetadata snapshot) {
+      this(snapshot, snapshot.index());
+    }
+  }
 
   /**
    * The snapshot requested by {@link Effects#fetch()} was downloaded completely and verified. The

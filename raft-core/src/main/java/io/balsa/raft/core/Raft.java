@@ -137,7 +137,7 @@ public final class Raft implements RaftView {
       } else if (event instanceof Event.Bootstrap e) {
         bootstrap(e.configuration());
       } else if (event instanceof Event.SnapshotTaken e) {
-        onSnapshotTaken(e.snapshot());
+        onSnapshotTaken(e.snapshot(), e.retainedAfter());
       } else if (event instanceof Event.SnapshotReceived e) {
         role.onSnapshotReceived(e.snapshot());
       } else {
@@ -464,16 +464,17 @@ public final class Raft implements RaftView {
    * Section 5.1. The log keeps the entries since the previous snapshot, so that a follower that is
    * slightly behind needs no snapshot.
    */
-  private void onSnapshotTaken(SnapshotMetadata taken) {
+  private void onSnapshotTaken(SnapshotMetadata taken, long retainedAfter) {
     long before = snapshot == null ? 0 : snapshot.index();
     if (taken.index() < before) {
       return; // a later snapshot was installed meanwhile
     }
     snapshot = taken;
     configurations.compact(taken.index());
-    if (before > log.start().index() && before < taken.index()) {
-      log.compact(before);
-      output.discardable(before);
+    long discardable = Math.min(before, retainedAfter);
+    if (discardable > log.start().index() && before < taken.index()) {
+      log.compact(discardable);
+      output.discardable(discardable);
       reporter.report(new Decision.Compacted(log.start()));
     }
   }

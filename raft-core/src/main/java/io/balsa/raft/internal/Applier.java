@@ -1,5 +1,8 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.SnapshotWriter;
+import java.util.UUID;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NodeStatus;
@@ -51,9 +54,14 @@ final class Applier {
   private final Mailbox<Runnable> tasks;
   private final Mailbox<LoopEvent> loop;
   private final OutcomeBatcher outcomes;
+  private final EventRecorder events;
   private final Measurements measurements;
   private final AtomicLong bytesAhead = new AtomicLong();
   private final List<Read> reads = new ArrayList<>();
+
+  /** The barriers that wait for the end of the batch. */
+  private final List<ReadRequest<?>> barriers = new ArrayList<>();
+
   final WaitingQueries waitingQueries = new WaitingQueries();
 
   /** The monitor of the calls of the state machine. */
@@ -67,6 +75,9 @@ final class Applier {
    * the storage. Used by {@link SnapshotScheduler}.
    */
   long bytesSinceSnapshot;
+
+  /** The latest snapshot with an image that the state contains, because it was taken or restored. */
+  volatile UUID containedImage;
 
   /** The time that the entries after the latest capture or restored snapshot have taken. */
   private volatile long replayNanos;
@@ -93,6 +104,7 @@ final class Applier {
       Mailbox<Runnable> tasks,
       Mailbox<LoopEvent> loop,
       OutcomeBatcher outcomes,
+      EventRecorder events,
       Measurements measurements) {
     maxBytesAhead = settings.limits().applyBytes();
     state =
@@ -112,6 +124,7 @@ final class Applier {
     this.tasks = tasks;
     this.loop = loop;
     this.outcomes = outcomes;
+    this.events = events;
     this.measurements = measurements;
   }
 
@@ -211,6 +224,8 @@ final class Applier {
       runReads();
     }
     endBatch();
+    barriers.forEach(this::run);
+    barriers.clear();
     outcomes.send();
   }
 
@@ -265,7 +280,9 @@ final class Applier {
   private void restoreFrom(SnapshotMetadata snapshot, InputStream image) {
     userCode.begin("restore", snapshot.index());
     try {
-      state.restore(snapshot, image);
+      if (state.restore(snapshot, image)) {
+        containedImage = snapshot.id();
+      }
       doneIndex = snapshot.index();
       replayNanos = 0;
       readAgain(waitingQueries.takeAll());
@@ -290,7 +307,10 @@ final class Applier {
     replayNanos = 0;
     userCode.begin("snapshot", appliedIndex());
     try {
-      loop.put(new LoopEvent.Captured(log, appliedIndex(), state.capture(withImage)));
+      SnapshotWriter image = state.capture(withImage);
+      if (!loop.put(new LoopEvent.Captured(log, appliedIndex(), image))) {
+        SnapshotWorker.close(image, events);
+      }
     } catch (Exception e) {
       loop.put(new LoopEvent.SnapshotFailed(log, e));
     } finally {
@@ -388,7 +408,7 @@ final class Applier {
         read -> {
           boolean isDue = failure != null || read.index <= appliedIndex();
           if (isDue) {
-            read.requests.forEach(this::run);
+            read.requests.forEach(this::runOrDefer);
           }
           return isDue;
         });
@@ -397,6 +417,15 @@ final class Applier {
   private void readAgain(List<ReadRequest.When<?>> queries) {
     if (!queries.isEmpty()) {
       reads.add(new Read(0, queries));
+    }
+  }
+
+  /** Other threads see the commands of a batch only when its transaction is committed. */
+  private void runOrDefer(ReadRequest<?> request) {
+    if (request instanceof ReadRequest.Barrier && failure == null && state.lastCall() > lastBatch) {
+      barriers.add(request);
+    } else {
+      run(request);
     }
   }
 

@@ -126,7 +126,7 @@ public final class NodeRuntime {
     serviceRequests = new RequestContext(budget, readTokenIndex, callbacks, measurements);
     ownRequests = new RequestContext(budget, readTokenIndex, ServiceFuture.IN_PLACE, measurements);
     OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
-    applier = new Applier(settings, applierTasks, mailbox, outcomes, measurements);
+    applier = new Applier(settings, applierTasks, mailbox, outcomes, events, measurements);
     disk =
         new DiskMonitor(
             events,

@@ -368,7 +368,7 @@ final class OpenLog extends LogState {
     sendAndSave(effects, now);
     receiveSnapshots(effects, now);
     submitCommitted();
-    if (applier.bytesSinceSnapshot >= limits.snapshotBytes()) {
+    if (applier.bytesSinceSnapshot >= context.settings().snapshotBytes()) {
       advanceSnapshots(now);
     }
     completeReads(effects);
@@ -547,7 +547,7 @@ final class OpenLog extends LogState {
     if (event instanceof LoopEvent.Captured m) {
       snapshotScheduler.onCaptured(m);
     } else if (event instanceof LoopEvent.SnapshotTaken m) {
-      raft.step(new Event.SnapshotTaken(m.snapshot()));
+      raft.step(new Event.SnapshotTaken(m.snapshot(), snapshotScheduler.retain(m.snapshot())));
       snapshotScheduler.onTaken(m.snapshot());
     } else if (event instanceof LoopEvent.SnapshotFailed m) {
       snapshotScheduler.onFailed(m.cause(), now);

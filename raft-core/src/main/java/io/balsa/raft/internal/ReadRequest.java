@@ -143,6 +143,13 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     }
   }
 
+  /** A linearizable read without a query, which also waits for the end of the batch. */
+  public static final class Barrier extends Linearizable<Void> {
+    public Barrier(RequestContext context, long deadline) {
+      super(() -> null, context, deadline);
+    }
+  }
+
   /** A linearizable read that the leader's lease may confirm (section 6.4.1). */
   public static final class ByLease<T> extends ReadRequest<T> {
     /** The lease that confirms this read, or null. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -398,13 +399,21 @@ final class ReplicatedStateMachine {
     SnapshotWriter needed = SnapshotModules.capture(modules);
     SnapshotWriter image =
         withImage ? Objects.requireNonNull(machine.snapshot(), "snapshot()") : out -> {};
-    return out -> {
-      content.writeTo(out);
-      table.writeTo(out);
-      out.write(progress.array());
-      scheduled.writeTo(out);
-      needed.writeTo(out);
-      image.writeTo(out);
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        content.writeTo(out);
+        table.writeTo(out);
+        out.write(progress.array());
+        scheduled.writeTo(out);
+        needed.writeTo(out);
+        image.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        image.close();
+      }
     };
   }
 
@@ -426,9 +435,9 @@ final class ReplicatedStateMachine {
 
   /**
    * Replaces the state by a snapshot. A state machine on disk keeps its state if that lacks no
-   * command.
+   * command. Returns whether the snapshot has an image.
    */
-  void restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
+  boolean restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
     if (!metadata.configuration().isKnown()) {
       throw ofLaterRelease("the configuration in " + metadata);
     }
@@ -454,7 +463,7 @@ final class ReplicatedStateMachine {
     }
     boolean mayLackInitialState = contained == 0 && content.hasState();
     if (isOnDisk() && contained >= lastExecuted && !mayLackInitialState) {
-      return;
+      return content.hasState();
     }
     if (!content.hasState()) {
       throw new IOException(
@@ -469,6 +478,7 @@ final class ReplicatedStateMachine {
           "after restore(...), the digest() differs from that of the state in " + metadata,
           isOnDisk()); // a restart would continue with this state
     }
+    return true;
   }
 
   private void restoreMachine(SnapshotInput image) throws IOException {

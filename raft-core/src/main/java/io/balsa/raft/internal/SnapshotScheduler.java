@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.util.Objects;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
@@ -30,7 +31,9 @@ import java.util.random.RandomGenerator;
  *       never ahead of the term and vote. The position must also be known to be committed. A state
  *       machine with a durable state may know that before the log does.
  *   <li>For a state machine with a durable state, this node needs only a snapshot of the sessions.
- *       An image is taken when a follower needs it.
+ *       An image is taken when a follower or a backup needs it. Once an image is unused, a
+ *       snapshot of the sessions replaces it. That snapshot waits until the state is durable.
+ *   <li>The image of each capture goes to the {@link SnapshotWorker}, which closes it.
  *   <li>A snapshot is due when the log behind the latest one has {@code dueBytes}, and at least the
  *       size of the latest image. Therefore, a large state is not written for every small change
  *       (section 5.1.3), and a follower can load an image before the log is compacted again.
@@ -52,6 +55,15 @@ final class SnapshotScheduler {
 
   /** The time after which a snapshot that does not grow is reported, in election timeouts. */
   private static final int STALL = 30;
+
+  /**
+   * The time for which an unused image of a durable state stays, in election timeouts. Meanwhile, a
+   * follower can resume its download, and another one can begin.
+   */
+  private static final int UNUSED = 60;
+
+  /** The retained log gets at most this part of the free space. */
+  private static final int PART_OF_FREE_SPACE = 4;
 
   private static final long MIN_GROWTH = 1 << 20;
 
@@ -84,6 +96,8 @@ final class SnapshotScheduler {
   private final Applier applier;
   private final ReplicatedStateMachine state;
   private final long dueBytes;
+  private final long retainedBytes;
+  private final RetainedLog retainedLog;
   private final RandomGenerator random;
   private final BackupSnapshots backups;
   private final List<LoopEvent.TakeSnapshot> requests = new ArrayList<>();
@@ -111,6 +125,12 @@ final class SnapshotScheduler {
   private boolean capturesImage;
   private boolean capturing;
 
+  /** Whether the current capture only serves to remove an unused image. */
+  private boolean removesImage;
+
+  /** The tick from which the latest image counts as unused, or 0 if the wait has not begun. */
+  private long unusedAt;
+
   /** The bytes of all snapshots that were written, and the tick at which they last grew enough. */
   private final AtomicLong written = new AtomicLong();
 
@@ -136,8 +156,13 @@ final class SnapshotScheduler {
     applier = context.applier();
     state = applier.state;
     backups = new BackupSnapshots(log, context.snapshots());
-    dueBytes = context.settings().limits().snapshotBytes();
-    random = context.settings().environment().random();
+    NodeSettings settings = context.settings();
+    dueBytes = settings.snapshotBytes();
+    retainedBytes =
+        Objects.requireNonNullElse(
+            settings.retainedBytes(), state.isOnDisk() ? settings.tuning().retainedOnDisk() : 0);
+    retainedLog = new RetainedLog(index());
+    random = settings.environment().random();
     imageBytes = bytesOf(raft.snapshot());
   }
 
@@ -171,6 +196,7 @@ final class SnapshotScheduler {
    * follower that repeats its request makes no progress, for example because its disk is full.
    */
   boolean loading(NodeId follower, Packet.SnapshotRequest request, long now) {
+    unusedAt = 0;
     Packet.SnapshotRequest before = furthest.get(follower);
     boolean isFirst = before == null || !before.id().equals(request.id());
     boolean isNext = isFirst || request.offset() > before.offset();
@@ -209,6 +235,7 @@ final class SnapshotScheduler {
   void recordImage(SnapshotMetadata snapshot) {
     withImage = snapshot.id();
     imageBytes = snapshot.bytes();
+    unusedAt = 0;
   }
 
   /** Returns whether a follower can load a snapshot. A missing image is taken soon. */
@@ -261,7 +288,8 @@ final class SnapshotScheduler {
     if (applier.submittedIndex() < state.keptIndex) {
       return; // the sessions have not reached the index of the state machine
     }
-    boolean replace = isCorrupt() || imageWanted;
+    boolean isUnused = isImageUnused(now);
+    boolean replace = isCorrupt() || imageWanted || isUnused;
     if (applied <= index() && !(replace && applied == index())) {
       if (isSuspended || applier.submittedIndex() == applied) {
         // A snapshot of the leader may have replaced the failed one. A follower that needs an
@@ -277,12 +305,32 @@ final class SnapshotScheduler {
       capturing = true;
       grewAt = now;
       capturesImage = imageWanted || !state.isOnDisk();
+      removesImage = isUnused && !capturesImage;
       imageWanted = false;
       currentRequests.addAll(requests);
       requests.clear();
       capturedBytes = applier.bytesSinceSnapshot;
       applier.capture(log, capturesImage);
     }
+  }
+
+  /** Returns whether the latest snapshot is a copy of a state that the state machine stores. */
+  private boolean hasSpareImage() {
+    SnapshotMetadata latest = raft.snapshot();
+    return state.isOnDisk()
+        && latest != null
+        && latest.id().equals(applier.containedImage)
+        && !applier.isSuspended();
+  }
+
+  private boolean isImageUnused(long now) {
+    if (!hasSpareImage()) {
+      return false;
+    }
+    if (unusedAt == 0) {
+      unusedAt = now + (long) UNUSED * raft.electionTicks();
+    }
+    return now >= unusedAt;
   }
 
   /** The state machine may never return from the method that writes its state. */
@@ -336,16 +384,19 @@ final class SnapshotScheduler {
   }
 
   private void write(LoopEvent.Captured event) {
-    boolean replace = isCorrupt() || state.isOnDisk() && capturesImage;
+    boolean replace = isCorrupt() || removesImage || state.isOnDisk() && capturesImage;
     boolean replacesLatest = replace && event.index() == index();
     if (event.index() < raft.start().index() || event.index() <= index() && !replacesLatest) {
       capturing = false; // a snapshot of the leader is later
+      SnapshotWorker.release(event, context);
       succeed(currentRequests);
       return;
     }
     UUID id = new UUID(random.nextLong(), random.nextLong());
     SnapshotMetadata plan = raft.planSnapshot(id, event.index());
-    context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image(), written));
+    if (!context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image(), written))) {
+      SnapshotWorker.close(event.image(), events);
+    }
   }
 
   /**
@@ -368,9 +419,16 @@ final class SnapshotScheduler {
     return problem;
   }
 
-  /** Returns whether no snapshot is in progress, and none has to be repeated. */
+  /** Returns whether no snapshot is in progress, and none has to be repeated or removed. */
   boolean isIdle() {
-    return !capturing && problem.isEmpty();
+    return !capturing && problem.isEmpty() && !hasSpareImage();
+  }
+
+  /** Returns the index after which the log stays, now that a snapshot has been taken. */
+  long retain(SnapshotMetadata taken) {
+    long free = context.disk().usage().freeBytes();
+    long bytes = free < 0 ? retainedBytes : Math.min(retainedBytes, free / PART_OF_FREE_SPACE);
+    return retainedLog.add(taken.index(), capturedBytes, bytes);
   }
 
   void onTaken(SnapshotMetadata snapshot) {
@@ -378,7 +436,13 @@ final class SnapshotScheduler {
     problem = "";
     applier.bytesSinceSnapshot -= capturedBytes;
     usageBefore = context.disk().usage();
-    imageBytes = capturesImage && !followerWaits ? 0 : snapshot.bytes();
+    if (!removesImage || raft.followers().isEmpty()) { // the receiver may still need a leader's log
+      imageBytes = capturesImage && !followerWaits ? 0 : snapshot.bytes();
+    }
+    if (capturesImage && snapshot.equals(raft.snapshot())) {
+      applier.containedImage = snapshot.id();
+      unusedAt = 0;
+    }
     if (capturesImage) {
       withImage = snapshot.id();
       followerWaits = false;
@@ -413,8 +477,12 @@ final class SnapshotScheduler {
         new NotExecutedException("could not take the snapshot: " + Throwables.message(cause)));
   }
 
-  /** Fails all requests for a snapshot or for a piece of one. */
+  /** Drops a capture that waits, and fails all requests for a snapshot or for a piece of one. */
   void fail(RaftException why) {
+    if (captured != null) {
+      SnapshotWorker.release(captured, context);
+      captured = null;
+    }
     fail(currentRequests, why);
     fail(requests, why);
     context.snapshotRate().clear(why);

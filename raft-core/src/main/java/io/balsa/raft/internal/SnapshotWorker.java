@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ul>
  *   <li>Tasks run one after the other, in order.
  *   <li>At most one snapshot is being received. A new task for another snapshot closes it.
- *   <li>Each task results in one event, except {@link Task.Keep}.
+ *   <li>Each task results in one event, except {@link Task.Keep} and {@link Task.Release}.
+ *   <li>The worker closes the image of each task. Once it has stopped, the sender does so.
  * </ul>
  */
 final class SnapshotWorker {
@@ -48,6 +49,9 @@ final class SnapshotWorker {
 
     /** Keeps the snapshots that clients still read, and removes the others. */
     record Keep(LogStore log, Set<UUID> snapshots) implements Task {}
+
+    /** Closes a captured state that is not written. */
+    record Release(LogStore log, SnapshotWriter image) implements Task {}
   }
 
   private final EventRecorder events;
@@ -69,13 +73,35 @@ final class SnapshotWorker {
     this.loop = loop;
   }
 
+  /** Drops a capture. The event loop must not close it, because that can block. */
+  static void release(LoopEvent.Captured captured, NodeContext context) {
+    if (!context.snapshots().put(new Task.Release(captured.log(), captured.image()))) {
+      close(captured.image(), context.events());
+    }
+  }
+
+  static void close(SnapshotWriter image, EventRecorder events) {
+    ThreadState thread = ThreadState.ofCurrentThread();
+    try {
+      image.close();
+    } catch (Exception e) {
+      events.warn(Kind.SNAPSHOT, "could not close a SnapshotWriter: " + e, e);
+    } finally {
+      thread.restore();
+    }
+  }
+
   void poll() {
-    for (Task task : tasks.take()) {
-      if (task instanceof Task.Keep keep) {
-        keep(keep);
-      } else {
-        loop.put(execute(task));
-      }
+    tasks.drain(this::handle);
+  }
+
+  private void handle(Task task) {
+    if (task instanceof Task.Keep keep) {
+      keep(keep);
+    } else if (task instanceof Task.Release release) {
+      close(release.image, events);
+    } else {
+      loop.put(execute(task));
     }
   }
 
@@ -131,6 +157,8 @@ final class SnapshotWorker {
       }
       out.flush();
       return image.publish();
+    } finally {
+      close(task.image, events);
     }
   }
 
@@ -169,6 +197,7 @@ final class SnapshotWorker {
   /** Aborts a snapshot that is being written, so that the node closes soon. */
   void stop() {
     stopped = true;
+    tasks.close();
   }
 
   /** A stream that fails after {@link #stop}, so that a large state does not delay the end. */

@@ -15,6 +15,8 @@ import io.balsa.raft.spi.RequestLimits;
  * @param trimsCache whether entries leave the cache as soon as no follower needs them
  * @param spreadsLeaders see {@link io.balsa.raft.core.RaftOptions#spreadsLeaders}
  * @param sizeWindow see {@link io.balsa.raft.core.RaftOptions#sizeWindow}
+ * @param retainedOnDisk the default of the retained log for a state on disk, in bytes. A host
+ *     retains none, because each entry of a shared log needs memory
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
  */
 public record Tuning(
@@ -24,14 +26,15 @@ public record Tuning(
     boolean trimsCache,
     boolean spreadsLeaders,
     int sizeWindow,
+    long retainedOnDisk,
     RequestLimits sessionCommands) {
 
   public static Tuning ofNode(Limits limits) {
-    return new Tuning(false, false, false, false, false, 1 << 16, SessionService.limits(limits));
+    return new Tuning(false, false, false, false, false, 1 << 16, 4 * limits.snapshotBytes(), SessionService.limits(limits));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
   public static Tuning ofHost(Limits limits) {
-    return new Tuning(true, true, true, true, true, 1 << 12, SessionService.limits(limits));
+    return new Tuning(true, true, true, true, true, 1 << 12, 0, SessionService.limits(limits));
   }
 }

@@ -14,8 +14,7 @@ package io.balsa.raft.spi;
  *     follower
  * @param commandBytes the maximum size of a command in one entry, and of a result that is sent to
  *     another node. Larger commands are stored in parts
- * @param snapshotBytes the growth of the log after which a snapshot is taken; if the latest
- *     snapshot is larger, its size is the limit
+ * @param snapshotBytes the default of {@link io.balsa.raft.RaftNode.Builder#snapshotThreshold}
  * @param syncBytes the maximum size of the entries that share a sync of the disk. Writing this many
  *     bytes must take far less than an election timeout. Entries that are saved together always
  *     share a sync

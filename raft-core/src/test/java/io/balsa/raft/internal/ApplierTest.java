@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -143,6 +144,7 @@ class ApplierTest {
             new Mailbox<>(new IdleRunner()),
             loop,
             new OutcomeBatcher(null, limits),
+            TestSettings.events(),
             TestSettings.measurements());
   }
 
@@ -357,6 +359,32 @@ class ApplierTest {
   private ReadRequest.Linearizable<Integer> read(Supplier<Integer> query) {
     budget.take(ReadRequest.BYTES);
     return new ReadRequest.Linearizable<>(query, requests, 0);
+  }
+
+  /** Otherwise, another thread would not see the commands of the open transaction. */
+  @Test
+  void barrierWaitsForTheEndOfTheBatch() {
+    budget.take(ReadRequest.BYTES);
+    ReadRequest.Barrier barrier = new ReadRequest.Barrier(requests, 0);
+    CompletableFuture<Long> committed = barrier.future.thenApply(none -> numbers.committed);
+    apply(1, 3);
+    applier.read(3, List.of(barrier));
+    applier.poll();
+    assertThat(committed).isCompletedWithValue(3L);
+  }
+
+  @Test
+  void barrierFailsIfItsBatchFails() {
+    numbers.inBatchOrRestore =
+        () -> {
+          throw new IllegalStateException("the transaction failed");
+        };
+    budget.take(ReadRequest.BYTES);
+    ReadRequest.Barrier barrier = new ReadRequest.Barrier(requests, 0);
+    apply(1, 3);
+    applier.read(3, List.of(barrier));
+    applier.poll();
+    assertThat(barrier.future).isCompletedExceptionally();
   }
 
   /** Submits a query that waits for a number, and counts its runs. */

@@ -165,6 +165,7 @@ class HandOverTest {
             new Mailbox<>(new IdleRunner()),
             new Mailbox<>(loop),
             new OutcomeBatcher(null, limits),
+            TestSettings.events(),
             TestSettings.measurements());
     Race.run(
         () -> {

@@ -95,6 +95,7 @@ class OpenLogTest {
             new Mailbox<>(IDLE),
             new Mailbox<>(IDLE),
             outcomes,
+            TestSettings.events(),
             TestSettings.measurements());
     NodeContext context =
         new NodeContext(

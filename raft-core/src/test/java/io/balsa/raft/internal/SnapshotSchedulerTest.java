@@ -1,5 +1,6 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.NotExecutedException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
@@ -113,6 +114,7 @@ class SnapshotSchedulerTest {
         new Mailbox<>(new IdleRunner()),
         loop,
         new OutcomeBatcher(new KeptPackets(), settings.limits()),
+        TestSettings.events(),
         new Measurements(TestSettings.events(), Duration.ofSeconds(1), () -> nanoTime));
   }
 
@@ -214,6 +216,49 @@ class SnapshotSchedulerTest {
     assertThat(isCapturedAfter(LARGE)).isTrue();
     snapshotScheduler.onTaken(snapshot(3, 40, 50));
     assertThat(isCapturedAfter(DUE)).isTrue();
+  }
+
+  @Test
+  void releasesACaptureThatALaterSnapshotSupersedes() {
+    SnapshotWriter image = out -> {};
+    snapshotScheduler.onCaptured(new LoopEvent.Captured(null, MARK.index() - 1, image));
+    snapshotScheduler.advance(now);
+    assertThat(disk.take()).containsExactly(new SnapshotWorker.Task.Release(null, image));
+  }
+
+  @Test
+  void releasesAWaitingCaptureWhenTheLogCloses() {
+    SnapshotWriter image = out -> {};
+    snapshotScheduler.onCaptured(new LoopEvent.Captured(null, 41, image));
+    snapshotScheduler.advance(now);
+    snapshotScheduler.fail(new NotExecutedException("the storage failed"));
+    assertThat(disk.take()).containsExactly(new SnapshotWorker.Task.Release(null, image));
+  }
+
+  /** The time of a quiescent group stands still, so its copy would stay. */
+  @Test
+  void isNotIdleWhileACopyOfTheStateExists() {
+    assertThat(snapshotScheduler.isIdle()).isTrue();
+    applier.containedImage = MARK.id();
+    assertThat(snapshotScheduler.isIdle()).isFalse();
+  }
+
+  @Test
+  void downloadKeepsTheCopyOfTheState() {
+    applier.containedImage = MARK.id();
+    assertThat(isCapturedAfter(0)).isFalse();
+    serve(100, 0);
+    assertThat(isCapturedAfter(0)).isFalse();
+    now += 60 * ELECTION_TICKS;
+    assertThat(isCapturedAfter(0)).isTrue();
+  }
+
+  @Test
+  void retainedLogYieldsToASmallDisk() throws IOException {
+    assertThat(isCapturedAfter(DUE)).isTrue();
+    assertThat(snapshotScheduler.retain(snapshot(2, 40, 50))).isLessThan(MARK.index());
+    inspect(new StorageUsage(4 * DUE, 100, 1, false));
+    assertThat(snapshotScheduler.retain(snapshot(3, 60, 50))).isEqualTo(40);
   }
 
   @Test

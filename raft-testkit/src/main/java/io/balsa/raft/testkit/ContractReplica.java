@@ -45,7 +45,18 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  record Snapshot(SnapshotWriter image, Map<String, Timer> timers) {}
+  record Capture(SnapshotWriter writer, Map<String, Timer> timers) {
+    /** Writes and closes the writer once, as a node does. */
+    Snapshot write() throws IOException {
+      ByteArrayOutputStream image = new ByteArrayOutputStream();
+      try (writer) {
+        writer.writeTo(image);
+      }
+      return new Snapshot(image.toByteArray(), timers);
+    }
+  }
+
+  record Snapshot(byte[] image, Map<String, Timer> timers) {}
 
   static final byte[] REJECTED = {};
 
@@ -125,15 +136,13 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     timers.remove(name);
   }
 
-  Snapshot snapshot() {
-    return new Snapshot(machine.snapshot(), Map.copyOf(timers));
+  Capture capture() {
+    return new Capture(machine.snapshot(), Map.copyOf(timers));
   }
 
-  /** Writes a snapshot and restores it. Returns this replica. */
+  /** Restores a snapshot. Returns this replica. */
   ContractReplica<M> restore(Snapshot snapshot) throws IOException {
-    ByteArrayOutputStream image = new ByteArrayOutputStream();
-    snapshot.image.writeTo(image);
-    machine.restore(new ByteArrayInputStream(image.toByteArray()));
+    machine.restore(new ByteArrayInputStream(snapshot.image));
     timers = new TreeMap<>(snapshot.timers);
     return this;
   }

@@ -317,8 +317,10 @@ public abstract class StateMachineContract<M extends StateMachine> {
       int cut = random.nextInt(log.size());
       List<Entry> rest = log.subList(cut, log.size());
       ContractReplica<M> source = replica(log.subList(0, cut));
-      ContractReplica.Snapshot snapshot = source.snapshot();
+      source.capture().writer().close(); // a node may drop a snapshot
+      ContractReplica.Capture capture = source.capture();
       rest.forEach(source::apply); // a node writes a snapshot while it applies further commands
+      ContractReplica.Snapshot snapshot = capture.write();
       ContractReplica<M> original = replica(log.subList(0, cut));
       List<ContractReplica<M>> twins =
           Arrays.asList(
@@ -334,7 +336,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
               .isEqualTo(responses);
         }
         if (random.nextInt(ENTRIES_PER_RESTART) == 0) {
-          twins.set(0, replica(List.of()).restore(twins.get(0).snapshot()));
+          twins.set(0, replica(List.of()).restore(twins.get(0).capture().write()));
         }
         assertSameAsOriginal(when + ", and " + entry, original, twins);
       }

@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.io.OutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,6 +92,31 @@ class CombinedStateMachineTest {
     both.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(send(bob, second)).isEqualTo(first);
     assertThat(locks.isHeld("order", first)).isTrue();
+  }
+
+  @Test
+  void closesTheWriterOfTheService() throws IOException {
+    CoordinationState locks = new CoordinationState();
+    AtomicInteger closes = new AtomicInteger();
+    StateMachine both =
+        locks.beside(
+            new Orders(locks) {
+              @Override
+              public SnapshotWriter snapshot() {
+                return new SnapshotWriter() {
+                  @Override
+                  public void writeTo(OutputStream out) {}
+
+                  @Override
+                  public void close() {
+                    closes.incrementAndGet();
+                  }
+                };
+              }
+            });
+    acquire(new StateMachineDriver<>(both).openSession());
+    both.snapshot().close();
+    assertThat(closes).hasValue(1);
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.StorageException;
 import static io.balsa.raft.testkit.Rows.command;
 import static io.balsa.raft.testkit.TurnCluster.THREE;
 import static io.balsa.raft.testkit.TurnCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
@@ -56,6 +58,30 @@ class InitialStateTest {
       }
       cluster.result(cluster.node("n2").propose(command("row")));
       assertRows(cluster, 1001 + commands);
+    }
+  }
+
+  @Test
+  void oldDataOfAJoinerIsReplaced() {
+    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+      RaftNode<Rows> founder = cluster.start("n1", rows(1000, true, 0));
+      cluster.result(founder.ready());
+      for (String id : List.of("n2", "n3")) {
+        cluster.start(id, rows(900, true, 0));
+        cluster.result(founder.changeConfiguration(members -> members.withVoter(member(id))));
+      }
+      assertRows(cluster, 1000);
+    }
+  }
+
+  @Test
+  void joinerWithTheStateOfAnotherLogDoesNotStart() {
+    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+      Rows copy = rows(900, true, 0);
+      copy.table.index = 17;
+      assertThatThrownBy(() -> cluster.start("n2", copy))
+          .hasCauseInstanceOf(StorageException.class)
+          .hasMessageContaining("17");
     }
   }
 

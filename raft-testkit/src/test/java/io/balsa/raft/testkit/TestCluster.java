@@ -113,6 +113,7 @@ final class TestCluster implements AutoCloseable {
             .transport(network.transport())
             .electionTimeout(ELECTION_TIMEOUT)
             .environment(FastEnvironment.INSTANCE)
+            .retainedLog(0)
             .version(version)
             .start();
     counters.put(id, counter);

@@ -121,8 +121,16 @@ final class TurnCluster implements AutoCloseable {
 
   /** Runs for so long that the nodes have compared all commands, or have given up. */
   void settle() {
-    long end = turns.nanoTime() + Duration.ofSeconds(8).toNanos();
+    runFor(Duration.ofSeconds(8));
+  }
+
+  void runFor(Duration time) {
+    long end = turns.nanoTime() + time.toNanos();
     runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  Path directory(String id) {
+    return directories.get(id).resolve(id);
   }
 
   @Override

@@ -28,6 +28,7 @@ final class CheckedMachine implements StateMachine {
   private long respondedAt;
   private byte[] lastResponse;
   private int responseHash;
+  private int openWriters;
 
   CheckedMachine(
       StateMachine machine, String node, BooleanSupplier hasEnded, Consumer<AssertionError> fail) {
@@ -108,7 +109,50 @@ final class CheckedMachine implements StateMachine {
     if (writer == null) {
       report("returns null from snapshot(), so the log grows without limit", null);
     }
-    return writer == null ? null : out -> write(writer, out);
+    return writer == null ? null : new CheckedWriter(writer);
+  }
+
+  /** Called after an orderly end of the node. */
+  void checkWritersAreClosed() {
+    if (openWriters > 0) {
+      report("has " + openWriters + " SnapshotWriters that the closed node has not closed", null);
+    }
+  }
+
+  /** Checks that the node closes a writer once, and does not use it afterwards. */
+  private final class CheckedWriter implements SnapshotWriter {
+    private final SnapshotWriter writer;
+    private boolean isClosed;
+
+    CheckedWriter(SnapshotWriter writer) {
+      this.writer = writer;
+      openWriters++;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+      checkIsOpen();
+      write(writer, out);
+    }
+
+    @Override
+    public void close() throws IOException {
+      checkIsOpen();
+      isClosed = true;
+      openWriters--;
+      try {
+        writer.close();
+      } catch (Throwable e) {
+        report("throws an exception while it closes a SnapshotWriter: " + e, e);
+        throw e;
+      }
+    }
+
+    private void checkIsOpen() {
+      if (isClosed) {
+        report("gets a call of a SnapshotWriter that the node has closed", null);
+      }
+    }
   }
 
   private void write(SnapshotWriter writer, OutputStream out) throws IOException {

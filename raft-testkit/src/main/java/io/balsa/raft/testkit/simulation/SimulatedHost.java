@@ -300,6 +300,7 @@ final class SimulatedHost<M extends StateMachine> {
       if (process == closing) {
         if (closing.node() != null) {
           closing.listener().onClosed();
+          closing.machine().onClosed();
         }
         closing.end();
         process = null;

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.simulation;
 
+import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -76,8 +77,8 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
   private void persist() {
     ByteArrayOutputStream image = new ByteArrayOutputStream();
-    try {
-      checked.snapshot().writeTo(image);
+    try (SnapshotWriter writer = checked.snapshot()) {
+      writer.writeTo(image);
     } catch (IOException e) {
       throw new UncheckedIOException(e); // impossible in memory
     }
@@ -218,11 +219,24 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
             .putInt(hashOfState())
             .array();
     SnapshotWriter writer = checked.snapshot();
-    return out -> {
-      out.write(header);
-      process.throwIfDue(CallbackPoint.WRITING);
-      writer.writeTo(out);
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        out.write(header);
+        process.throwIfDue(CallbackPoint.WRITING);
+        writer.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        writer.close();
+      }
     };
+  }
+
+  /** Called after an orderly end of the node. */
+  void onClosed() {
+    checked.checkWritersAreClosed();
   }
 
   private void countCaptures() {

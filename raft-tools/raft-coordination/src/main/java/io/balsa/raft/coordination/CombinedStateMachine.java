@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -108,9 +109,17 @@ final class CombinedStateMachine implements StateMachine, StateModule {
     SnapshotWriter first =
         coordination.snapshot(isServiceUsed ? ServicePart.USED : ServicePart.INITIAL);
     SnapshotWriter second = service.snapshot();
-    return out -> {
-      first.writeTo(out);
-      second.writeTo(out);
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        first.writeTo(out);
+        second.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        second.close();
+      }
     };
   }
 
