@@ -71,7 +71,8 @@ final class RestingState {
           // snapshots of interrupted backups, for a minute
           "BackupSnapshots.keptUntil",
           "FileSnapshots.kept",
-          // the terms in the log
+          // the terms and the snapshot positions in the log
+          "RetainedLog.snapshots",
           "RaftLog.termStarts",
           // the actions for the end of open sessions
           "ProcessSession.notices",
