@@ -353,8 +353,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   /**
    * Takes a snapshot of the state machine on this node and discards the part of the log that the
    * snapshot covers (dissertation section 5.1), except the {@linkplain Builder#retainedLog retained
-   * log}. Nodes also take snapshots automatically as the log
-   * grows. If the node is already writing a snapshot, it takes another one afterwards.
+   * log}. Nodes also take snapshots automatically as the log grows. If the node is already writing
+   * a snapshot, it takes another one afterwards.
    *
    * @return the last index that the snapshot covers, once the snapshot is durable. There is no
    *     timeout, because writing a large state can take long. Fails with a {@link
@@ -742,7 +742,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
      *
      * @param decorator returns a state machine that contains the given one; the same on all
      *     members. It must override each default method that the given one overrides, and pass the
-     *     calls on, also that of {@link SnapshotWriter#close}. Beside a state on disk, it can have no state of its own in memory
+     *     calls on, also that of {@link SnapshotWriter#close}. Beside a state on disk, it can have
+     *     no state of its own in memory
      * @return this
      */
     public Builder<M> decorate(UnaryOperator<StateMachine> decorator) {
@@ -1018,7 +1019,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
                     address,
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
-                    Objects.requireNonNullElse(snapshotThreshold, environment.limits().snapshotBytes()),
+                    Objects.requireNonNullElse(
+                        snapshotThreshold, environment.limits().snapshotBytes()),
                     retainedLog,
                     environment.instrument(replicated),
                     replicated.digest(),

@@ -89,8 +89,8 @@ public interface StateMachine {
    * commands again, and a release with another validation would execute them.
    *
    * <p>The node calls this method at its start, and later between two commands. Flush buffered
-   * writes, also those of {@link #restore}, before you return the index. The node keeps a command in its log until the returned
-   * index covers the command.
+   * writes, also those of {@link #restore}, before you return the index. The node keeps a command
+   * in its log until the returned index covers the command.
    *
    * @return an index that survives any crash, 0 if there is none yet, or {@link #IN_MEMORY}
    */

@@ -1,15 +1,14 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.internal.monitor.EventRecorder;
-import io.balsa.raft.SnapshotWriter;
-import java.util.UUID;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.monitor.UserCodeMonitor;
 import io.balsa.raft.model.Entry;
@@ -20,6 +19,7 @@ import io.balsa.raft.spi.LogStore;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -76,7 +76,9 @@ final class Applier {
    */
   long bytesSinceSnapshot;
 
-  /** The latest snapshot with an image that the state contains, because it was taken or restored. */
+  /**
+   * The latest snapshot with an image that the state contains, because it was taken or restored.
+   */
   volatile UUID containedImage;
 
   /** The time that the entries after the latest capture or restored snapshot have taken. */

@@ -243,7 +243,8 @@ public final class NodeLoop {
       drain(m.drained());
     } else if (event instanceof LoopEvent.Close) {
       close();
-    } else if (event instanceof LoopEvent.Captured m && (log instanceof ClosedLog || m.log() != openStore)) {
+    } else if (event instanceof LoopEvent.Captured m
+        && (log instanceof ClosedLog || m.log() != openStore)) {
       SnapshotWorker.release(m, context);
     } else {
       Throwable failure = log.handle(event, now);

@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -18,6 +17,7 @@ import io.balsa.raft.spi.StateModule;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

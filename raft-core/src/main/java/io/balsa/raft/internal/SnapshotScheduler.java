@@ -1,6 +1,5 @@
 package io.balsa.raft.internal;
 
-import java.util.Objects;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +31,8 @@ import java.util.random.RandomGenerator;
  *       never ahead of the term and vote. The position must also be known to be committed. A state
  *       machine with a durable state may know that before the log does.
  *   <li>For a state machine with a durable state, this node needs only a snapshot of the sessions.
- *       An image is taken when a follower or a backup needs it. Once an image is unused, a
- *       snapshot of the sessions replaces it. That snapshot waits until the state is durable.
+ *       An image is taken when a follower or a backup needs it. Once an image is unused, a snapshot
+ *       of the sessions replaces it. That snapshot waits until the state is durable.
  *   <li>The image of each capture goes to the {@link SnapshotWorker}, which closes it.
  *   <li>A snapshot is due when the log behind the latest one has {@code dueBytes}, and at least the
  *       size of the latest image. Therefore, a large state is not written for every small change

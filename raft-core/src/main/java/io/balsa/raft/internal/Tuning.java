@@ -30,7 +30,15 @@ public record Tuning(
     RequestLimits sessionCommands) {
 
   public static Tuning ofNode(Limits limits) {
-    return new Tuning(false, false, false, false, false, 1 << 16, 4 * limits.snapshotBytes(), SessionService.limits(limits));
+    return new Tuning(
+        false,
+        false,
+        false,
+        false,
+        false,
+        1 << 16,
+        4 * limits.snapshotBytes(),
+        SessionService.limits(limits));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */

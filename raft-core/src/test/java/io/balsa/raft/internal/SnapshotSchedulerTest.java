@@ -1,12 +1,12 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NotExecutedException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.Raft;

@@ -1,26 +1,26 @@
 package io.balsa.raft.testkit;
 
-import java.util.stream.Stream;
-import java.util.Iterator;
-import java.util.AbstractSet;
-import java.util.AbstractMap;
-import java.nio.charset.Charset;
-import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogStorage;
 import io.balsa.raft.storage.LogStorage.Key;
 import java.io.File;
+import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -213,7 +213,8 @@ public abstract class LogStorageContract {
   private void runWriter() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     ProcessBuilder builder =
-        new ProcessBuilder(java, Writer.class.getName(), getClass().getName(), directory.toString());
+        new ProcessBuilder(
+            java, Writer.class.getName(), getClass().getName(), directory.toString());
     String modules = System.getProperty("jdk.module.path", "");
     String classes = System.getProperty("java.class.path");
     builder.environment().put("CLASSPATH", classes + File.pathSeparator + modules);
@@ -233,7 +234,8 @@ public abstract class LogStorageContract {
     public static void main(String[] args) throws Exception {
       Constructor<?> constructor = Class.forName(args[0]).getDeclaredConstructor();
       constructor.setAccessible(true);
-      LogStorage storage = ((LogStorageContract) constructor.newInstance()).create(Path.of(args[1]));
+      LogStorage storage =
+          ((LogStorageContract) constructor.newInstance()).create(Path.of(args[1]));
       storage.open();
       for (long round = 1; round <= ROUNDS; round++) {
         storage.write(batch(round));

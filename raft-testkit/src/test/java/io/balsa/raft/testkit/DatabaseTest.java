@@ -259,7 +259,8 @@ class DatabaseTest {
   @CsvSource({", 100, 0", "0, 100, 1", "110000, 100, 0", "110000, 200, 1"})
   void followerGetsTheRetainedLogInsteadOfTheState(Long retained, int missed, int restores) {
     UnaryOperator<RaftNode.Builder<Database>> options =
-        builder -> (retained == null ? builder : builder.retainedLog(retained)).snapshotThreshold(10_000);
+        builder ->
+            (retained == null ? builder : builder.retainedLog(retained)).snapshotThreshold(10_000);
     cluster = new TurnCluster(THREE);
     THREE.forEach(id -> start(id, options));
     cluster.makeLeader("n1");

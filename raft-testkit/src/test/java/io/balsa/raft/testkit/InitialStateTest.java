@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.StorageException;
 import static io.balsa.raft.testkit.Rows.command;
 import static io.balsa.raft.testkit.TurnCluster.THREE;
 import static io.balsa.raft.testkit.TurnCluster.member;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.StorageException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

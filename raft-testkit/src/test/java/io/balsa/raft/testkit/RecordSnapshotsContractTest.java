@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit;
 
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.Journal;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;

@@ -34,8 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests a {@link SnapshotStore}, and its {@link LogStore} after a snapshot has replaced entries of
- * the log. The tests simulate a
- * second node, which sends snapshots and has its own directory.
+ * the log. The tests simulate a second node, which sends snapshots and has its own directory.
  */
 abstract class SnapshotStoreContract extends StoragePlace {
   /** A node of another cluster. A new node learns its cluster from the first snapshot. */

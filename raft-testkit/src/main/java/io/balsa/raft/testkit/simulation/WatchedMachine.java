@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit.simulation;
 
-import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -11,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

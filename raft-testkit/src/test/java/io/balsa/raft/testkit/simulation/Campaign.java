@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.simulation;
 
-import io.balsa.raft.storage.Journal;
 import io.balsa.raft.coordination.LockWorkload;
 import io.balsa.raft.coordination.MapWorkload;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.storage.Journal;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -188,7 +188,8 @@ public final class Campaign {
       System.out.println(
           result.report(
               "raft-testkit/campaign.sh --workload %s%s --trace --seeds 1 --first %d"
-                  .formatted(arguments.workload, arguments.ownLog ? " --own-log" : "", result.seed())));
+                  .formatted(
+                      arguments.workload, arguments.ownLog ? " --own-log" : "", result.seed())));
       result.failure().printStackTrace(System.out);
     }
     if (System.nanoTime() >= nextProgress) {

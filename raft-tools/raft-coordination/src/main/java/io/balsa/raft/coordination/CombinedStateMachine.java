@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import java.io.OutputStream;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -9,6 +8,7 @@ import io.balsa.raft.spi.StateModule;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

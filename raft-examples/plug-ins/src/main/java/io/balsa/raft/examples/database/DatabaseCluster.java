@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.database;
 
-import java.time.Duration;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.spi.Transport;
@@ -8,6 +7,7 @@ import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
@@ -142,6 +142,7 @@ public final class DatabaseCluster {
 
   private void print(String format, Object... values) {
     double seconds = (System.nanoTime() - startedAt) / 1e9;
-    System.out.printf(Locale.ROOT, "%5.1f s  %s%n", seconds, String.format(Locale.ROOT, format, values));
+    System.out.printf(
+        Locale.ROOT, "%5.1f s  %s%n", seconds, String.format(Locale.ROOT, format, values));
   }
 }

@@ -1,12 +1,12 @@
 package io.balsa.raft.examples.database;
 
-import io.balsa.raft.UnknownCommandException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -166,7 +166,8 @@ public final class RocksStore implements StateMachine, Closeable {
 
   /** Writes a change together with its index, so that a crash loses both or neither. */
   private void write(WriteBatch batch, long at) throws RocksDBException {
-    batch.put(raft, PROGRESS, ByteBuffer.allocate(2 * Long.BYTES).putLong(at).putLong(digest).array());
+    batch.put(
+        raft, PROGRESS, ByteBuffer.allocate(2 * Long.BYTES).putLong(at).putLong(digest).array());
     db.write(withoutFsync, batch);
     index = at;
   }
