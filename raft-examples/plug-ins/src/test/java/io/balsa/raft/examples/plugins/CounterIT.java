@@ -37,17 +37,19 @@ class CounterIT {
     // The leader dies while a follower proposes commands.
     String victim = leader();
     String client = victim.equals("n1") ? "n2" : "n1";
-    beginToAdd(client, 3000, 10);
+    beginToAdd(client, 3000);
     kill(victim);
     assertThat(response(client)).isEqualTo("done");
     assertExact();
 
-    // The others compact their logs, so it needs a snapshot.
-    beginToAdd(client, 400, 100_000);
-    assertThat(response(client)).isEqualTo("done");
-    assertExact();
-    for (String id : processes.keySet()) {
-      ask(id, "snapshot");
+    // It needs a snapshot, because the others keep only the log since their previous snapshots.
+    for (int round = 0; round < 2; round++) {
+      beginToAdd(client, 100);
+      assertThat(response(client)).isEqualTo("done");
+      assertExact();
+      for (String id : processes.keySet()) {
+        ask(id, "snapshot");
+      }
     }
     start(victim);
     assertExact();
@@ -57,7 +59,7 @@ class CounterIT {
     start("n4");
     ask(client, "replace " + victim + " " + member("n4"));
     kill(victim);
-    beginToAdd("n4", 1000, 10);
+    beginToAdd("n4", 1000);
     assertThat(response("n4")).isEqualTo("done");
 
     // All die at once. Only their logs have the last commands.
@@ -78,8 +80,8 @@ class CounterIT {
     return leader;
   }
 
-  private void beginToAdd(String id, int count, int bytes) throws IOException {
-    assertThat(ask(id, "add " + count + " " + bytes)).isEqualTo("running");
+  private void beginToAdd(String id, int count) throws IOException {
+    assertThat(ask(id, "add " + count)).isEqualTo("running");
     expected += count;
   }
 

@@ -68,7 +68,7 @@ final class CounterProcess implements StateMachine {
 
   private static Object execute(RaftNode<CounterProcess> node, String[] words) {
     return switch (words[0]) {
-      case "add" -> add(node, Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+      case "add" -> add(node, Integer.parseInt(words[1]));
       case "value" -> node.read(counter -> counter.value).join();
       case "restored" -> node.read(counter -> counter.restored).join();
       case "snapshot" -> node.snapshot().join();
@@ -80,10 +80,10 @@ final class CounterProcess implements StateMachine {
   }
 
   /** Prints an early line, so that the test can kill another process under load. */
-  private static String add(RaftNode<CounterProcess> node, int count, int bytes) {
+  private static String add(RaftNode<CounterProcess> node, int count) {
     Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
     for (int i = 0; i < count; i++) {
-      pending.add(node.proposeOnce(new byte[bytes]));
+      pending.add(node.proposeOnce(new byte[1]));
       if (pending.size() > PENDING) {
         pending.remove().join();
       }
