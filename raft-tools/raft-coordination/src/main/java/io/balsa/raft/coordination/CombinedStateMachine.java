@@ -8,6 +8,7 @@ import io.balsa.raft.spi.StateModule;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -108,9 +109,17 @@ final class CombinedStateMachine implements StateMachine, StateModule {
     SnapshotWriter first =
         coordination.snapshot(isServiceUsed ? ServicePart.USED : ServicePart.INITIAL);
     SnapshotWriter second = service.snapshot();
-    return out -> {
-      first.writeTo(out);
-      second.writeTo(out);
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        first.writeTo(out);
+        second.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        second.close();
+      }
     };
   }
 
