@@ -17,10 +17,12 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +92,31 @@ class CombinedStateMachineTest {
     both.restore(new ByteArrayInputStream(image.toByteArray()));
     assertThat(send(bob, second)).isEqualTo(first);
     assertThat(locks.isHeld("order", first)).isTrue();
+  }
+
+  @Test
+  void closesTheWriterOfTheService() throws IOException {
+    CoordinationState locks = new CoordinationState();
+    AtomicInteger closes = new AtomicInteger();
+    StateMachine both =
+        locks.beside(
+            new Orders(locks) {
+              @Override
+              public SnapshotWriter snapshot() {
+                return new SnapshotWriter() {
+                  @Override
+                  public void writeTo(OutputStream out) {}
+
+                  @Override
+                  public void close() {
+                    closes.incrementAndGet();
+                  }
+                };
+              }
+            });
+    acquire(new StateMachineDriver<>(both).openSession());
+    both.snapshot().close();
+    assertThat(closes).hasValue(1);
   }
 
   @Test
