@@ -298,7 +298,7 @@ public abstract class NetworkContract {
     public void received(byte[] frame) {
       if (frame.length > 0 && !hasEnded) {
         beforeFrame.run();
-        frames.add(frame);
+        frames.add(frame.clone());
       }
     }
 

@@ -118,8 +118,7 @@ class DefectiveNetworksTest {
     original.ready().join();
 
     RaftNode<Counter> copy = startMember("n3", "copy", 4);
-    Await.until(
-        "the copy is refused", () -> copy.events().toString().contains("older process"));
+    Await.until("the copy is refused", () -> copy.events().toString().contains("older process"));
     first.proposeOnce(TestCluster.bytes(1)).join();
     assertThat(original.read(Counter::value).join()).isEqualTo(2);
     assertThat(copy.status().leader()).isNull();

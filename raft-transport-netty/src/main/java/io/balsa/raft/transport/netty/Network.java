@@ -113,8 +113,9 @@ public interface Network extends Closeable {
     /**
      * Receives a frame.
      *
-     * @param frame the frame; neither side modifies the array. An empty array reports that other
-     *     data has arrived, such as a part of a frame, which keeps a slow connection open
+     * @param frame the frame, whose array the network may reuse after the call. An empty array
+     *     reports that other data has arrived, such as a part of a frame, which keeps a slow
+     *     connection open
      */
     void received(byte[] frame);
 

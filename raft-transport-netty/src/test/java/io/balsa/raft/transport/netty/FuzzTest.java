@@ -5,26 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.transport.netty.codec.ClientCodec;
-import io.balsa.raft.transport.netty.codec.ClientMessage;
-import io.balsa.raft.transport.netty.codec.Hello;
-import io.balsa.raft.transport.netty.codec.OutboundPacket;
-import io.balsa.raft.transport.netty.codec.PacketDecoder;
-import io.balsa.raft.transport.netty.codec.RecordCodec;
-import io.balsa.raft.transport.netty.codec.Welcome;
-import io.balsa.raft.transport.netty.records.RandomRecords;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Keeps the {@link DecoderFuzzer} working, and tests inputs that are too large for it. */
 class FuzzTest {

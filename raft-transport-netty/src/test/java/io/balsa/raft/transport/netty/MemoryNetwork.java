@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -70,7 +71,13 @@ final class MemoryNetwork implements Network {
     public void send(byte[] frame) {
       recording.add(frame);
       List<byte[]> frames = fault.apply(frame);
-      thread.execute(() -> frames.forEach(other::received));
+      thread.execute(() -> frames.forEach(this::deliver));
+    }
+
+    private void deliver(byte[] frame) {
+      byte[] reused = frame.clone();
+      other.received(reused);
+      Arrays.fill(reused, (byte) 0);
     }
 
     @Override

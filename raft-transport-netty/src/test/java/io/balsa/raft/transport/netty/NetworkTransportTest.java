@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -13,7 +14,7 @@ import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.records.RandomRecords;
 import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.io.IOException;
-import java.lang.ref.WeakReference;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -265,7 +266,6 @@ class NetworkTransportTest {
     b.inbox.onPacket = packet -> flooded.join();
     a.send(b, TestNode.heartbeat(1));
     b.inbox.next();
-    List<WeakReference<byte[]>> frames = new ArrayList<>();
     Network.Listener inbound =
         b.network.acceptor.apply(
             new Network.Connection() {
@@ -276,16 +276,15 @@ class NetworkTransportTest {
               public void close() {}
             });
 
-    for (int i = 0; i < 100; i++) {
-      byte[] frame = new byte[4000];
-      frames.add(new WeakReference<>(frame));
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    byte[] frame = new byte[4000];
+    long before = threads.getCurrentThreadAllocatedBytes();
+    for (int i = 0; i < 10_000; i++) {
       inbound.received(frame);
     }
-
-    System.gc();
-    long kept = frames.stream().filter(frame -> frame.get() != null).count();
+    long copied = threads.getCurrentThreadAllocatedBytes() - before;
     flooded.complete(null);
-    assertThat(kept).isLessThan(5);
+    assertThat(copied).isLessThan(1 << 20);
   }
 
   @Test

@@ -227,10 +227,11 @@ public final class MessageStream implements Network.Listener {
     } else if (reactor.inLoop() && connection != null && waitingBytes.get() == 0) {
       reactor.run(() -> guard(() -> onFrame(frame)));
     } else if (waitingBytes.addAndGet(weight) <= maxWaitingBytes) {
+      byte[] copy = frame.clone();
       reactor.execute(
           () -> {
             waitingBytes.addAndGet(-weight);
-            guard(() -> onFrame(frame));
+            guard(() -> onFrame(copy));
           });
     } else if (waitingBytes.get() - weight
         <= maxWaitingBytes) { // once, and later frames are dropped

@@ -161,7 +161,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Netw
       if (length < 1 || length > most) {
         throw new MalformedDataException("frame must have 1 to " + most + " bytes: " + length);
       }
-      frame = new byte[length];
+      frame = network.takeArray(length);
       frameBytes = 0;
     }
   }
@@ -175,6 +175,7 @@ final class NettyConnection extends ChannelInboundHandlerAdapter implements Netw
       frame = null;
       hasReceived = true;
       listener.received(complete);
+      network.returnArray(complete);
     }
   }
 

@@ -52,6 +52,9 @@ public final class NettyNetwork implements Network {
   private volatile InetSocketAddress bound;
   private boolean hasLoggedBug;
 
+  /** An unused array or null. Under load, most bytes arrive in frames of the maximum size. */
+  private byte[] spare;
+
   /**
    * Creates a network, which ends with the event loop.
    *
@@ -178,6 +181,21 @@ public final class NettyNetwork implements Network {
     } catch (IOException e) {
       reactor.problems.report(
           Condition.CONNECTIONS, "this node cannot open connections to peers: " + Wire.describe(e));
+    }
+  }
+
+  byte[] takeArray(int frameBytes) {
+    if (spare == null || frameBytes != spare.length) {
+      return new byte[frameBytes];
+    }
+    byte[] array = spare;
+    spare = null;
+    return array;
+  }
+
+  void returnArray(byte[] frame) {
+    if (frame.length == MAX_FRAME_BYTES) {
+      spare = frame;
     }
   }
 
