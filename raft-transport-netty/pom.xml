@@ -152,7 +152,6 @@
                     <argument>--instrumentation_includes=io.balsa.**${path.separator}com.google.protobuf.**</argument>
                     <!-- This hook throws on the queues of Netty. -->
                     <argument>--disabled_hooks=com.code_intelligence.jazzer.sanitizers.UnsafeSanitizer</argument>
-                    <argument>--coverage_report=coverage.txt</argument>
                     <argument>-max_len=4096</argument>
                     <argument>-timeout=60</argument>
                     <argument>-max_total_time=${balsa.fuzz.seconds}</argument>
