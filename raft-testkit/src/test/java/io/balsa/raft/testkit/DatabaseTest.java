@@ -253,6 +253,26 @@ class DatabaseTest {
     assertThat(database("n1").closes).isOne();
   }
 
+  @Test
+  void closesAWriterWhoseStorageHasFailedMeanwhile() {
+    RaftNode<Database> node = startInMemory(builder -> builder);
+    database("n1").onCapture =
+        () -> {
+          move(cluster.directory("n1"), "unmounted");
+          cluster.runUntil(() -> cluster.health("n1").state() == NodeStatus.State.STORAGE_FAILED);
+        };
+    node.snapshot();
+    cluster.runUntil(() -> database("n1").closes == 1);
+  }
+
+  private static void move(Path directory, String name) {
+    try {
+      Files.move(directory, directory.resolveSibling(name));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   // ---- the log
 
   @ParameterizedTest
