@@ -59,6 +59,11 @@
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-examples</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -104,6 +104,7 @@ final class RestingState {
           "GroupLogs.groups",
           "GroupLogs.names",
           "FileHostStorage.open",
+          "RemoteProcess.absences",
           "RecordLog.groups",
           "RecordLog.numbers",
           "Journal.records",
