@@ -1,4 +1,5 @@
 /** The Raft algorithm, the runtime around it and the public API. */
+@SuppressWarnings("module") // the modules of the qualified export are compiled later
 module io.balsa.raft.core {
   requires transitive org.slf4j;
   requires static jdk.jfr;
@@ -8,4 +9,7 @@ module io.balsa.raft.core {
   exports io.balsa.raft.core;
   exports io.balsa.raft.model;
   exports io.balsa.raft.spi;
+  exports io.balsa.raft.internal.store to
+      io.balsa.raft.storage,
+      io.balsa.raft.testkit;
 }

@@ -2,13 +2,13 @@ package io.balsa.raft;
 
 import io.balsa.raft.internal.host.Departures;
 import io.balsa.raft.internal.link.HostLink;
+import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Departure;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.HostStorage;

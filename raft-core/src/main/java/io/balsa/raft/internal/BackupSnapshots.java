@@ -1,6 +1,6 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.spi.LogStore;
+import io.balsa.raft.internal.store.LogStore;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -4,9 +4,9 @@ import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Packet;
 import java.util.zip.CRC32C;
 

@@ -1,14 +1,16 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The durable storage of all groups of a host, for example a directory. A service creates it and
- * passes it to the builder of a {@code RaftHost}, which then owns it. Thread-safe.
+ * The durable storage of all groups of a host. A service gets one from {@code FileHostStorage}, and
+ * passes it to the builder of the host. Do not implement this interface: an own log implements
+ * {@code LogStorage}. Thread-safe.
  */
 public interface HostStorage extends AutoCloseable {
   /**
@@ -19,6 +21,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws io.balsa.raft.CorruptDataException if data that all groups need is corrupt
    * @throws StorageException if the storage belongs to another host, is in use, or cannot be used
    * @throws IOException if the file system fails
+   * @hidden
    */
   void claim(NodeId host) throws IOException;
 
@@ -29,6 +32,7 @@ public interface HostStorage extends AutoCloseable {
    * @return the storage, which the node of this group closes
    * @throws StorageException if the storage of this host is closed
    * @throws IOException if the file system fails
+   * @hidden
    */
   Storage group(String name) throws IOException;
 
@@ -37,6 +41,7 @@ public interface HostStorage extends AutoCloseable {
    *
    * @return the names, sorted
    * @throws IOException if the file system fails
+   * @hidden
    */
   Set<String> groups() throws IOException;
 
@@ -47,6 +52,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws StorageException if the storage of the group is open
    * @throws IOException if the file system fails; call this method again. Files that still remain
    *     are removed when the host starts the next time
+   * @hidden
    */
   void delete(String name) throws IOException;
 
@@ -55,6 +61,7 @@ public interface HostStorage extends AutoCloseable {
    *
    * @param departure the trace
    * @throws IOException if the file system fails; the trace may be stored nevertheless
+   * @hidden
    */
   void addDeparture(Departure departure) throws IOException;
 
@@ -63,6 +70,7 @@ public interface HostStorage extends AutoCloseable {
    *
    * @return the arguments of {@link #addDeparture}, the oldest first
    * @throws IOException if the file system fails
+   * @hidden
    */
   List<Departure> departures() throws IOException;
 

@@ -2,11 +2,13 @@ package io.balsa.raft.spi;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import java.io.IOException;
 
 /**
- * The durable storage of a node, for example a directory. A service creates a storage and passes it
- * to the builder of the node. Only the node calls the methods of its storage.
+ * The durable storage of a node. A service gets one from {@code FileStorage}, and passes it to the
+ * builder of the node. Do not implement this interface: an own log implements {@code LogStorage}.
  */
 public interface Storage extends AutoCloseable {
 
@@ -28,6 +30,7 @@ public interface Storage extends AutoCloseable {
    * @throws StorageException if the storage belongs to another node or group, has a later format,
    *     is already open, or is not accessible
    * @throws IOException if the file system fails
+   * @hidden
    */
   LogStore open(String group, Identity identity, Environment environment) throws IOException;
 

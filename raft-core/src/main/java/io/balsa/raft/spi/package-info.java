@@ -1,6 +1,7 @@
 /**
- * Extension points for authors of storages and transports. Services need this package only to pass
- * a {@link io.balsa.raft.spi.Storage} and a {@link io.balsa.raft.spi.Transport} to their node.
+ * The parts that a service passes to its node: a {@link io.balsa.raft.spi.Storage} and a {@link
+ * io.balsa.raft.spi.Transport}. Plug-ins implement {@code LogStorage} of raft-storage or {@code
+ * Network} of raft-transport-netty instead.
  */
 @NullMarked
 package io.balsa.raft.spi;

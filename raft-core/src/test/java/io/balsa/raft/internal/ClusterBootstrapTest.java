@@ -2,10 +2,10 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Identity;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;

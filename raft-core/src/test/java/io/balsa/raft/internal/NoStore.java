@@ -1,12 +1,12 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.RecoveredLog;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import java.util.List;
 
 /** A log store whose methods fail; tests override some of them. */

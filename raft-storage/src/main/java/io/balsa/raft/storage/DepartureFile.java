@@ -1,7 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
-import io.balsa.raft.spi.Departure;
+import io.balsa.raft.internal.store.Departure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,11 +2,11 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Departure;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <ul>
  *   <li>If a write fails, the log accepts no more writes. The first group that opens its storage
  *       again also opens the log again, for all groups.
- *   <li>A corrupt record affects the groups that have lost data. Their stores and their {@link
- *       Storage#open} fail until they are {@linkplain #delete deleted}.
+ *   <li>A corrupt record affects the groups that have lost data. They fail until they are deleted
+ *       or rebuilt.
  * </ul>
  */
 public final class FileHostStorage implements HostStorage {
@@ -114,6 +114,9 @@ public final class FileHostStorage implements HostStorage {
     return new FileHostStorage(new DataDirectory(directory), null, environment, false);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public synchronized void claim(NodeId host) throws IOException {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
@@ -127,6 +130,9 @@ public final class FileHostStorage implements HostStorage {
     }
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public synchronized void addDeparture(Departure departure) throws IOException {
     checkName(departure.group());
@@ -138,6 +144,9 @@ public final class FileHostStorage implements HostStorage {
     }
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public synchronized List<Departure> departures() throws IOException {
     return claimedDepartures().all();
@@ -151,6 +160,9 @@ public final class FileHostStorage implements HostStorage {
     return departures;
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public Storage group(String name) throws IOException {
     checkName(name);
@@ -178,6 +190,8 @@ public final class FileHostStorage implements HostStorage {
    * {@inheritDoc}
    *
    * <p>Needs no disk access and no copy while the log works. The set can reflect later changes.
+   *
+   * @hidden
    */
   @Override
   public Set<String> groups() throws IOException {
@@ -185,6 +199,9 @@ public final class FileHostStorage implements HostStorage {
     return present == null ? Set.of() : present.names();
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public synchronized void delete(String name) throws IOException {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups

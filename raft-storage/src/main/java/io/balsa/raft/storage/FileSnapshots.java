@@ -2,11 +2,11 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,13 +25,7 @@ import java.util.Set;
  * <p>Do not edit, remove or restore files in the directory: the node would forget its votes and the
  * entries that it has acknowledged. {@code docs/formats.md} specifies the files.
  *
- * <ul>
- *   <li>The first call of {@link #open(String, Identity, Environment)} locks the directory, and
- *       {@link #close} unlocks it.
- *   <li>If the log is closed and opened again, the directory stays locked, even if the second call
- *       of {@code open} fails.
- *   <li>A storage can have one open log at a time.
- * </ul>
+ * <p>The directory is locked from the start of the node until {@link #close}.
  */
 public final class FileStorage implements Storage {
   private final DataDirectory directory;
@@ -94,6 +88,7 @@ public final class FileStorage implements Storage {
    * @throws StorageException if the directory is not writable, is corrupt, belongs to another node
    *     or group, or is already open in this or another process
    * @throws IOException if the file system fails
+   * @hidden
    */
   @Override
   public synchronized LogStore open(String name, Identity identity, Environment environment)

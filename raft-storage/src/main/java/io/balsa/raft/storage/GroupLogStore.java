@@ -1,12 +1,12 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.spi.Identity;
+import io.balsa.raft.internal.store.Identity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.storage.LogStorage.Key;
 import io.balsa.raft.storage.RecordFormat.Group;
 import io.balsa.raft.storage.RecordFormat.Root;

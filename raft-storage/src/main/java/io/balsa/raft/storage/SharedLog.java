@@ -2,6 +2,8 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
@@ -9,9 +11,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Runner;
-import io.balsa.raft.spi.StorageUsage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

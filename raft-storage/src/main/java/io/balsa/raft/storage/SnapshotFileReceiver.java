@@ -2,8 +2,8 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.balsa.raft.storage;
 
 import static io.balsa.raft.storage.StorageFixture.entry;
 
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.LogStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,16 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.SnapshotContent;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -247,7 +247,7 @@ class BackupTest {
       LogStore log =
           storage.open(
               StorageFixture.GROUP,
-              new io.balsa.raft.spi.Identity(CLUSTER, NODE.id(), new UUID(0, 0)),
+              new io.balsa.raft.internal.store.Identity(CLUSTER, NODE.id(), new UUID(0, 0)),
               environment);
       SnapshotMetadata restored = log.snapshots().latest();
       assertThat(restored.configuration()).isEqualTo(members);

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;

@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;

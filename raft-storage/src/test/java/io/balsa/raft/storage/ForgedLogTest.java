@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.LogStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

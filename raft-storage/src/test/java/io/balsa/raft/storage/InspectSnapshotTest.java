@@ -5,12 +5,12 @@ import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.storage.InspectRun.Result;
 import java.io.IOException;
 import java.nio.file.Path;

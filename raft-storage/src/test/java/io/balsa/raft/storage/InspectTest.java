@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.storage.InspectRun.Result;
 import java.io.IOException;
 import java.nio.file.Files;

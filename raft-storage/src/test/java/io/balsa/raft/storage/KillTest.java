@@ -3,11 +3,11 @@ package io.balsa.raft.storage;
 import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Runner;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.balsa.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.LogStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

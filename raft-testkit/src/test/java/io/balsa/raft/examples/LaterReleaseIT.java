@@ -2,13 +2,13 @@ package io.balsa.raft.examples;
 
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.storage.FileStorage;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Departure;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Storage;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.testkit.disk.DiskFeature;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;

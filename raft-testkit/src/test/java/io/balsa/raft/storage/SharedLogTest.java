@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.ForwardingEnvironment;
 import io.balsa.raft.testkit.disk.Operation;

@@ -1,5 +1,8 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -8,9 +11,6 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

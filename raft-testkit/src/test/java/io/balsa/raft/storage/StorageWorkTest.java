@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.testkit.ForwardingEnvironment;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;

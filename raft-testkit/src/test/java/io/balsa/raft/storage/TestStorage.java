@@ -1,10 +1,10 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.ForwardingEnvironment;

@@ -2,9 +2,9 @@ package io.balsa.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;

@@ -20,6 +20,8 @@ import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import io.balsa.raft.spi.HostStorage;
+import io.balsa.raft.spi.Storage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
  */
 class ArchitectureTest {
   private static final String BASE = "io.balsa.raft";
+  private static final String STORE = ".internal.store";
   private static final String NETTY = ".transport.netty";
   private static final String CODEC = NETTY + ".codec";
 
@@ -48,15 +51,18 @@ class ArchitectureTest {
           entry(".model", Set.of()),
           entry("", Set.of(".model")),
           entry(".core", Set.of(".model")),
-          entry(".spi", Set.of(".model", "")),
+          entry(STORE, Set.of(".model", "")),
+          entry(".spi", Set.of(".model", "", STORE)),
           entry(".internal.session", Set.of(".model", "", ".spi")),
-          entry(".internal.link", Set.of(".model", "", ".spi")),
-          entry(".internal.monitor", Set.of(".model", "", ".core", ".spi", ".internal.link")),
+          entry(".internal.link", Set.of(".model", "", STORE, ".spi")),
+          entry(
+              ".internal.monitor", Set.of(".model", "", STORE, ".core", ".spi", ".internal.link")),
           entry(
               ".internal",
               Set.of(
                   ".model",
                   "",
+                  STORE,
                   ".core",
                   ".spi",
                   ".internal.session",
@@ -64,8 +70,8 @@ class ArchitectureTest {
                   ".internal.link")),
           entry(
               ".internal.host",
-              Set.of(".model", "", ".spi", ".internal.monitor", ".internal.link")),
-          entry(".storage", Set.of(".model", "", ".spi")),
+              Set.of(".model", "", STORE, ".spi", ".internal.monitor", ".internal.link")),
+          entry(".storage", Set.of(".model", "", STORE, ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
           entry(CODEC, Set.of(".model", "", ".spi", NETTY + ".concurrent")),
@@ -192,7 +198,7 @@ class ArchitectureTest {
         signature(type)
             .flatMap(t -> t.getAllInvolvedRawTypes().stream())
             .filter(t -> !t.isPrimitive() && !t.getPackageName().matches("(java|org\\.slf4j).*"))
-            .filter(t -> !EXPORTED.test(t))
+            .filter(t -> !EXPORTED.test(t) && !isHiddenPartOfStorage(type, t))
             .forEach(t -> wrong.add(type.getName() + " mentions " + t.getName()));
         signature(type)
             .filter(t -> t.toErasure().isEquivalentTo(Optional.class))
@@ -200,6 +206,12 @@ class ArchitectureTest {
       }
     }
     assertThat(wrong).isEmpty();
+  }
+
+  /** A service only passes a storage on. Its methods for the runtime are hidden in the Javadoc. */
+  private static boolean isHiddenPartOfStorage(JavaClass type, JavaClass part) {
+    return (type.isAssignableTo(Storage.class) || type.isAssignableTo(HostStorage.class))
+        && part.getPackageName().equals(BASE + STORE);
   }
 
   private static boolean isVisible(JavaClass type) {

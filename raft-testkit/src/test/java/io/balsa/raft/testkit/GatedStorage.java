@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.util.List;

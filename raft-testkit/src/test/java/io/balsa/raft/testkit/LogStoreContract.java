@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.RecoveredLog;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

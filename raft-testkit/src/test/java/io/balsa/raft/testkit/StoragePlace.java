@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;

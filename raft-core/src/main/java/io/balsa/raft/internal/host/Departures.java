@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.spi.Departure;
+import io.balsa.raft.internal.store.Departure;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

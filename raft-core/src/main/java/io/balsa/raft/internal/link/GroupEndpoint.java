@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.link;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Runner;
 import java.time.Duration;
 import java.util.UUID;

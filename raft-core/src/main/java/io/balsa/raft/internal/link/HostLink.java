@@ -1,12 +1,12 @@
 package io.balsa.raft.internal.link;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Packet.HostedGroup;
 import io.balsa.raft.spi.Packet.Standing;

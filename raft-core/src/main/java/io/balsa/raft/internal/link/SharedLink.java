@@ -2,11 +2,11 @@ package io.balsa.raft.internal.link;
 
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Packet.HostedGroup;

@@ -2,12 +2,12 @@ package io.balsa.raft.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessId;

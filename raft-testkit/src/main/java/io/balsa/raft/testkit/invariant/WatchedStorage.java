@@ -1,5 +1,9 @@
 package io.balsa.raft.testkit.invariant;
 
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
+import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
@@ -8,11 +12,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.StorageUsage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.RaftView;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.LogStore;
-import io.balsa.raft.spi.SnapshotStore;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

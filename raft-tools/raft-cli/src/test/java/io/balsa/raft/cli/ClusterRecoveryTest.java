@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Identity;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.InspectedGroup;
 import io.balsa.raft.storage.Inspection;

@@ -1,4 +1,4 @@
-package io.balsa.raft.spi;
+package io.balsa.raft.internal.store;
 
 /**
  * The disk space that a log uses.

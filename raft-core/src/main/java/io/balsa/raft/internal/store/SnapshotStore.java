@@ -1,4 +1,4 @@
-package io.balsa.raft.spi;
+package io.balsa.raft.internal.store;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.model.Configuration;

@@ -1,0 +1,5 @@
+/** The interface between the runtime and raft-storage. It is no extension point. */
+@NullMarked
+package io.balsa.raft.internal.store;
+
+import org.jspecify.annotations.NullMarked;
