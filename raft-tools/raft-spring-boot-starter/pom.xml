@@ -70,6 +70,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Spring Boot 4 has Jackson 3. Jackson 2 comes with the web starter above. -->
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
       <version>${spring-integration.version}</version>

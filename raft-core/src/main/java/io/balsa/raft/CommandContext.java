@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  *     runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
  *     while there is no leader, so it is not the time of day. Use the log time for durations, for
  *     example the expiry of a lock. The resolution of the log time is a millisecond.
- * @param session the id of the session in which the command was proposed, 0 without a session
+ * @param session the id of the session in which the command was proposed, 0 without a session. The
+ *     implicit session of {@link RaftGroup#propose} is replaced whenever it is idle.
  * @param version the active version of the state machine
  * @param timers schedules commands for a later log time
  * @param topics gets the topics that the command has changed; see {@link #changed}

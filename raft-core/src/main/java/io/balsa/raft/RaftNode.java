@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * A node of a cluster that replicates a state machine. Create a node with {@link #builder}. A node
  * takes part in its cluster from {@link Builder#start()} until {@link #close()}.
  *
+ * <p>Every node accepts all requests, and forwards them to the leader if necessary. In addition to
+ * the queries of {@link RaftGroup}, a node runs functions directly on its state machine.
+ *
  * <p>Thread-safe. No method blocks except {@link Builder#start()} and {@link #close()}. The node
  * completes its futures on separate threads, or on the {@linkplain Builder#callbackExecutor
  * callbackExecutor}, so a callback may block and may wait for other requests. A state machine or
@@ -48,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the type of the state machine, which queries get as their argument
  */
-public final class RaftNode<M extends StateMachine> implements AutoCloseable {
+public final class RaftNode<M extends StateMachine>
+    implements RaftGroup, GroupAdmin, AutoCloseable {
 
   /** The process may end after {@link #close}, so its log lines are written first. */
   private static final long FLUSH_MILLIS = 1_000;
@@ -77,19 +81,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /**
-   * Returns an object for the same node, whose requests have the given timeout:
-   *
-   * <pre>{@code
-   * node.withTimeout(Duration.ofSeconds(2)).propose(command);
-   * }</pre>
-   *
-   * <p>The call is cheap, and the new object needs no {@link #close}: to close it closes this node.
-   *
-   * @param requestTimeout positive, at most 7 days
-   * @return an object with all methods of this node
-   * @throws IllegalArgumentException if the timeout is out of range
-   */
+  @Override
   public RaftNode<M> withTimeout(Duration requestTimeout) {
     return new RaftNode<>(
         stateMachine, modules, runtime, shutdown, RequestClock.check(requestTimeout));
@@ -124,67 +116,32 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     return forService(runtime.status.ready);
   }
 
+  @Override
+  public CompletableFuture<byte[]> propose(byte[] command) {
+    return runtime.sessions.propose(command, deadline());
+  }
+
   /**
-   * Proposes a command. You can propose on every node, because a follower forwards the command to
-   * the leader. A command above 4 MiB, or above 1/64 of the heap, is proposed as by {@link
-   * #proposeOnce}. In a {@link RaftHost}, this applies above half of the group's memory for
-   * requests.
+   * Proposes a command without a session, and does not retry it. Unlike {@link #propose}, the call
+   * fails with an {@link OutcomeUnknownException} as soon as the leader is lost. In return, the
+   * call is slightly faster, and is not limited to 256 commands in flight.
    *
-   * @param command 0 to {@link #maxCommandBytes()} bytes; copied
-   * @return the response of the state machine, once the command is durable on a majority and
-   *     applied. Do not change the returned array. The future fails with:
-   *     <ul>
-   *       <li>{@link NotExecutedException}: the cluster is overloaded, or the node found no leader
-   *           within the timeout. Trying again is safe.
-   *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
-   *       <li>{@link OutcomeUnknownException}: the leader was lost, or no majority committed the
-   *           command within the timeout. The command may have been executed, or may be executed
-   *           later. Use a {@linkplain #openSession(Duration) session} to retry safely.
-   *       <li>{@link ResponseLostException}: the command was executed, but its response exceeds 4
-   *           MiB or 1/64 of the heap, and this node is not the leader.
-   *       <li>{@link ClosedException}: the node is closed or has failed. Use another node.
-   *     </ul>
-   *
+   * @param command 0 to {@link #maxCommandBytes()} bytes; copied. A command above 4 MiB or heap/64
+   *     is sent as by {@link #propose}. In a {@link RaftHost}, this applies above half of the
+   *     group's memory for requests.
+   * @return see {@link #propose}
    * @throws IllegalArgumentException if the command is too large
    */
-  public CompletableFuture<byte[]> propose(byte[] command) {
+  public CompletableFuture<byte[]> proposeAtMostOnce(byte[] command) {
     if (command.length
         > Math.min(runtime.limits.commandBytes(), runtime.limits.proposedBytes() / 2)) {
-      return proposeOnce(command);
+      return propose(command);
     }
     long deadline = deadline();
     return runtime.propose(command.clone(), deadline);
   }
 
-  /**
-   * Proposes a command, which the cluster executes exactly once, even if the node must send it
-   * again after the loss of a leader or a message. All calls of this method share one session of
-   * this node. The first call of this method opens the session, within {@link
-   * Builder#requestTimeout}. If the state machine must distinguish clients, use {@link
-   * #openSession(Duration)}.
-   *
-   * @param command see {@link Session#propose(byte[])}
-   * @return see {@link Session#propose(byte[])}. After a {@link SessionLostException}, the next
-   *     call uses another session.
-   * @throws IllegalArgumentException if the command is too large
-   */
-  public CompletableFuture<byte[]> proposeOnce(byte[] command) {
-    return runtime.sessions.propose(command, deadline());
-  }
-
-  /**
-   * Opens a session, in which each command is executed exactly once even if it must be retried
-   * (dissertation section 6.3).
-   *
-   * @param sessionTimeout the cluster forgets the session after this time without a keep-alive from
-   *     this node: 1 second to 7 days, usually 1 minute. The session timeout is measured in log
-   *     time, which stops while there is no leader.
-   * @return the session, or a {@link NotExecutedException} or {@link ClosedException}. After the
-   *     loss of a leader, the node tries again until {@link Builder#requestTimeout}. A cluster has
-   *     at most 4,096 sessions, and this node at most half of them, so close each session that you
-   *     no longer need.
-   * @throws IllegalArgumentException if the timeout is out of range
-   */
+  @Override
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {
     return forService(runtime.sessions.open(sessionTimeout, deadline()));
   }
@@ -229,18 +186,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Reads the state machine linearizably, without a message to the other nodes while the leader
-   * holds a lease (dissertation section 6.4.1). On a follower, a lease read needs one request to
-   * the leader. If the leader holds no lease, a lease read works like {@link #read(Function)}.
-   *
-   * <p>The result of a lease read can be stale if a monotonic clock deviates by more than 20 %, if
-   * the members have different election timeouts, or if the clock of a suspended virtual machine
-   * stood still. {@link #read(Function)} depends on no clock.
-   *
-   * <p>Lease reads delay each failover. For four election timeouts after a lease read, followers
-   * that lose the connection to the leader wait for up to an election timeout before they elect
-   * another leader. With the default election timeout, a killed leader is replaced after about 1.1
-   * seconds instead of 0.15 seconds.
+   * Runs a function on the state machine, with the guarantees and costs of {@link
+   * #leaseRead(byte[])}.
    *
    * @param query see {@link #read(Function)}; may run a second time if the lease expires while the
    *     query runs
@@ -254,8 +201,8 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Reads the local state of this node, which may be stale within the given limit. While the state
-   * is within the limit, the read sends no message and works even if the node is disconnected.
+   * Runs a function on the local state, like {@link #staleRead(Staleness, byte[])}. While the state
+   * is within the bound, the read works even if the node is disconnected.
    *
    * @param bound how old the state may be
    * @param query see {@link #read(Function)}; may run a second time if its result is too old
@@ -274,15 +221,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
             deadline()));
   }
 
-  /**
-   * Returns a token for the latest state that this node has shown in its responses. A {@link
-   * #readAfter(ReadToken, Function)} with this token on another node sees at least the same state,
-   * including the caller's earlier writes on this node. The token does not cover a command that has
-   * failed, even with a {@link ResponseLostException}; call {@link #read(Function)} first in this
-   * case.
-   *
-   * @return a token, which is valid on all nodes of the cluster
-   */
+  @Override
   public ReadToken token() {
     UUID cluster = runtime.loop.clusterId();
     return new ReadToken(
@@ -336,6 +275,42 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
         new ReadRequest.When<>(topic, bind(query), runtime.serviceRequests, deadline()));
   }
 
+  @Override
+  public CompletableFuture<byte[]> read(byte[] query) {
+    return read(queryOrEmpty(query));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> leaseRead(byte[] query) {
+    return leaseRead(queryOrEmpty(query));
+  }
+
+  @Override
+  public CompletableFuture<StaleRead<byte[]>> staleRead(Staleness bound, byte[] query) {
+    return staleRead(bound, queryOrEmpty(query));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> readAfter(ReadToken token, byte[] query) {
+    try {
+      return readAfter(token, queryOrEmpty(query));
+    } catch (IllegalArgumentException otherCluster) {
+      return CompletableFuture.failedFuture(
+          NotExecutedException.permanent(otherCluster.getMessage()));
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> readWhen(String topic, byte[] query) {
+    byte[] copy = query.clone();
+    return readWhen(topic, state -> runtime.query(copy));
+  }
+
+  private Function<M, byte[]> queryOrEmpty(byte[] query) {
+    byte[] copy = query.clone();
+    return state -> Objects.requireNonNullElseGet(runtime.query(copy), () -> new byte[0]);
+  }
+
   private <T> CompletableFuture<T> forService(CompletableFuture<T> own) {
     return ServiceFuture.forService(own, runtime.callbacks);
   }
@@ -350,17 +325,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     return () -> query.apply(stateMachine);
   }
 
-  /**
-   * Takes a snapshot of the state machine on this node and discards the part of the log that the
-   * snapshot covers (dissertation section 5.1), except the {@linkplain Builder#retainedLog retained
-   * log}. Nodes also take snapshots automatically as the log grows. If the node is already writing
-   * a snapshot, it takes another one afterwards.
-   *
-   * @return the last index that the snapshot covers, once the snapshot is durable. There is no
-   *     timeout, because writing a large state can take long. Fails with a {@link
-   *     NotExecutedException} if the state machine or the disk fails, or with a {@link
-   *     ClosedException}.
-   */
+  @Override
   public CompletableFuture<Long> snapshot() {
     return forService(
         runtime
@@ -368,32 +333,7 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
             .thenApply(snapshot -> snapshot == null ? 0L : snapshot.index()));
   }
 
-  /**
-   * Changes the members of the cluster in one step, by joint consensus (dissertation section 4.3).
-   * You can call this method on any node:
-   *
-   * <pre>{@code
-   * node.changeConfiguration(c -> c.withVoter("n4=host4:7000").without("n3"));
-   * }</pre>
-   *
-   * <p>A new voter first receives the log, and votes when it has caught up. The default timeout of
-   * a membership change is 60 times that of other requests, because a new voter can need a long
-   * time to catch up. The cluster executes one change of the members at a time.
-   *
-   * @param change computes the new configuration from the current one; called once, by this method
-   * @return a future that completes when the new configuration is committed. The future fails with:
-   *     <ul>
-   *       <li>{@link NotExecutedException}: nothing was changed, for example because another change
-   *           is in progress.
-   *       <li>{@link OutcomeUnknownException}: the leader was lost, or the change takes longer than
-   *           the timeout, for example because a new voter receives a large log. The change may
-   *           still succeed; {@link #status()} shows the members.
-   *       <li>{@link ClosedException}: the node is closed or has failed.
-   *     </ul>
-   *
-   * @throws IllegalArgumentException from {@code change}, for example for an unknown member or a
-   *     duplicate address
-   */
+  @Override
   public CompletableFuture<Void> changeConfiguration(UnaryOperator<Configuration> change) {
     long deadline = timeout == null ? runtime.clock.changeDeadline() : deadline();
     NodeStatus status = status();
@@ -402,35 +342,25 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
           new NotExecutedException(
               "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node"));
     }
-    Configuration target =
-        Objects.requireNonNull(
-            change.apply(status.configuration()),
-            "the function passed to changeConfiguration returned null instead of a configuration");
+    Configuration target;
+    try {
+      target =
+          Objects.requireNonNull(
+              change.apply(status.configuration()),
+              "the function passed to changeConfiguration returned null instead of a configuration");
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
     return runtime.execute(
         new Operation.ChangeConfiguration(status.configurationIndex(), target), deadline);
   }
 
-  /**
-   * Transfers the leadership to another node (dissertation section 3.10), for example before you
-   * shut down the leader. You can call this method on any node. Commands wait during the transfer.
-   * The leader refuses further transfers meanwhile, and for an election timeout after a failure.
-   *
-   * @param target the id of a voter
-   * @return a future that completes when the current leader has stepped down. The future fails with
-   *     a {@link NotExecutedException} (the message gives the reason), an {@link
-   *     OutcomeUnknownException} or a {@link ClosedException}.
-   * @throws IllegalArgumentException if the target is not a valid id
-   */
+  @Override
   public CompletableFuture<Void> transferLeadership(String target) {
     return runtime.execute(new Operation.TransferLeadership(new NodeId(target)), deadline());
   }
 
-  /**
-   * Transfers the leadership to the follower with the longest log, among those whose state machine
-   * keeps up.
-   *
-   * @return see {@link #transferLeadership(String)}
-   */
+  @Override
   public CompletableFuture<Void> transferLeadership() {
     return runtime.execute(new Operation.TransferLeadership(null), deadline());
   }
@@ -447,54 +377,25 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
     return runtime.version();
   }
 
-  /**
-   * Checks that a version of the state machine is active. Call this method before you propose a
-   * command that earlier versions do not know:
-   *
-   * <pre>{@code
-   * node.requireVersion(2);
-   * return node.propose(command); // every node that executes it has version 2
-   * }</pre>
-   *
-   * @param version the first version that knows the command
-   * @throws NotExecutedException if the version is not active, usually because a member still has
-   *     an earlier version. Try again after the upgrade.
-   */
-  public void requireVersion(int version) {
+  @Override
+  public CompletableFuture<Void> requireVersion(int version) {
     int active = version();
-    if (active < version) {
-      throw new NotExecutedException(
-          ("version %d of the state machine is not active on this node, which uses version %d:"
-                  + " upgrade all members, and wait until this node has applied its log")
-              .formatted(version, active));
+    if (active >= version) {
+      return CompletableFuture.completedFuture(null);
     }
+    return CompletableFuture.failedFuture(
+        new NotExecutedException(
+            ("version %d of the state machine is not active on this node, which uses version %d:"
+                    + " upgrade all members, and wait until this node has applied its log")
+                .formatted(version, active)));
   }
 
-  /**
-   * Activates a version of the state machine even if a member has not confirmed that it runs this
-   * version, for example because the member is permanently lost. After a call of {@link
-   * #holdVersion}, this call permits the automatic activation of later versions again. You can call
-   * this method on any node.
-   *
-   * @param version at most the version of the leader
-   * @return a future that completes when the version is active. The future fails with a {@link
-   *     NotExecutedException} (a connected member has an earlier version, or a later version is
-   *     active or would become active at once), an {@link OutcomeUnknownException} or a {@link
-   *     ClosedException}.
-   * @throws IllegalArgumentException if the version is not positive
-   */
+  @Override
   public CompletableFuture<Void> activateVersion(int version) {
     return runtime.execute(new Operation.SetVersion(checkVersion(version), false), deadline());
   }
 
-  /**
-   * Prevents the automatic activation of later versions of the state machine, until {@link
-   * #activateVersion} is called. While the version is held, you can downgrade all nodes to the
-   * earlier version of the service. You can call this method on any node.
-   *
-   * @return a future that completes when no later version can become active automatically. The
-   *     future fails as in {@link #activateVersion}.
-   */
+  @Override
   public CompletableFuture<Void> holdVersion() {
     return runtime.execute(new Operation.SetVersion(0, true), deadline());
   }

@@ -65,17 +65,17 @@ public interface StateMachine {
   long IN_MEMORY = -1;
 
   /**
-   * Executes a read-only query of a {@code RaftClient}. Later commands wait until the query
+   * Executes a read-only query of {@link RaftGroup#read}. Later commands wait until the query
    * returns. The client gets an exception if a query takes longer than two election timeouts.
    *
    * @param query the query as the client sent it; must not be changed
-   * @return the result. Null makes a query of {@code RaftClient.readWhen} wait, and is an empty
-   *     result for {@code RaftClient.read}. Do not change the array afterwards.
+   * @return the result. Null makes {@link RaftGroup#readWhen} wait, and is an empty result for all
+   *     other reads. Do not change the array afterwards.
    * @throws RuntimeException if the query fails; the client gets the message of the exception
    */
   default byte @Nullable [] query(byte[] query) {
     throw new UnsupportedOperationException(
-        "this state machine does not support queries of clients; override StateMachine.query");
+        "this state machine does not support queries as bytes; override StateMachine.query");
   }
 
   /**

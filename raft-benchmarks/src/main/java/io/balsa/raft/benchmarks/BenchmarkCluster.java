@@ -82,7 +82,7 @@ final class BenchmarkCluster implements AutoCloseable {
     for (int i = 0; i < SIZE; i++) {
       cluster.startNode(members, i, dir, keys);
     }
-    cluster.nodes.get(0).propose(new byte[1]).get(30, TimeUnit.SECONDS);
+    cluster.nodes.get(0).proposeAtMostOnce(new byte[1]).get(30, TimeUnit.SECONDS);
     cluster.findLeader();
     cluster.openSessions();
     RaftClient.Builder client =
@@ -126,6 +126,10 @@ final class BenchmarkCluster implements AutoCloseable {
 
   CompletableFuture<byte[]> propose(byte[] command) {
     return leader.propose(command);
+  }
+
+  CompletableFuture<byte[]> proposeAtMostOnce(byte[] command) {
+    return leader.proposeAtMostOnce(command);
   }
 
   CompletableFuture<byte[]> proposeInSession(byte[] command) {

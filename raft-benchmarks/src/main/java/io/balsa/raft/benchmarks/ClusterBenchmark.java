@@ -76,6 +76,8 @@ public final class ClusterBenchmark {
       try (BenchmarkCluster cluster = BenchmarkCluster.start(dir, keys)) {
         for (String c : outstanding) {
           benchmark.measure("write", cluster, () -> cluster.propose(COMMAND), Integer.parseInt(c));
+          benchmark.measure(
+              "no-sess", cluster, () -> cluster.proposeAtMostOnce(COMMAND), Integer.parseInt(c));
         }
         if (flags.contains("--reads")) {
           benchmark.measureReads(cluster, outstanding);

@@ -47,7 +47,7 @@ final class CommandLoad implements AutoCloseable {
     for (long i = 0; i < remaining; i++) {
       free.acquireUninterruptibly();
       ByteBuffer.wrap(command).putInt(ThreadLocalRandom.current().nextInt());
-      node.propose(command)
+      node.proposeAtMostOnce(command)
           .whenComplete(
               (response, problem) -> {
                 (problem == null ? completed : failed).increment();

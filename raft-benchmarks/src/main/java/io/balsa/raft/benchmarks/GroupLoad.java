@@ -33,7 +33,7 @@ final class GroupLoad implements AutoCloseable {
       return;
     }
     leader
-        .propose(command)
+        .proposeAtMostOnce(command)
         .whenComplete(
             (response, problem) -> {
               if (problem != null) { // there may be no leader for a while

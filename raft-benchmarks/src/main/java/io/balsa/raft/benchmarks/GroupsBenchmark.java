@@ -334,7 +334,7 @@ public final class GroupsBenchmark {
       long start = System.nanoTime();
       while (seconds(start) < seconds) {
         long proposedAt = System.nanoTime();
-        leader.propose(new byte[16]).join();
+        leader.proposeAtMostOnce(new byte[16]).join();
         millis.add(1000 * seconds(proposedAt));
         TimeUnit.MILLISECONDS.sleep(5);
       }

@@ -113,7 +113,7 @@ public final class LockFailoverBenchmark implements AutoCloseable {
     for (String id : nodes.keySet()) {
       awaitHolder(coordination, id);
     }
-    String leader = client.status().join().leader().id().value();
+    String leader = client.clusterStatus().join().leader().id().value();
     String follower = leader.equals("n0") ? "n1" : "n0";
 
     long start = System.nanoTime();

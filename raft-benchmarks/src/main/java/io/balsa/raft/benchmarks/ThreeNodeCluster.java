@@ -38,7 +38,10 @@ final class ThreeNodeCluster implements AutoCloseable {
     for (int i = 0; i < SIZE; i++) {
       cluster.start(i);
     }
-    cluster.nodes[0].propose(new byte[Integer.BYTES]).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    cluster
+        .nodes[0]
+        .proposeAtMostOnce(new byte[Integer.BYTES])
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     return cluster;
   }
 

@@ -89,7 +89,6 @@ final class GroupRest {
       return;
     }
     hasObjected = false;
-    context.sessions().closeSharedIfIdle();
     if (open.leads()) {
       restIfQuiet(open, now);
     } else if (open.leader() == null && now >= wakeOthersAt) {
@@ -127,7 +126,7 @@ final class GroupRest {
         && log.isQuiet()
         && !membership.hasFormerMembers()
         && requests.needNoTicks()
-        && context.sessions().isEmpty()
+        && !context.sessions().needsTicks()
         && context.callbacks().isIdle()
         && !health.needsTicks();
   }

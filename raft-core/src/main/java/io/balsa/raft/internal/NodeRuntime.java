@@ -5,6 +5,7 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeResources;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.StorageException;
@@ -51,7 +52,7 @@ public final class NodeRuntime {
   /** The node for which a thread works now. */
   private static final ThreadLocal<NodeRuntime> SERVED = new ThreadLocal<>();
 
-  /** The timeout of the session that all calls of {@code proposeOnce} share. */
+  /** The timeout of the session that all calls of {@code propose} share. */
   private static final Duration SHARED_SESSION = Duration.ofMinutes(1);
 
   private final NodeSettings settings;
@@ -356,6 +357,17 @@ public final class NodeRuntime {
     if (token.index() > 0 && cluster != null && !token.clusterId().equals(cluster)) {
       throw new IllegalArgumentException(
           "token " + token + " belongs to another cluster; the cluster of this node is " + cluster);
+    }
+  }
+
+  /** Calls {@code StateMachine.query}, whose exceptions the caller gets as a client does. */
+  public byte[] query(byte[] query) {
+    try {
+      return settings.stateMachine().query(query);
+    } catch (RaftException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw NotExecutedException.permanent(Throwables.brief(e));
     }
   }
 

@@ -28,9 +28,14 @@ final class KeepAliveSchedule {
    * @param openedAt the time at which the request to open the session was sent
    */
   KeepAliveSchedule(Duration timeout, long openedAt) {
-    intervalNanos = timeout.toNanos() / INTERVALS_PER_TIMEOUT;
+    intervalNanos = intervalNanos(timeout);
     prolongedAt = openedAt;
     sentAt = openedAt;
+  }
+
+  /** Returns the time after which an idle session needs a keep-alive. */
+  static long intervalNanos(Duration timeout) {
+    return timeout.toNanos() / INTERVALS_PER_TIMEOUT;
   }
 
   /**

@@ -227,13 +227,15 @@ final class ProcessSession implements Session {
   }
 
   /** Returns whether the cluster has the session, or will have it. */
-  boolean acceptsCommands() {
+  boolean acceptsCommands(long now) {
+    return !mayHaveEnded && (keepAlives == null || keepAlives.isConfirmed(now));
+  }
+
+  /** Returns whether all commands have a result. */
+  boolean isIdle() {
     synchronized (monitor) {
-      if (closedBy != null) {
-        return false;
-      }
+      return unsent.isEmpty() && completedBelow > lastSequence;
     }
-    return keepAlives == null || isOpen();
   }
 
   @Override
@@ -316,7 +318,7 @@ final class ProcessSession implements Session {
     boolean isFirst;
     synchronized (monitor) {
       closedBy = closedBy == null ? why : closedBy;
-      isIdle = unsent.isEmpty() && completedBelow > lastSequence;
+      isIdle = isIdle();
       isFirst = isIdle && !isFinished;
       isFinished = isIdle;
     }

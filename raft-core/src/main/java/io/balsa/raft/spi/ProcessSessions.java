@@ -13,8 +13,10 @@ import java.util.random.RandomGenerator;
 /**
  * The sessions of a process with a cluster. A node and a client use them in the same way.
  *
- * <p>The commands that name no session share one. The first of them opens the shared session. If
- * the cluster may have ended the shared session, the next command opens another one.
+ * <p>The commands that name no session share one, which the first of them opens. The shared session
+ * is closed when it would need a keep-alive, or when the cluster may have ended it. Its pending
+ * commands stay in it, and the next command opens another one. While a group is quiescent, no ticks
+ * come, and the cluster ends the shared session at its timeout.
  *
  * <p>Thread-safe. No method blocks.
  */
@@ -46,12 +48,12 @@ public final class ProcessSessions {
   final RequestLimits limits;
   private final RandomGenerator secrets;
   private final Duration sharedTimeout;
+  private final long idleNanos;
 
   /** The sessions that need ticks. */
   private final List<ProcessSession> sessions = new CopyOnWriteArrayList<>();
 
   private ProcessSession shared;
-  private boolean isSharedUsed;
   private long sharedUsedAt;
 
   /** The reason why the process sends no more requests, or null. */
@@ -79,6 +81,7 @@ public final class ProcessSessions {
     this.callbacks = callbacks;
     this.secrets = secrets;
     this.sharedTimeout = sharedTimeout;
+    idleNanos = KeepAliveSchedule.intervalNanos(sharedTimeout);
     this.limits = limits;
   }
 
@@ -126,41 +129,24 @@ public final class ProcessSessions {
    * @throws IllegalArgumentException if the command is too large
    */
   public CompletableFuture<byte[]> propose(byte[] command, long deadline) {
-    return shared().propose(command, deadline);
+    return shared(clock.now()).propose(command, deadline);
   }
 
-  private synchronized ProcessSession shared() {
-    closeSharedIfLost();
+  private synchronized ProcessSession shared(long now) {
+    closeSharedIfStale(now);
     if (shared == null) {
       shared = create(sharedTimeout);
     }
-    isSharedUsed = true;
+    sharedUsedAt = now;
     return shared;
   }
 
-  private synchronized void closeSharedIfLost() {
-    if (shared != null && !shared.acceptsCommands()) {
-      closeShared();
+  private synchronized void closeSharedIfStale(long now) {
+    if (shared != null && (now - sharedUsedAt >= idleNanos || !shared.acceptsCommands(now))) {
+      shared.close(
+          new NotExecutedException("the shared session was replaced: propose the command again"));
+      shared = null;
     }
-  }
-
-  /**
-   * Closes the shared session if it had no command for its timeout, so that a group can rest.
-   * Called periodically.
-   */
-  public synchronized void closeSharedIfIdle() {
-    if (isSharedUsed) {
-      isSharedUsed = false;
-      sharedUsedAt = clock.now();
-    } else if (shared != null && clock.now() - sharedUsedAt >= sharedTimeout.toNanos()) {
-      closeShared();
-    }
-  }
-
-  private void closeShared() {
-    shared.close(
-        new NotExecutedException("the shared session was replaced: propose the command again"));
-    shared = null;
   }
 
   /** Ends the ticks for a session. */
@@ -169,7 +155,7 @@ public final class ProcessSessions {
   }
 
   /**
-   * Returns whether no session needs ticks.
+   * Returns whether this process has no session.
    *
    * @return true if all sessions are closed
    */
@@ -177,12 +163,26 @@ public final class ProcessSessions {
     return sessions.isEmpty();
   }
 
+  /**
+   * Returns whether a session must be kept alive, or has pending commands.
+   *
+   * @return false if the group may quiesce
+   */
+  public synchronized boolean needsTicks() {
+    for (ProcessSession session : sessions) {
+      if (session != shared || !session.isIdle()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Sends keep-alives and repeats commands. Called periodically. */
   public void tick() {
     if (!sessions.isEmpty()) {
       long now = clock.now();
+      closeSharedIfStale(now);
       sessions.forEach(session -> session.tick(now));
-      closeSharedIfLost(); // else its keep-alives would search for a deleted group for ever
     }
   }
 

@@ -8,9 +8,13 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Futures swallow errors, so a session must not rely on a response to each request. */
 class ProcessSessionTest {
@@ -21,6 +25,7 @@ class ProcessSessionTest {
   }
 
   private long now;
+  private final List<Class<?>> requests = new ArrayList<>();
   private Thread closedBy;
   private Fault fault = Fault.NONE;
   private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
@@ -35,6 +40,7 @@ class ProcessSessionTest {
 
   private CompletableFuture<ClientResponse> execute(
       ClientRequest.SessionRequest request, long deadline) {
+    requests.add(request.getClass());
     if (request instanceof ClientRequest.CloseSession) {
       closedBy = Thread.currentThread();
     }
@@ -63,6 +69,41 @@ class ProcessSessionTest {
       now += Duration.ofSeconds(1).toNanos();
       sessions.tick();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void idleSharedSessionSendsNoKeepAliveAndOpensAgain(boolean hasTicks) {
+    propose(Fault.NONE);
+    assertThat(sessions.needsTicks()).isFalse();
+    for (int second = 0; second < 30; second++) {
+      now += Duration.ofSeconds(1).toNanos();
+      if (hasTicks) {
+        sessions.tick();
+      }
+    }
+    assertThat(propose(Fault.NONE)).isCompleted();
+    assertThat(requests)
+        .containsExactly(
+            ClientRequest.OpenSession.class,
+            ClientRequest.Propose.class,
+            ClientRequest.CloseSession.class,
+            ClientRequest.OpenSession.class,
+            ClientRequest.Propose.class);
+  }
+
+  /** The cluster recognizes a repeated command only in its own session. */
+  @Test
+  void pendingCommandKeepsItsSessionAlive() {
+    propose(Fault.NONE);
+    fault = Fault.LOST_RESPONSE;
+    sessions.propose(new byte[1], clock.deadline(Duration.ofHours(1)));
+    fault = Fault.NONE;
+    requests.clear();
+    now += Duration.ofSeconds(30).toNanos();
+    sessions.tick();
+    assertThat(requests).containsExactly(ClientRequest.KeepAlive.class);
+    assertThat(sessions.needsTicks()).isTrue();
   }
 
   @Test

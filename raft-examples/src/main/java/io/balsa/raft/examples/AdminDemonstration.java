@@ -116,7 +116,7 @@ final class AdminDemonstration {
         long index =
             Await.value(
                 "a snapshot on " + node.id(),
-                () -> Optional.of(Cluster.administer(node, RaftAdmin::takeSnapshot).index()));
+                () -> Optional.of(Cluster.administer(node, RaftAdmin::snapshot)));
         indexes.add("%,d on %s".formatted(index, node.id()));
       }
     }
@@ -150,7 +150,7 @@ final class AdminDemonstration {
         newcomer.id() + " to transfer the leadership",
         () -> {
           if (cluster.report(newcomer).isLeader()) {
-            Cluster.administer(newcomer, admin -> admin.transferLeadership(null));
+            Cluster.administer(newcomer, admin -> admin.transferLeadership());
           }
           return true;
         });

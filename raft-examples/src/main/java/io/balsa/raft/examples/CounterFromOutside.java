@@ -15,7 +15,7 @@ class CounterFromOutside {
         RaftClient.builder("localhost:7001", "localhost:7002", "localhost:7003")
             .insecure() // or .tls(...)
             .open()) {
-      System.out.println(client.status().join());
+      System.out.println(client.clusterStatus().join());
       System.out.println("after adding 5: " + add(client, 5));
     }
   }

@@ -150,8 +150,8 @@ final class KeyValueHttp implements HttpService.Endpoint {
   }
 
   private CompletableFuture<Response> propose(KeyValueCommand change) {
-    node.requireVersion(change.since());
-    return node.propose(change.encode())
+    return node.requireVersion(change.since())
+        .thenCompose(active -> node.propose(change.encode()))
         .thenApply(result -> response(change, KeyValueResult.decode(result)));
   }
 

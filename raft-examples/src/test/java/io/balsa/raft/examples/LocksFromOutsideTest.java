@@ -2,6 +2,7 @@ package io.balsa.raft.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Session;
 import io.balsa.raft.client.RaftClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,8 @@ class LocksFromOutsideTest {
         RaftClient client = RaftClient.builder(node.raftAddress()).insecure().open()) {
       // docs/client.md begins
       LockCommand acquire = new LockCommand.Acquire("printer", "ann", Duration.ofMinutes(1));
-      long token = LockCommand.CODEC.send(acquire, client::propose).join();
+      Session session = client.openSession(Duration.ofMinutes(1)).join(); // the lock ends with it
+      long token = LockCommand.CODEC.send(acquire, session::propose).join();
       long latest = Locks.TOKEN.send("printer", client::read).join();
       // docs/client.md ends
       assertThat(latest).isEqualTo(token).isPositive();

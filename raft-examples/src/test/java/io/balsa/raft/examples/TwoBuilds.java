@@ -175,7 +175,7 @@ final class TwoBuilds {
         if (other != node) {
           Await.until(
               "a snapshot on " + other.id(),
-              () -> Cluster.administer(other, RaftAdmin::takeSnapshot) != null);
+              () -> Cluster.administer(other, RaftAdmin::snapshot) != null);
         }
       }
     }

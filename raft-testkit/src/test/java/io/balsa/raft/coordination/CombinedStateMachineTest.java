@@ -152,7 +152,7 @@ class CombinedStateMachineTest {
     try (RaftNode<Orders> node = startBeside(locks);
         Coordination coordination = Coordination.of(node, locks);
         Grant grant = coordination.lock("order").acquire()) {
-      node.propose(bytes(grant.token())).join();
+      node.proposeAtMostOnce(bytes(grant.token())).join();
       assertThat(node.read(orders -> orders.accepted).join()).isEqualTo(grant.token());
       assertThat(coordination.counter("c").add(2).join()).isEqualTo(2);
       assertThat(coordination.counter("c").get().join()).isEqualTo(2);

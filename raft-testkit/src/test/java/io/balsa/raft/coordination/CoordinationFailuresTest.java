@@ -267,7 +267,7 @@ class CoordinationFailuresTest {
     Grant kept = ann.lock("kept").acquire();
     CompletableFuture<Grant> waiting = ann.lock("a").acquireAsync();
     awaitClaims(leader, "lock/a", 2);
-    nodes.get(other).propose(new byte[0]).join(); // blocks the node of ann
+    nodes.get(other).proposeAtMostOnce(new byte[0]).join(); // blocks the node of ann
     first.close();
     bob.lock("a").acquire().close();
     assertThat(kept.isValid()).isTrue();

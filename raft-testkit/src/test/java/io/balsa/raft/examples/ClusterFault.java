@@ -110,7 +110,7 @@ record ClusterFault(String name, Course course) {
       Await.until(
           "a snapshot on " + node.id(),
           () -> {
-            Cluster.administer(node, RaftAdmin::takeSnapshot);
+            Cluster.administer(node, RaftAdmin::snapshot);
             return true;
           });
     }

@@ -88,7 +88,7 @@ class KeyValueSimulationTest {
 
     private static CompletableFuture<KeyValueResult> propose(
         RaftNode<KeyValueStore> node, KeyValueCommand change) {
-      return node.propose(change.encode()).thenApply(KeyValueResult::decode);
+      return node.proposeAtMostOnce(change.encode()).thenApply(KeyValueResult::decode);
     }
 
     private static String text(Versioned found) {

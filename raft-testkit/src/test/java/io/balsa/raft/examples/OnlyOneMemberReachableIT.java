@@ -69,7 +69,7 @@ class OnlyOneMemberReachableIT {
   private static int leader(int port) throws Exception {
     try (RaftClient client = client(port)) {
       add(client, 0); // now there is a leader
-      return Integer.parseInt(client.status().join().leader().id().value().substring(1));
+      return Integer.parseInt(client.clusterStatus().join().leader().id().value().substring(1));
     }
   }
 }

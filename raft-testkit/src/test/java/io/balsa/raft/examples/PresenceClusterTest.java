@@ -15,9 +15,9 @@ class PresenceClusterTest {
   void usersSurviveTheLossOfTheLeader() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
       RaftNode<Presence> first = cluster.leader();
-      Presence.CODEC.send(new Event('a', "ann"), first::proposeOnce).join();
+      Presence.CODEC.send(new Event('a', "ann"), first::propose).join();
       cluster.stop(first);
-      Presence.CODEC.send(new Event('a', "bob"), cluster.leader()::proposeOnce).join();
+      Presence.CODEC.send(new Event('a', "bob"), cluster.leader()::propose).join();
       RaftNode<Presence> restarted = cluster.restart(first);
       assertThat(restarted.read(state -> Set.copyOf(state.users)).join())
           .containsOnly("ann", "bob");
@@ -29,7 +29,7 @@ class PresenceClusterTest {
   @Test
   void usersSurviveTheRestartOfAllNodes() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
-      Presence.CODEC.send(new Event('a', "ann"), cluster.leader()::proposeOnce).join();
+      Presence.CODEC.send(new Event('a', "ann"), cluster.leader()::propose).join();
       var nodes = cluster.nodes();
       nodes.forEach(cluster::stop);
       assertThat(cluster.nodes()).isEmpty();

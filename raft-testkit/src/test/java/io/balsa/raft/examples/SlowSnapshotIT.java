@@ -109,6 +109,6 @@ class SlowSnapshotIT {
   }
 
   private void snapshot(NodeProcess node) throws Exception {
-    Cluster.administer(node, RaftAdmin::takeSnapshot);
+    Cluster.administer(node, RaftAdmin::snapshot);
   }
 }

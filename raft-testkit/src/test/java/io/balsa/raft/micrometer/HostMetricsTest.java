@@ -49,7 +49,7 @@ class HostMetricsTest {
   }
 
   private static void propose(RaftNode<?> node) throws Exception {
-    node.propose(new byte[] {1}).get(2, TimeUnit.MINUTES);
+    node.proposeAtMostOnce(new byte[] {1}).get(2, TimeUnit.MINUTES);
   }
 
   @Test

@@ -76,7 +76,7 @@ class RaftMetricsTest {
   }
 
   private void propose() throws Exception {
-    node.propose(new byte[] {1}).get(2, TimeUnit.MINUTES);
+    node.proposeAtMostOnce(new byte[] {1}).get(2, TimeUnit.MINUTES);
   }
 
   private double gauge(String name) {

@@ -94,7 +94,7 @@ class BlockedCallbacksTest {
   @Test
   void delayNoStepOfRequestsOfTheService() {
     callbacks.clear();
-    CompletableFuture<byte[]> result = node.proposeOnce(TestCluster.bytes(3));
+    CompletableFuture<byte[]> result = node.propose(TestCluster.bytes(3));
     environment.runUntil(() -> !callbacks.isEmpty());
     assertThat(result).isNotDone();
     callbacks.remove().run();
@@ -139,7 +139,7 @@ class BlockedCallbacksTest {
 
   @Test
   void areAConditionUntilTheExecutorContinues() {
-    node.propose(TestCluster.bytes(1));
+    node.proposeAtMostOnce(TestCluster.bytes(1));
     environment.runUntil(() -> node.status().health().has(Condition.CALLBACKS_BLOCKED));
     callbacks.forEach(Runnable::run);
     environment.runUntil(() -> node.status().health().conditions().isEmpty());

@@ -100,7 +100,7 @@ class ClosingTest {
             node(FileStorage.open(place), network.transport()).environment(notWaitingFor("-log")));
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
-    CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
+    CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
     await(hangs);
     CompletableFuture.runAsync(node::close).get(2, TimeUnit.MINUTES);
     assertThat(proposal).isDone();
@@ -119,9 +119,9 @@ class ClosingTest {
     RaftNode<?> waiting = created(host, "g2");
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
-    writing.propose(TestCluster.bytes(1));
+    writing.proposeAtMostOnce(TestCluster.bytes(1));
     await(hangs);
-    CompletableFuture<byte[]> proposal = waiting.propose(TestCluster.bytes(1));
+    CompletableFuture<byte[]> proposal = waiting.proposeAtMostOnce(TestCluster.bytes(1));
     try {
       CompletableFuture.runAsync(waiting::close).get(1, TimeUnit.MINUTES);
       assertThat(proposal).isDone();
@@ -267,10 +267,10 @@ class ClosingTest {
                 node.close();
               }
             });
-    node.propose(TestCluster.bytes(1));
+    node.proposeAtMostOnce(TestCluster.bytes(1));
     await(applying);
     CompletableFuture<Void> failed =
-        node.propose(TestCluster.bytes(2))
+        node.proposeAtMostOnce(TestCluster.bytes(2))
             .handle(
                 (response, failure) -> {
                   other.start();

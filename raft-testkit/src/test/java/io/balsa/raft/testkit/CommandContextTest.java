@@ -66,12 +66,12 @@ class CommandContextTest {
   }
 
   private static void proposeUntilTimePasses(TestCluster cluster, String leader) {
-    cluster.node(leader).propose(TestCluster.bytes(1)).join();
+    cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
     Instant begin = last(cluster, leader).time();
     Await.until(
         "log time passes",
         () -> {
-          cluster.node(leader).propose(TestCluster.bytes(1)).join();
+          cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
           return last(cluster, leader).time().isAfter(begin);
         });
   }

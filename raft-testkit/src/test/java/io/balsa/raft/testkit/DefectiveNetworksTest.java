@@ -97,7 +97,7 @@ class DefectiveNetworksTest {
     for (long digit = 1; digit <= 1000; digit *= 10) {
       learner.read(Counter::value).join(); // the duplicate has ended the previous connection
       byte[] command = ByteBuffer.allocate(1000).putLong(digit).array();
-      learner.propose(command).handle((result, lostWithItsConnection) -> result).join();
+      learner.proposeAtMostOnce(command).handle((result, lostWithItsConnection) -> result).join();
     }
     assertThat(leader.read(Counter::value).join()).asString().matches("1[01]*");
   }
@@ -107,7 +107,7 @@ class DefectiveNetworksTest {
     RaftNode<Counter> first = startMember("n1", "n1", 1);
     startMember("n2", "n2", 2);
     RaftNode<Counter> stopped = startMember("n3", "n3", 3);
-    stopped.proposeOnce(TestCluster.bytes(1)).join();
+    stopped.propose(TestCluster.bytes(1)).join();
     stopped.close();
     try (Stream<Path> files = Files.walk(dir.resolve("n3"))) {
       for (Path file : files.toList()) {
@@ -119,7 +119,7 @@ class DefectiveNetworksTest {
 
     RaftNode<Counter> copy = startMember("n3", "copy", 4);
     Await.until("the copy is refused", () -> copy.events().toString().contains("older process"));
-    first.proposeOnce(TestCluster.bytes(1)).join();
+    first.propose(TestCluster.bytes(1)).join();
     assertThat(original.read(Counter::value).join()).isEqualTo(2);
     assertThat(copy.status().leader()).isNull();
   }

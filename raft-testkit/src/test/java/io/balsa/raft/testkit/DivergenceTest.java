@@ -50,7 +50,7 @@ class DivergenceTest {
   }
 
   private void add(String id) {
-    cluster.result(cluster.node(id).propose(command("row")));
+    cluster.result(cluster.node(id).proposeAtMostOnce(command("row")));
   }
 
   private long count(String id) {
@@ -59,7 +59,8 @@ class DivergenceTest {
 
   private void addOneAndRejectOne() {
     add("n1");
-    assertThatThrownBy(() -> cluster.result(cluster.node("n1").propose(command("invalid"))))
+    assertThatThrownBy(
+            () -> cluster.result(cluster.node("n1").proposeAtMostOnce(command("invalid"))))
         .isInstanceOf(CommandRejectedException.class);
     cluster.settle();
   }
@@ -263,7 +264,7 @@ class DivergenceTest {
     cluster.start("n2", new Rows().rejecting("old"));
     cluster.makeLeader("n1");
     cluster.stop("n3");
-    cluster.result(cluster.node("n1").propose(command("old")));
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
     for (int i = 0; i < 2; i++) {
       add("n1");
       cluster.settle();
@@ -281,7 +282,7 @@ class DivergenceTest {
     deploy(Rows::new);
     cluster.start("n3", Rows.on(disk).rejecting("old"));
     cluster.makeLeader("n1");
-    cluster.result(cluster.node("n1").propose(command("old")));
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
     add("n1");
     cluster.settle();
     cluster.start("n3", Rows.on(disk));
@@ -305,7 +306,7 @@ class DivergenceTest {
     add("n1");
     count("n3");
     cluster.stop("n3");
-    cluster.result(cluster.node("n1").propose(command("old")));
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
     cluster.start("n3", Rows.on(disk).rejecting("old"));
     cluster.settle();
     assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);

@@ -86,7 +86,7 @@ class ErrorsOfUsersTest {
   private static void awaitFailure(RaftNode<?> node, String problem) {
     Await.until("it fails", () -> node.status().health().state() == NodeStatus.State.FAILED);
     assertThat(node.status().health().problem()).contains(problem);
-    assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+    assertThatThrownBy(() -> node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
         .hasCauseInstanceOf(ClosedException.class);
   }
 
@@ -151,10 +151,10 @@ class ErrorsOfUsersTest {
     try (RaftNode<?> node = alone((d, view) -> breaking.onDecision(d))) {
       List<CompletableFuture<?>> all = new ArrayList<>();
       hold(node, breaking, all);
-      all.add(node.propose(TestCluster.bytes(1)));
+      all.add(node.proposeAtMostOnce(TestCluster.bytes(1)));
       all.add(node.changeConfiguration(c -> c.withPriority("n1", 3)));
       for (int i = 0; i < 10; i++) {
-        all.add(node.propose(TestCluster.bytes(1)));
+        all.add(node.proposeAtMostOnce(TestCluster.bytes(1)));
         all.add(node.read(machine -> 1));
         all.add(node.snapshot());
         all.add(node.transferLeadership());
@@ -268,7 +268,7 @@ class ErrorsOfUsersTest {
   private static void hold(RaftNode<?> node, Breaking breaking, List<CompletableFuture<?>> all)
       throws InterruptedException {
     breaking.armed.set(true);
-    all.add(node.propose(TestCluster.bytes(1)));
+    all.add(node.proposeAtMostOnce(TestCluster.bytes(1)));
     assertThat(breaking.held.await(2, TimeUnit.MINUTES)).isTrue();
   }
 
@@ -301,7 +301,7 @@ class ErrorsOfUsersTest {
           }
         };
     try (RaftNode<?> node = alone(counter)) {
-      CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
+      CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       CompletableFuture<Integer> read = node.read(machine -> 1);
       awaitFailure(node, "threw an exception at index");
       assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
@@ -320,7 +320,7 @@ class ErrorsOfUsersTest {
                 throw checked();
               });
       assertThatThrownBy(() -> read.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(IOException.class);
-      assertThat(node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
+      assertThat(node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
       Await.until("all bytes are released", () -> node.status().pendingRequestBytes() == 0);
     }
   }
@@ -342,7 +342,7 @@ class ErrorsOfUsersTest {
         };
     try (RaftNode<?> node = alone(counter)) {
       for (int i = 0; i < 2; i++) {
-        node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+        node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
         assertThatThrownBy(() -> node.snapshot().get(2, TimeUnit.MINUTES))
             .hasStackTraceContaining("checked");
         late.set(true);
@@ -354,7 +354,7 @@ class ErrorsOfUsersTest {
   @Test
   void rt01_checkedExceptionOfRestoreFailsNode() throws Exception {
     try (RaftNode<?> node = alone(new Counter())) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       node.snapshot().get(2, TimeUnit.MINUTES);
     }
     Counter counter =
@@ -396,7 +396,7 @@ class ErrorsOfUsersTest {
 
   private void writeSnapshot() throws Exception {
     try (RaftNode<?> node = alone(new Careless())) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       node.snapshot().get(2, TimeUnit.MINUTES);
     }
   }
@@ -467,7 +467,7 @@ class ErrorsOfUsersTest {
     Careless endless = new Careless();
     endless.blocks = Long.MAX_VALUE;
     try (RaftNode<?> node = alone(endless)) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       node.snapshot();
       endless.writing.await();
     }
@@ -487,7 +487,7 @@ class ErrorsOfUsersTest {
         };
     try (RaftNode<?> node = alone(observer)) {
       armed.set(true);
-      CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
+      CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       awaitFailure(node, "checked");
       assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -502,7 +502,7 @@ class ErrorsOfUsersTest {
         builder(new Counter(), FileStorage.open(disk.root().resolve("n1"))).start()) {
       Await.until("it leads", () -> leads(node.status()));
       disk.intercept(operation -> outOfMemory());
-      CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
+      CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       awaitFailure(node, "OutOfMemoryError");
       assertThatThrownBy(proposal::join).hasCauseInstanceOf(RaftException.class);
       assertThat(node.metrics().storageFailures()).isZero();

@@ -31,7 +31,7 @@ class FailoverTest {
         cluster.network.cutOneWay(leader, other);
       }
       CompletableFuture<byte[]> response =
-          follower.withTimeout(Duration.ofHours(1)).propose(TestCluster.bytes(1));
+          follower.withTimeout(Duration.ofHours(1)).proposeAtMostOnce(TestCluster.bytes(1));
       assertThatThrownBy(() -> response.get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
       assertThat(follower.status().leader()).isNotEqualTo(new NodeId(leader));
@@ -48,7 +48,8 @@ class FailoverTest {
       Await.until(
           "the node knows", () -> node.status().health().state() == NodeStatus.State.REMOVED);
       Await.until("it has no leader", () -> node.status().leader() == null);
-      assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(
+              () -> node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("removed");
       assertThatThrownBy(() -> node.read(machine -> 1).get(2, TimeUnit.MINUTES))
@@ -76,7 +77,7 @@ class FailoverTest {
         };
     try (TestCluster cluster = new TestCluster(dir, 1)) {
       RaftNode<?> node = cluster.start("n1", counter);
-      byte[] response = node.propose(new byte[0]).get(2, TimeUnit.MINUTES);
+      byte[] response = node.proposeAtMostOnce(new byte[0]).get(2, TimeUnit.MINUTES);
       assertThat(TestCluster.number(response)).isEqualTo(7);
       cluster.stop("n1");
       RaftNode<TestCluster.Counter> again =

@@ -19,7 +19,7 @@ class FirstSessionTest {
       long before = cluster.node("n1").status().lastIndex();
       var calls =
           IntStream.range(0, 20)
-              .mapToObj(i -> cluster.node("n2").proposeOnce(Rows.command("row" + i)))
+              .mapToObj(i -> cluster.node("n2").propose(Rows.command("row" + i)))
               .toList();
       if (leaderHasAppended) {
         cluster.runUntil(() -> cluster.node("n1").status().lastIndex() > before);

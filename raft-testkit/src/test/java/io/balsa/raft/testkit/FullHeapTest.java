@@ -138,7 +138,7 @@ class FullHeapTest {
       Await.until(
           "the node works or has failed",
           () ->
-              succeeds(node.propose(TestCluster.bytes(1)))
+              succeeds(node.proposeAtMostOnce(TestCluster.bytes(1)))
                   || node.status().health().state() == NodeStatus.State.FAILED);
     }
   }

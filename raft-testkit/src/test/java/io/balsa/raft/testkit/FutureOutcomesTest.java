@@ -80,7 +80,7 @@ class FutureOutcomesTest {
    *   <li>{@code N}: {@link NotExecutedException}.
    *   <li>{@code O}: the same because of an overload.
    *   <li>{@code U}: {@link OutcomeUnknownException}.
-   *   <li>{@code I}: the method itself throws an {@link IllegalArgumentException}.
+   *   <li>{@code I}: an {@link IllegalArgumentException}.
    *   <li>{@code T}: the exception of the user's code.
    *   <li>{@code -}: this failure cannot happen, or does not end the future.
    * </ul>
@@ -93,12 +93,13 @@ class FutureOutcomesTest {
       RaftNode.holdVersion()                      -       -      C      CN      C      N       N      NU     NU    N
       RaftNode.leaseRead(Function)                -       T      C      C       C      N       N      DN     DN    O
       RaftNode.openSession(Duration)              I       -      C      C       C      N       N      DN     N     O
-      RaftNode.propose(byte[])                    I       U      C      C       C      N       N      DU     NU    O
-      RaftNode.proposeOnce(byte[])                I       U      C      C       C      N       N      DNU    NU    O
+      RaftNode.proposeAtMostOnce(byte[])          I       U      C      C       C      N       N      DU     NU    O
+      RaftNode.propose(byte[])                    I       U      C      C       C      N       N      DNU    NU    O
       RaftNode.read(Function)                     -       T      C      C       C      N       N      DN     N     O
       RaftNode.readAfter(ReadToken,Function)      I       T      C      C       C      N       N      N      N     O
       RaftNode.readWhen(String,Function)          -       T      C      C       C      N       N      DN     N     O
       RaftNode.ready()                            -       -      C      C       -      -       -      -      -     -
+      RaftNode.requireVersion(int)                N       -      -      -       -      -       -      -      -     -
       RaftNode.snapshot()                         -       N      C      CD      C      N       D      D      D     D
       RaftNode.staleRead(Staleness,Function)      -       T      C      C       C      N       N      DN     DN    O
       RaftNode.transferLeadership()               -       -      C      CN      C      N       N      NU     NU    N
@@ -207,7 +208,7 @@ class FutureOutcomesTest {
               default -> nodes.get(0);
             };
         RaftNode<?> patient = node.withTimeout(TestCluster.LONG);
-        patient.propose(COMMAND).join();
+        patient.proposeAtMostOnce(COMMAND).join();
         if (method.startsWith("Session.")) {
           session = patient.openSession(Duration.ofMinutes(1)).join();
         }
@@ -240,19 +241,19 @@ class FutureOutcomesTest {
         case USER_CODE_THROWS -> machine.snapshotThrows.set(true);
         case CLOSED_BEFORE -> node.close();
         case NODE_FAILED -> {
-          node.propose(COMMAND_THAT_THROWS);
+          node.proposeAtMostOnce(COMMAND_THAT_THROWS);
           awaitHealth(NodeStatus.State.FAILED);
         }
         case STORAGE_FAILED -> {
           broken.set(true);
-          node.propose(COMMAND);
+          node.proposeAtMostOnce(COMMAND);
           awaitHealth(NodeStatus.State.STORAGE_FAILED);
           FastEnvironment.await(1); // until then, the age of the state can be 0
         }
         case CLOSED_WHILE_WAITING, NO_QUORUM -> loseQuorum();
         case OVERLOADED -> {
           loseQuorum();
-          while (!node.propose(COMMAND).isDone()) {}
+          while (!node.proposeAtMostOnce(COMMAND).isDone()) {}
         }
         case LEADER_ALONE -> nodes.stream().filter(other -> other != node).forEach(RaftNode::close);
         case LEADER_LOST -> {
@@ -296,8 +297,8 @@ class FutureOutcomesTest {
           };
       return switch (method) {
         case "RaftNode.ready()" -> node.ready();
+        case "RaftNode.proposeAtMostOnce(byte[])" -> node.proposeAtMostOnce(command);
         case "RaftNode.propose(byte[])" -> node.propose(command);
-        case "RaftNode.proposeOnce(byte[])" -> node.proposeOnce(command);
         case "Session.propose(byte[])" ->
             failure == Failure.LEADER_ALONE
                 ? session.propose(command, TIMEOUT)
@@ -315,6 +316,7 @@ class FutureOutcomesTest {
               new ReadToken(cluster, token.index() + (throwing ? 0 : 1000)), query);
         }
         case "RaftNode.readWhen(String,Function)" -> node.readWhen("topic", query);
+        case "RaftNode.requireVersion(int)" -> node.requireVersion(2);
         case "RaftNode.snapshot()" -> node.snapshot();
         case "RaftNode.changeConfiguration(UnaryOperator)" ->
             node.changeConfiguration(
@@ -360,6 +362,7 @@ class FutureOutcomesTest {
               ClosedException.class, "C",
               NotExecutedException.class, "N",
               OutcomeUnknownException.class, "U",
+              IllegalArgumentException.class, "I",
               UserException.class, "T")
           .getOrDefault(thrown.getClass(), thrown.toString());
     }
@@ -377,7 +380,7 @@ class FutureOutcomesTest {
         Stream.of(RaftNode.class, Session.class)
             .flatMap(type -> Arrays.stream(type.getMethods()))
             .filter(m -> isFuture(m.getReturnType()))
-            .filter(m -> !isOverloadWithTimeout(m))
+            .filter(m -> !isOverloadWithTimeout(m) && !isQueryOfBytes(m))
             .map(FutureOutcomesTest::name)
             .toList();
     assertThat(TABLE.keySet()).containsExactlyInAnyOrderElementsOf(methods);
@@ -393,6 +396,12 @@ class FutureOutcomesTest {
             .filter(m -> m.getName().equals(method.getName()))
             .anyMatch(
                 m -> Arrays.equals(m.getParameterTypes(), Arrays.copyOf(types, types.length - 1)));
+  }
+
+  /** Such a method only calls the one that takes a function. */
+  private static boolean isQueryOfBytes(Method method) {
+    return !method.getName().startsWith("propose")
+        && List.of(method.getParameterTypes()).contains(byte[].class);
   }
 
   private static boolean isFuture(Class<?> type) {

@@ -120,7 +120,7 @@ class GroupLifecycleTest {
   /** Starts three hosts with a group whose value is 42. */
   private void startWithGroup() throws IOException {
     start(1, 2, 3);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
     runFor(5);
   }
 
@@ -161,7 +161,7 @@ class GroupLifecycleTest {
   @Test
   void majorityCreatesAGroupAndTheLastHostJoinsWhenItReturns() throws IOException {
     start(1, 2);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
     runFor(20);
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -176,7 +176,7 @@ class GroupLifecycleTest {
     RaftNode<Counter> node = hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5));
     runFor(5);
     for (RaftNode<Counter> each : List.of(node, node(2))) {
-      assertThatThrownBy(() -> result(each.propose(TestCluster.bytes(1))))
+      assertThatThrownBy(() -> result(each.proposeAtMostOnce(TestCluster.bytes(1))))
           .hasCauseInstanceOf(NotExecutedException.class);
       assertThatThrownBy(() -> result(each.read(Counter::value)))
           .hasCauseInstanceOf(NotExecutedException.class);
@@ -215,7 +215,11 @@ class GroupLifecycleTest {
     assertThat(node(2).status().health().problem()).contains("delete the group");
 
     hosts.get(2).deleteGroup(G);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5)).propose(TestCluster.bytes(42)));
+    result(
+        hosts
+            .get(1)
+            .createGroup(G, members(1, 2, 3, 4, 5))
+            .proposeAtMostOnce(TestCluster.bytes(42)));
     runFor(5);
     assertRunsOn(1, 2, 3, 4, 5);
   }
@@ -254,7 +258,7 @@ class GroupLifecycleTest {
     runFor(5);
     start(1);
     CompletableFuture<byte[]> early =
-        hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(1));
+        hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(1));
     runFor(10);
     assertThat(early).isCompletedExceptionally();
     assertRunsOn(1, 2, 3);
@@ -370,7 +374,7 @@ class GroupLifecycleTest {
     start(1, 2);
     result(hosts.get(1).createGroup(G, members(1, 2, 3)).ready());
     assertThat(value(1)).isZero();
-    result(node(1).propose(TestCluster.bytes(42)));
+    result(node(1).proposeAtMostOnce(TestCluster.bytes(42)));
     start(3);
     runFor(10);
     assertRunsOn(1, 2, 3);
@@ -425,10 +429,10 @@ class GroupLifecycleTest {
               .start());
     }
     for (int id = 1; id <= 3; id++) {
-      result(singles.get(id - 1).proposeOnce(TestCluster.bytes(7)));
+      result(singles.get(id - 1).propose(TestCluster.bytes(7)));
       singles.get(id - 1).close();
       start(id);
-      result(node(id).propose(TestCluster.bytes(7)));
+      result(node(id).proposeAtMostOnce(TestCluster.bytes(7)));
       runFor(70);
       NodeStatus status = node(id).status();
       assertThat(status.unreachablePeers()).isEmpty();

@@ -79,7 +79,7 @@ class LargeCommandsTest {
       }
       RaftNode<?> node = nodes.get(0);
       assertThat(node.maxCommandBytes()).isEqualTo(64 * MIB);
-      checkSmallCommandsBeside(node::propose, 64 * MIB);
+      checkSmallCommandsBeside(node::proposeAtMostOnce, 64 * MIB);
       try (RaftClient client =
           RaftClient.builder(transports.get(1).address()).insecure().requestTimeout(LONG).open()) {
         checkSmallCommandsBeside(client::propose, 8 * MIB);
@@ -113,7 +113,7 @@ class LargeCommandsTest {
       byte[] command = ByteBuffer.allocate(3 * MIB).putLong(1).array();
       List<CompletableFuture<byte[]>> responses = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
-        responses.add(cluster.node(follower).withTimeout(LONG).proposeOnce(command));
+        responses.add(cluster.node(follower).withTimeout(LONG).propose(command));
       }
       String leader = cluster.leader();
       long before = cluster.node(leader).status().lastIndex();

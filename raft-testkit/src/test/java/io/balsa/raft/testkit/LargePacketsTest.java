@@ -92,7 +92,7 @@ class LargePacketsTest {
     RaftNode<?> follower = start(Duration.ofSeconds(5));
     List<CompletableFuture<byte[]>> waiting = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      waiting.add(follower.propose(new byte[4 * MIB - i]));
+      waiting.add(follower.proposeAtMostOnce(new byte[4 * MIB - i]));
     }
     start(Duration.ofSeconds(1));
     start(Duration.ofSeconds(1));
@@ -106,16 +106,16 @@ class LargePacketsTest {
     for (int i = 0; i < 3; i++) {
       start(Duration.ofMillis(500));
     }
-    response(nodes.get(0).propose(number(0)));
+    response(nodes.get(0).proposeAtMostOnce(number(0)));
     for (RaftNode<?> node : nodes) {
       List<CompletableFuture<byte[]>> together = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        together.add(node.propose(number(4 * MIB - i)));
+        together.add(node.proposeAtMostOnce(number(4 * MIB - i)));
       }
       for (int i = 0; i < together.size(); i++) {
         assertThat(response(together.get(i))).hasSize(4 * MIB - i);
       }
-      CompletableFuture<byte[]> tooLarge = node.propose(number(5 * MIB));
+      CompletableFuture<byte[]> tooLarge = node.proposeAtMostOnce(number(5 * MIB));
       if (node.status().role() == Role.LEADER) {
         assertThat(response(tooLarge)).hasSize(5 * MIB);
       } else {

@@ -131,7 +131,7 @@ class ListenerTest {
       Recorder recorder = listenTo(node);
       recorder.awaitGained();
       broken.set(true);
-      node.propose(TestCluster.bytes(1));
+      node.proposeAtMostOnce(TestCluster.bytes(1));
       recorder.awaitLost();
       Await.until(
           "the listener knows the failure",
@@ -152,7 +152,7 @@ class ListenerTest {
       RaftNode<?> node = cluster.start("n1", failing);
       Recorder recorder = listenTo(node);
       recorder.awaitGained();
-      node.propose(TestCluster.bytes(1));
+      node.proposeAtMostOnce(TestCluster.bytes(1));
       recorder.awaitLost();
       Await.until(
           "the listener knows the failure",
@@ -226,7 +226,7 @@ class ListenerTest {
         node.addListener(
             new LeaderTask(
                 term -> {
-                  node.propose(TestCluster.bytes(1)).get();
+                  node.proposeAtMostOnce(TestCluster.bytes(1)).get();
                   events.add(id);
                   new CountDownLatch(1).await();
                 }));

@@ -95,7 +95,7 @@ class LogTimeTest {
   }
 
   private long secondsUntilTimerWith(Runnable disturbance) {
-    await(leader().propose(SET));
+    await(leader().proposeAtMostOnce(SET));
     while (!hasFired && seconds() < 5 * TIMER_SECONDS) {
       disturbance.run();
     }
@@ -169,10 +169,10 @@ class LogTimeTest {
   void commandAfterAPauseHasTheTimeAfterThePause() {
     turns.pause(Duration.ofMillis(900));
     long sentAt = turns.nanoTime();
-    await(leader().propose(NOTHING));
+    await(leader().proposeAtMostOnce(NOTHING));
     Instant first = logTime;
     runFor(200);
-    await(leader().propose(NOTHING));
+    await(leader().proposeAtMostOnce(NOTHING));
     assertThat(Duration.between(first, logTime))
         .isLessThanOrEqualTo(Duration.ofNanos(turns.nanoTime() - sentAt));
   }
@@ -181,7 +181,7 @@ class LogTimeTest {
   @Test
   void clockThatJumpsBackAndForthCountsNoTimeTwice() {
     RaftNode<?> leader = leader();
-    await(leader.propose(NOTHING));
+    await(leader.proposeAtMostOnce(NOTHING));
     Instant first = logTime;
     String id = leader.status().id().value();
     IDS.stream().filter(other -> !other.equals(id)).forEach(other -> network.cut(id, other));
@@ -194,7 +194,7 @@ class LogTimeTest {
     assertThat(leader.status().role()).as("no election timeout has passed").isEqualTo(Role.LEADER);
     network.heal();
     runFor(200);
-    await(leader.propose(NOTHING));
+    await(leader.proposeAtMostOnce(NOTHING));
     assertThat(Duration.between(first, logTime)).isLessThan(Duration.ofSeconds(1));
   }
 
@@ -207,7 +207,7 @@ class LogTimeTest {
     }
     assertThat(leader().status().lastIndex()).isEqualTo(before + 1);
     loseLeader();
-    await(leader().propose(NOTHING));
+    await(leader().proposeAtMostOnce(NOTHING));
     assertThat(logTime.getEpochSecond()).isBetween(600L, 660L);
   }
 }

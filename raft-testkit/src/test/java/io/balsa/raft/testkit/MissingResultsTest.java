@@ -144,7 +144,7 @@ class MissingResultsTest {
 
   private void compactLogs() {
     for (int i = 0; i < 2; i++) { // the second snapshot removes the start of the log
-      leader.propose(TestCluster.bytes(1));
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
       runFor(500);
       nodes.forEach(RaftNode::snapshot);
       runFor(500);
@@ -198,7 +198,7 @@ class MissingResultsTest {
     String id = follower.status().id().value();
     nodes.stream().map(n -> n.status().id().value()).forEach(other -> network.cut(id, other));
     for (int i = 0; i < 2; i++) {
-      leader.propose(TestCluster.bytes(1));
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
       runFor(15_000);
       leader.snapshot();
       runFor(500);
@@ -214,7 +214,7 @@ class MissingResultsTest {
   void allNodesAreBlockedWhileTheDisksOfTheFollowersHang() {
     String own = leader.status().id().value();
     hangs = name -> name.endsWith("-log") && !name.contains(own);
-    leader.propose(TestCluster.bytes(1));
+    leader.proposeAtMostOnce(TestCluster.bytes(1));
     runFor(2500);
     assertThat(leader.status().ready().ok()).isTrue();
 
@@ -241,7 +241,7 @@ class MissingResultsTest {
   void slowCommitsAreNoProblem() {
     for (int i = 0; i < 10; i++) {
       hangs = name -> name.endsWith("-log");
-      leader.propose(TestCluster.bytes(1));
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
       runFor(450);
       assertThat(leader.status().lastIndex()).isGreaterThan(leader.status().commitIndex());
       assertThat(leader.status().ready().ok()).isTrue();
@@ -284,7 +284,7 @@ class MissingResultsTest {
       leader.read(
           state -> {
             hangs = name -> name.endsWith("-apply"); // this thread is busy
-            leader.propose(TestCluster.bytes(1));
+            leader.proposeAtMostOnce(TestCluster.bytes(1));
             runFor(1000);
             return problems.add(leader.status().health().problem());
           });
@@ -307,7 +307,7 @@ class MissingResultsTest {
     String id = node.status().id().value();
     hangs = name -> name.endsWith(id + "-apply");
     for (int i = 0; i < 800; i++) {
-      leader.propose(TestCluster.bytes(1));
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
       turns.runUntilIdle();
     }
     runFor(200);
@@ -353,7 +353,7 @@ class MissingResultsTest {
           runners.values().forEach(Runner::wake);
           problems.add(leader.status().health().problem());
         });
-    leader.propose(TestCluster.bytes(1));
+    leader.proposeAtMostOnce(TestCluster.bytes(1));
     turns.runUntil(() -> problems.size() > timersToSchedule);
     assertThat(problems.get(4000)).isEmpty();
     assertThat(problems.get(8000)).startsWith(Condition.LAGGING.name());
@@ -364,7 +364,7 @@ class MissingResultsTest {
   @Test
   void allNodesNameTheProblemOfACommandForSomeTime() {
     for (int i = 0; i < 20; i++) {
-      leader.propose(TestCluster.bytes(-1));
+      leader.proposeAtMostOnce(TestCluster.bytes(-1));
       runFor(100);
     }
     runFor(9000);
@@ -467,7 +467,7 @@ class MissingResultsTest {
           roles.add(askForAClosedLeader(8000).status().role());
           hangs = name -> false;
         });
-    leader.propose(TestCluster.bytes(1));
+    leader.proposeAtMostOnce(TestCluster.bytes(1));
     runFor(100);
     assertThat(roles).containsExactly(Role.LEADER);
   }
@@ -509,7 +509,7 @@ class MissingResultsTest {
           runFor(100);
           throw errorWithoutReport();
         });
-    leader.propose(TestCluster.bytes(1));
+    leader.proposeAtMostOnce(TestCluster.bytes(1));
     turns.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);
     hangs = name -> false;
     runners.values().forEach(Runner::wake);
@@ -526,7 +526,7 @@ class MissingResultsTest {
     String next = followerAfter(2).status().id().value();
     String own = leader.status().id().value();
     network.cutOneWay(from, own); // so that the other follower is the better successor
-    leader.propose(TestCluster.bytes(1));
+    leader.proposeAtMostOnce(TestCluster.bytes(1));
     turns.runUntilIdle();
     network.cutOneWay(next, from);
     if (hasTransferred) {
@@ -542,7 +542,7 @@ class MissingResultsTest {
           runFor(100);
           network.heal();
           hangs = name -> name.endsWith(own + "-loop"); // the command is on its way
-          command.add(late.propose(TestCluster.bytes(1)));
+          command.add(late.proposeAtMostOnce(TestCluster.bytes(1)));
           turns.runUntilIdle();
           if (drained.isDone()) {
             network.cut(own, from);

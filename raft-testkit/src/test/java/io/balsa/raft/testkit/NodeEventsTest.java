@@ -103,7 +103,7 @@ class NodeEventsTest {
               new BreakingStorage(TestStorage.open(dir.resolve("n1"), 1 << 20), broken));
       cluster.add("n1", 1);
       broken.set(true);
-      node.propose(TestCluster.bytes(1));
+      node.proposeAtMostOnce(TestCluster.bytes(1));
       awaitEvent(node, Kind.STORAGE, "the storage failed");
       broken.set(false);
       awaitEvent(node, Kind.STORAGE, "the storage is open again");
@@ -125,7 +125,7 @@ class NodeEventsTest {
   void explainsRequestsWithoutResult() throws Exception {
     try (TestCluster cluster = new TestCluster(dir, 3)) {
       RaftNode<?> alone = cluster.start("n1");
-      alone.withTimeout(Duration.ofMillis(1)).propose(TestCluster.bytes(1));
+      alone.withTimeout(Duration.ofMillis(1)).proposeAtMostOnce(TestCluster.bytes(1));
       awaitEvent(
           alone,
           Kind.NO_RESULT,
@@ -140,9 +140,9 @@ class NodeEventsTest {
       RaftNode<?> leader = cluster.node(cluster.leader());
       RaftNode<?> follower = cluster.node(cluster.followers().get(0));
       for (int i = 0; i < 10; i++) {
-        leader.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+        leader.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       }
-      follower.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      follower.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       follower.read(machine -> 1).get(2, TimeUnit.MINUTES);
       follower.snapshot().get(2, TimeUnit.MINUTES);
 

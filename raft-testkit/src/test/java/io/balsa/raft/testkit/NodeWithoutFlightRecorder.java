@@ -18,7 +18,7 @@ final class NodeWithoutFlightRecorder {
             .storage(TestStorage.inMemory())
             .transport(new MemoryNetwork().transport())
             .start()) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
     }
   }
 }

@@ -103,7 +103,7 @@ class QuietClusterIT {
             .electionTimeout(ELECTION_TIMEOUT)
             .start()) {
       node.read(counter -> 0).join();
-      node.proposeOnce(TestCluster.bytes(1)).join();
+      node.propose(TestCluster.bytes(1)).join();
       System.out.println("executed");
       System.in.readAllBytes();
     }

@@ -3,8 +3,11 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.GroupAdmin;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.SessionLostException;
 import io.balsa.raft.StaleRead;
@@ -23,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients of real nodes, over TCP. */
 class RaftClientTest {
@@ -37,7 +42,7 @@ class RaftClientTest {
   }
 
   /** Proposes each number once, several at a time. Each response must be 1. */
-  private static void load(RaftClient client, int commands, Disturbance disturbance)
+  private static void load(RaftGroup client, int commands, Disturbance disturbance)
       throws IOException {
     List<CompletableFuture<byte[]>> underWay = new ArrayList<>();
     for (int i = 0; i < commands; i++) {
@@ -54,11 +59,11 @@ class RaftClientTest {
     assertThat(response.join()).isEqualTo(ServedCluster.bytes(1));
   }
 
-  private static void assertTally(RaftClient client, long numbers) {
+  private static void assertTally(RaftGroup client, long numbers) {
     assertTally(client, numbers, 1);
   }
 
-  private static void assertTally(RaftClient client, long numbers, long executions) {
+  private static void assertTally(RaftGroup client, long numbers, long executions) {
     ByteBuffer tally = ByteBuffer.wrap(client.withTimeout(LONG).read(new byte[0]).join());
     assertThat(tally.getLong()).as("numbers").isEqualTo(numbers);
     assertThat(tally.getLong()).as("executions of each number").isEqualTo(executions);
@@ -103,10 +108,53 @@ class RaftClientTest {
     }
   }
 
-  private static CompletableFuture<byte[]> awaitNumbers(RaftClient client, long numbers) {
+  private static CompletableFuture<byte[]> awaitNumbers(RaftGroup client, long numbers) {
     return client
         .withTimeout(LONG)
         .readWhen(ServedCluster.Tally.TOPIC, ServedCluster.bytes(numbers));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @SuppressWarnings("try") // the test closes the client itself
+  void nodeAndClientHaveTheSameResultsAndFailures(boolean isNode) throws Exception {
+    try (ServedCluster cluster = new ServedCluster(dir, 1);
+        RaftClient client = cluster.client().open();
+        RaftAdmin remote = cluster.admin()) {
+      cluster.startAll();
+      RaftGroup group = isNode ? cluster.node(0).withTimeout(LONG) : client.withTimeout(LONG);
+      CompletableFuture<byte[]> first = awaitNumbers(group, 1);
+      assertOnce(group.propose(ServedCluster.bytes(1)));
+      byte[] all = {};
+      assertThat(first.join())
+          .hasSize(16)
+          .isEqualTo(group.read(all).join())
+          .isEqualTo(group.leaseRead(all).join())
+          .isEqualTo(group.readAfter(group.token(), all).join())
+          .isEqualTo(group.staleRead(Staleness.any(), all).join().value());
+      assertThat(group.read(ServedCluster.bytes(2)).join()).as("a null result").isEmpty();
+      for (var refused :
+          List.of(
+              group.read(new byte[1]), group.readAfter(new ReadToken(new UUID(1, 2), 1), all))) {
+        assertThat(failure(refused))
+            .isInstanceOfSatisfying(
+                NotExecutedException.class, e -> assertThat(e.isPermanent()).isTrue());
+      }
+      group.requireVersion(1).join();
+      assertThat(failure(group.requireVersion(2))).isInstanceOf(NotExecutedException.class);
+
+      GroupAdmin admin = isNode ? cluster.node(0).withTimeout(LONG) : remote.withTimeout(LONG);
+      assertThat(admin.snapshot().join()).isGreaterThanOrEqualTo(group.token().index());
+      assertThat(failure(admin.changeConfiguration(c -> c.without("unknown"))))
+          .isInstanceOf(IllegalArgumentException.class);
+      assertThat(failure(admin.transferLeadership())).isInstanceOf(NotExecutedException.class);
+
+      cluster.stopAll();
+      client.close();
+      remote.close();
+      assertThat(failure(group.propose(all))).isInstanceOf(ClosedException.class);
+      assertThat(failure(admin.holdVersion())).isInstanceOf(ClosedException.class);
+    }
   }
 
   @Test
@@ -200,7 +248,7 @@ class RaftClientTest {
         RaftClient client = cluster.client().open()) {
       cluster.startAll();
       assertOnce(client.withTimeout(LONG).propose(ServedCluster.bytes(1)));
-      ClusterStatus status = client.status().join();
+      ClusterStatus status = client.clusterStatus().join();
       assertThat(status.members()).hasSize(3);
       assertThat(status.leader()).isNotNull();
       assertThat(status.version()).isEqualTo(1);

@@ -109,7 +109,7 @@ class RaftHostTest {
   }
 
   private static long add(RaftNode<?> node, long number) throws Exception {
-    return TestCluster.number(node.proposeOnce(TestCluster.bytes(number)).get(1, TimeUnit.MINUTES));
+    return TestCluster.number(node.propose(TestCluster.bytes(number)).get(1, TimeUnit.MINUTES));
   }
 
   @Test
@@ -177,7 +177,8 @@ class RaftHostTest {
     RaftNode<?> node = node("h2", 0);
     assertThat(node.maxCommandBytes()).isEqualTo(Environment.system().limits().largeCommandBytes());
     byte[] command = Arrays.copyOf(TestCluster.bytes(7), 9 << 20);
-    assertThat(TestCluster.number(node.propose(command).get(1, TimeUnit.MINUTES))).isEqualTo(7);
+    assertThat(TestCluster.number(node.proposeAtMostOnce(command).get(1, TimeUnit.MINUTES)))
+        .isEqualTo(7);
   }
 
   @Test
@@ -190,7 +191,7 @@ class RaftHostTest {
           }
         };
     RaftNode<?> node = create("g0", broken);
-    node.propose(TestCluster.bytes(1));
+    node.proposeAtMostOnce(TestCluster.bytes(1));
     Await.until(
         "the group has failed", () -> node.status().health().state() == NodeStatus.State.FAILED);
     try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get("h1"), "g0")) {
@@ -232,7 +233,7 @@ class RaftHostTest {
           }
         };
     RaftNode<?> node = create("g0", blocking);
-    node.propose(TestCluster.bytes(1));
+    node.proposeAtMostOnce(TestCluster.bytes(1));
     try {
       Await.until(
           "the group is blocked", () -> node.status().health().state() == NodeStatus.State.BLOCKED);
@@ -314,7 +315,7 @@ class RaftHostTest {
     CountDownLatch released = new CountDownLatch(1);
     for (int i = 0; i < 100; i++) {
       careless
-          .propose(TestCluster.bytes(1))
+          .proposeAtMostOnce(TestCluster.bytes(1))
           .thenRun(() -> assertThatCode(released::await).doesNotThrowAnyException());
     }
     try {

@@ -175,7 +175,7 @@ class RestingGroupTest {
 
   @Test
   void timerFiresInTimeAlthoughAnotherHostWasLost() {
-    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
+    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(43);
     assertThat(node.isResting()).isTrue();
     loseOtherHost();
@@ -190,7 +190,7 @@ class RestingGroupTest {
   @Test
   void doesNotRestWhileSnapshotsFail() {
     alarm.isDiskFull = true;
-    node.propose(new byte[0]);
+    node.proposeAtMostOnce(new byte[0]);
     node.snapshot();
     runFor(40);
     assertThat(node.isResting()).isFalse();
@@ -204,11 +204,11 @@ class RestingGroupTest {
   @Test
   void failedSnapshotIsNoProblemAfterTheStorageHasRecovered() {
     alarm.isDiskFull = true;
-    node.propose(new byte[0]);
+    node.proposeAtMostOnce(new byte[0]);
     node.snapshot();
     runFor(1);
     disk.failForce(1);
-    node.propose(new byte[0]);
+    node.proposeAtMostOnce(new byte[0]);
     turns.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
     alarm.isDiskFull = false;
     runFor(20);
@@ -223,7 +223,7 @@ class RestingGroupTest {
           long end = turns.nanoTime() + Duration.ofMillis(300).toNanos();
           turns.runUntil(() -> turns.nanoTime() >= end);
         });
-    Runnable write = () -> turns.runUntil(node.propose(new byte[0])::isDone);
+    Runnable write = () -> turns.runUntil(node.proposeAtMostOnce(new byte[0])::isDone);
     Collections.nCopies(5, write).forEach(Runnable::run);
     assertThat(node.status().health().problem()).isEmpty();
     Collections.nCopies(5, write).forEach(Runnable::run);
@@ -243,7 +243,7 @@ class RestingGroupTest {
           runFor(1);
           disk.setReadOnly(true);
         });
-    node.propose(new byte[0]);
+    node.proposeAtMostOnce(new byte[0]);
     runFor(20);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
     assertThat(node.events().toString()).contains("disk is slow").doesNotContain("works normally");
@@ -261,14 +261,14 @@ class RestingGroupTest {
     turns.runUntil(() -> rests ? other.isResting() && node.isResting() : other.ready().isDone());
 
     disk.setReadOnly(true);
-    other.propose(new byte[0]);
+    other.proposeAtMostOnce(new byte[0]);
     assertThat(node.isResting()).isEqualTo(rests);
     runFor(rests ? 3 : 1);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
 
     disk.setReadOnly(false);
     turns.runUntil(node::isResting);
-    CompletableFuture<byte[]> first = node.propose(new byte[0]);
+    CompletableFuture<byte[]> first = node.proposeAtMostOnce(new byte[0]);
     turns.runUntil(first::isDone);
     assertThat(first).isCompleted();
   }
@@ -289,14 +289,14 @@ class RestingGroupTest {
 
   @Test
   void executesACommandOfTheLargestSize() {
-    CompletableFuture<byte[]> result = node.propose(new byte[node.maxCommandBytes()]);
+    CompletableFuture<byte[]> result = node.proposeAtMostOnce(new byte[node.maxCommandBytes()]);
     turns.runUntil(result::isDone);
     assertThat(result).isCompleted();
   }
 
   @Test
   void timerFiresInTimeAlthoughTheTimeOfDayWentBack() {
-    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
+    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(20);
     timeOfDayOffset = Duration.ofMinutes(-1);
     runFor(39);
@@ -361,7 +361,8 @@ class RestingGroupTest {
           seen.add(node.status().health().state());
           onClock = watch;
         };
-    CompletableFuture<byte[]> future = node.propose(ByteBuffer.allocate(Long.BYTES).array());
+    CompletableFuture<byte[]> future =
+        node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).array());
     turns.runUntil(future::isDone);
     onClock = () -> {};
     assertThat(seen).isNotEmpty().containsOnly(NodeStatus.State.OK);
@@ -396,7 +397,7 @@ class RestingGroupTest {
   /** With a low rate, the next piece waits for longer than the group needs to become idle. */
   @Test
   void backupEndsAlthoughTheGroupIsIdle() {
-    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(1000).array());
+    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(1000).array());
     response(ClientResponse.Done.class, new ClientRequest.LimitSnapshots(MIB));
     SnapshotMetadata snapshot =
         response(ClientResponse.SnapshotTaken.class, new ClientRequest.TakeSnapshot()).snapshot();
@@ -412,12 +413,13 @@ class RestingGroupTest {
   }
 
   @Test
-  void restsSomeMinutesAfterTheLastCommandOfTheSharedSession() {
-    for (int i = 0; i < 2; i++) {
-      CompletableFuture<byte[]> result = node.proposeOnce(new byte[0]);
-      runFor(70);
+  void implicitSessionKeepsNoGroupAwakeAndOpensAgain() {
+    for (int idleSeconds : new int[] {1, 15, 35, 100, 1000, 1}) {
+      CompletableFuture<byte[]> result = node.propose(new byte[0]);
+      runFor(10);
       assertThat(result).isCompleted();
-      turns.runUntil(node::isResting);
+      assertThat(node.isResting()).isTrue();
+      runFor(idleSeconds);
     }
   }
 }

@@ -66,13 +66,13 @@ class RestingMembersTest {
 
   private void failSecondDisk() {
     secondDisk.setReadOnly(true);
-    neighbor.propose(TestCluster.bytes(1));
+    neighbor.proposeAtMostOnce(TestCluster.bytes(1));
   }
 
   @Test
   void leaderNoticesAFollowerThatFailsJustBeforeTheRest() {
     for (int delay = 0; delay < 3000; delay += 250) {
-      leader.propose(TestCluster.bytes(1));
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
       runFor(delay);
       failSecondDisk();
       runFor(15_000);

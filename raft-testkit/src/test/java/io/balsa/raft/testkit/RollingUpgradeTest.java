@@ -44,7 +44,7 @@ class RollingUpgradeTest {
   }
 
   private static long propose(RaftNode<?> node, byte[] command) throws Exception {
-    return TestCluster.number(node.propose(command).get(2, TimeUnit.MINUTES));
+    return TestCluster.number(node.proposeAtMostOnce(command).get(2, TimeUnit.MINUTES));
   }
 
   @Test
@@ -115,11 +115,11 @@ class RollingUpgradeTest {
       upgrade(cluster, "n2", 2);
       propose(cluster.node("n1"), TestCluster.bytes(1));
       assertThat(cluster.node("n1").version()).isEqualTo(1);
-      assertThatThrownBy(() -> cluster.node("n1").requireVersion(2))
+      assertThatThrownBy(() -> cluster.node("n1").requireVersion(2).join())
           .isInstanceOf(NotExecutedException.class);
       upgrade(cluster, "n3", 2);
       awaitVersion(cluster, 2, "n1", "n2", "n3");
-      cluster.node("n1").requireVersion(2);
+      cluster.node("n1").requireVersion(2).join();
       assertThat(propose(cluster.node("n1"), DOUBLE)).isEqualTo(12);
 
       cluster.stop("n2");

@@ -165,6 +165,10 @@ final class ServedCluster implements AutoCloseable {
     return RaftClient.builder(addresses.get(node)).insecure().readFromFollowers();
   }
 
+  RaftNode<?> node(int i) {
+    return nodes.get(i);
+  }
+
   RaftAdmin admin() throws IOException {
     return RaftAdmin.connectInsecure(addresses.get(0), "default");
   }

@@ -55,9 +55,9 @@ class SessionsTest {
       String follower = cluster.followers().get(0);
       Session session = open(cluster.node(follower));
       // Opens the shared session. If the leader stops during that, commands are not executed.
-      await(addOne(cluster.node(follower)::proposeOnce, 1));
+      await(addOne(cluster.node(follower)::propose, 1));
       List<CompletableFuture<byte[]>> responses = addOne(session, 100);
-      responses.addAll(addOne(cluster.node(follower)::proposeOnce, 99));
+      responses.addAll(addOne(cluster.node(follower)::propose, 99));
       String leader = cluster.leader();
       cluster.stop(leader);
       responses.addAll(addOne(session, 100));

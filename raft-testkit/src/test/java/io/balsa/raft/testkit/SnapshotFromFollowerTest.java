@@ -95,7 +95,7 @@ class SnapshotFromFollowerTest {
   }
 
   private static void add(RaftNode<?> node) {
-    node.propose(TestCluster.bytes(1)).join();
+    node.proposeAtMostOnce(TestCluster.bytes(1)).join();
   }
 
   @AfterEach

@@ -176,7 +176,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   long add(String id, long number) throws Exception {
-    return number(node(id).withTimeout(LONG).propose(bytes(number)).get(2, TimeUnit.MINUTES));
+    return number(
+        node(id).withTimeout(LONG).proposeAtMostOnce(bytes(number)).get(2, TimeUnit.MINUTES));
   }
 
   long read(String id) throws Exception {

@@ -42,7 +42,7 @@ class UserCodeTest {
           awaitUninterrupted(attached);
           return 0;
         });
-    CompletableFuture<T> result = node.propose(TestCluster.bytes(1)).thenApply(callback);
+    CompletableFuture<T> result = node.proposeAtMostOnce(TestCluster.bytes(1)).thenApply(callback);
     attached.countDown();
     return result;
   }
@@ -80,7 +80,8 @@ class UserCodeTest {
       CompletableFuture<Long> read =
           propose(leader, response -> leader.read(Counter::value).join());
       assertThat(get(read)).isEqualTo(1);
-      assertThat(TestCluster.number(get(leader.propose(TestCluster.bytes(1))))).isEqualTo(2);
+      assertThat(TestCluster.number(get(leader.proposeAtMostOnce(TestCluster.bytes(1)))))
+          .isEqualTo(2);
     }
   }
 
@@ -93,7 +94,8 @@ class UserCodeTest {
       for (int i = 0; i < 20; i++) {
         blocked.add(propose(node, response -> await(released)));
       }
-      assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(21);
+      assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1)))))
+          .isEqualTo(21);
       assertThat(blocked).noneMatch(CompletableFuture::isDone);
       Await.until(
           "the status names the thread",
@@ -122,7 +124,7 @@ class UserCodeTest {
       RaftNode<?> node = cluster.start("n1", broken);
       get(node.ready());
       CompletableFuture<Void> blocked =
-          node.propose(TestCluster.bytes(1))
+          node.proposeAtMostOnce(TestCluster.bytes(1))
               .handle(
                   (response, failure) -> {
                     begun.countDown();
@@ -133,7 +135,7 @@ class UserCodeTest {
       Await.until(
           "the node has failed", () -> node.status().health().state() == NodeStatus.State.FAILED);
       CompletableFuture<Throwable> failure =
-          node.propose(TestCluster.bytes(1)).handle((response, why) -> why);
+          node.proposeAtMostOnce(TestCluster.bytes(1)).handle((response, why) -> why);
       assertThat(get(failure)).isInstanceOf(ClosedException.class);
       released.countDown();
       get(blocked);
@@ -148,7 +150,7 @@ class UserCodeTest {
     for (int i = 0; i < 5; i++) {
       propose(node, response -> await(released));
     }
-    assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(6);
+    assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1))))).isEqualTo(6);
     cluster.close(); // returns although the callbacks still block
     released.countDown();
   }
@@ -175,7 +177,8 @@ class UserCodeTest {
             .start()) {
       get(node.ready());
       propose(node, response -> await(released));
-      assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(2);
+      assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1)))))
+          .isEqualTo(2);
       released.countDown();
     }
   }
@@ -268,7 +271,7 @@ class UserCodeTest {
         };
     try (TestCluster cluster = new TestCluster(dir, 1)) {
       RaftNode<?> node = cluster.start("n1", counter);
-      get(node.propose(TestCluster.bytes(1)));
+      get(node.proposeAtMostOnce(TestCluster.bytes(1)));
       assertThat(get(node.snapshot())).isPositive();
     }
   }
@@ -308,7 +311,7 @@ class UserCodeTest {
       RaftNode<?> blocked = cluster.start(leader, blocking);
       try {
         String next = cluster.leader();
-        cluster.node(next).propose(TestCluster.bytes(1));
+        cluster.node(next).proposeAtMostOnce(TestCluster.bytes(1));
         Await.until(
             "the status names the call",
             () -> blocked.status().health().state() == NodeStatus.State.BLOCKED);

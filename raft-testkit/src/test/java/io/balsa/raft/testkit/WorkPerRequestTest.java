@@ -137,8 +137,8 @@ class WorkPerRequestTest {
   void largeCommandDelaysNeitherHeartbeatsNorSmallCommands() {
     RaftNode<?> leader = nodes.stream().filter(WorkPerRequestTest::leads).findFirst().orElseThrow();
     int size = 8 << 20;
-    CompletableFuture<byte[]> large = leader.proposeOnce(new byte[size]);
-    CompletableFuture<byte[]> small = leader.propose(new byte[16]);
+    CompletableFuture<byte[]> large = leader.propose(new byte[size]);
+    CompletableFuture<byte[]> small = leader.proposeAtMostOnce(new byte[16]);
     environment.runUntil(small::isDone);
     assertThat(large).isNotDone();
     long before = messages.get();
@@ -178,7 +178,7 @@ class WorkPerRequestTest {
       responses.add(
           request == Request.READ
               ? node.read(TestCluster.Counter::value)
-              : node.propose(new byte[commandBytes]));
+              : node.proposeAtMostOnce(new byte[commandBytes]));
     }
     environment.runUntilIdle();
     assertThat(responses).allMatch(r -> r.isDone() && !r.isCompletedExceptionally());

@@ -42,6 +42,15 @@ class GuideTest {
   }
 
   @Test
+  void excerptsAreThoseOfTheExample() throws IOException {
+    Path directory = Path.of("src/main/java/io/balsa/raft/examples/jobs");
+    assertThat(Files.readString(directory.resolve("Jobs.java")))
+        .contains(block("java", 3).lines().toList());
+    assertThat(Files.readString(directory.resolve("JobController.java")))
+        .contains(block("java", 4).lines().toList());
+  }
+
+  @Test
   @Tag("slow")
   void replicaSharesSettingsAndThePrinter() {
     try (ConfigurableApplicationContext service =

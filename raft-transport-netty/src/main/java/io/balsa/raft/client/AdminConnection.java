@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.spi.ClientRequest;
@@ -60,7 +61,7 @@ final class AdminConnection implements ResponseReceiver {
       CompletableFuture<ClientResponse> response) {
     Pending added = new Pending(group, request, isChange, response);
     if (closedBy != null) {
-      fail(added, closedBy);
+      response.completeExceptionally(new ClosedException(closedBy, null));
       return;
     }
     long id = ++lastId;
@@ -77,7 +78,7 @@ final class AdminConnection implements ResponseReceiver {
   private void onTimeout(long id, Duration timeout) {
     Pending late = pending.remove(id);
     if (late != null) {
-      fail(late, "no response within " + timeout.toSeconds() + " s");
+      fail(late, "no response within " + timeout.toMillis() + " ms");
     }
   }
 
@@ -87,7 +88,9 @@ final class AdminConnection implements ResponseReceiver {
     request.response.completeExceptionally(
         request.isChange && isConnected
             ? new OutcomeUnknownException(reason)
-            : new NotExecutedException(reason));
+            : closedBy != null
+                ? new ClosedException(reason, null)
+                : new NotExecutedException(reason));
   }
 
   @Override

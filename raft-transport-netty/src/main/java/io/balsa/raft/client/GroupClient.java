@@ -8,7 +8,6 @@ import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.transport.netty.internal.LoopTask;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,7 +26,6 @@ final class GroupClient implements ProcessSessions.Access {
   /** Other tasks run after this many new requests. */
   private static final int BATCH = 1024;
 
-  private final Map<String, GroupClient> groups;
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
   private final RequestLimits limits;
@@ -43,7 +41,6 @@ final class GroupClient implements ProcessSessions.Access {
   private volatile Throwable refusal;
 
   GroupClient(String group, ClientGroups client) {
-    groups = client.groups();
     thread = client.thread();
     submitting = new LoopTask(thread::execute, this::submit);
     limits = client.limits().share();
@@ -132,9 +129,6 @@ final class GroupClient implements ProcessSessions.Access {
     String outage = dispatcher.outage(); // watches and locks retry without telling their callers
     dispatcher.onTick();
     sessions.tick();
-    if (groups.size() > 1) { // idle groups should rest
-      sessions.closeSharedIfIdle();
-    }
     if (outage != null) {
       thread.warn(outage);
     }

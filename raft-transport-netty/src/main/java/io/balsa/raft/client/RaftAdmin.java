@@ -1,11 +1,12 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.GroupAdmin;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
@@ -13,6 +14,7 @@ import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -34,16 +36,12 @@ import org.jspecify.annotations.Nullable;
  * <p>With TLS, the {@link io.balsa.raft.transport.netty.Authorizer} of the node must permit each
  * request: see {@link io.balsa.raft.transport.netty.Authorizer#administrators}.
  *
- * <p>Thread-safe. Each future fails with:
- *
- * <ul>
- *   <li>{@link NotExecutedException}: the node cannot be reached, does not run the group, has
- *       failed, has refused the request, or knows no leader. Nothing was changed.
- *   <li>{@link OutcomeUnknownException}: no response arrived in time, and the change may still
- *       happen. Read the status before you repeat the change.
- * </ul>
+ * <p>Thread-safe. All futures fail like those of {@link GroupAdmin}. A node that cannot be reached,
+ * has failed or does not run the group causes a {@link NotExecutedException}. Without {@link
+ * #withTimeout}, this object waits for a silent node for 10 to 15 s after a query, and for 15
+ * minutes after a change.
  */
-public final class RaftAdmin implements AutoCloseable {
+public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   /** A node that works returns its status at once, except on a very busy machine. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
 
@@ -60,10 +58,18 @@ public final class RaftAdmin implements AutoCloseable {
   private final AdminConnection connection;
   private final String group;
 
-  private RaftAdmin(NettyClientThread thread, AdminConnection connection, String group) {
+  /** The timeout of all requests, or null for the usual ones. */
+  private final @Nullable Duration timeout;
+
+  private RaftAdmin(
+      NettyClientThread thread,
+      AdminConnection connection,
+      String group,
+      @Nullable Duration timeout) {
     this.thread = thread;
     this.connection = connection;
     this.group = group;
+    this.timeout = timeout;
   }
 
   private static RaftAdmin open(String address, String group, @Nullable Tls tls)
@@ -73,7 +79,7 @@ public final class RaftAdmin implements AutoCloseable {
     NettyClientThread thread = new NettyClientThread(tls);
     var connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
     thread.whenEnded(() -> connection.close("the connection is closed"));
-    return new RaftAdmin(thread, connection, group);
+    return new RaftAdmin(thread, connection, group, null);
   }
 
   /**
@@ -103,6 +109,11 @@ public final class RaftAdmin implements AutoCloseable {
    */
   public static RaftAdmin connectInsecure(String address, String group) throws IOException {
     return open(address, group, null);
+  }
+
+  @Override
+  public RaftAdmin withTimeout(Duration timeout) {
+    return new RaftAdmin(thread, connection, group, RequestClock.check(timeout));
   }
 
   /**
@@ -158,7 +169,7 @@ public final class RaftAdmin implements AutoCloseable {
    * @throws IllegalArgumentException if the name is empty or too long
    */
   public RaftAdmin group(String name) {
-    return new RaftAdmin(thread, connection, ClientMessage.checkGroup(name));
+    return new RaftAdmin(thread, connection, ClientMessage.checkGroup(name), timeout);
   }
 
   /**
@@ -185,14 +196,9 @@ public final class RaftAdmin implements AutoCloseable {
     return change(new ClientRequest.DiscardReplica(), LONG_TIMEOUT, response -> null);
   }
 
-  /**
-   * Changes the members, like {@link io.balsa.raft.RaftNode#changeConfiguration(UnaryOperator)}.
-   *
-   * @param change computes the new configuration from the current one; called once
-   * @return a future that completes when the new configuration is committed. The future also fails
-   *     with the exception that {@code change} throws.
-   */
+  @Override
   public CompletableFuture<Void> changeConfiguration(UnaryOperator<Configuration> change) {
+    long start = System.nanoTime();
     return status()
         .thenCompose(
             status -> {
@@ -201,31 +207,28 @@ public final class RaftAdmin implements AutoCloseable {
                     "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node");
               }
               Configuration target = change.apply(status.configuration());
-              return execute(
-                  new Operation.ChangeConfiguration(status.configurationIndex(), target));
+              return after(start)
+                  .execute(new Operation.ChangeConfiguration(status.configurationIndex(), target));
             });
   }
 
-  /**
-   * Transfers the leadership to another voter.
-   *
-   * @param target the id of the next leader, or null for the most suitable voter
-   * @return a future that completes when the current leader has stepped down
-   * @throws IllegalArgumentException if the target is not a valid id
-   */
-  public CompletableFuture<Void> transferLeadership(@Nullable String target) {
-    NodeId id = target == null ? null : new NodeId(target);
-    return execute(new Operation.TransferLeadership(id));
+  /** Returns a view with the rest of the timeout, for the second step of a request. */
+  private RaftAdmin after(long startNanos) {
+    Duration rest = timeout == null ? null : timeout.minusNanos(System.nanoTime() - startNanos);
+    return new RaftAdmin(thread, connection, group, rest);
   }
 
-  /**
-   * Activates a version of the state machine, like {@link
-   * io.balsa.raft.RaftNode#activateVersion(int)}.
-   *
-   * @param version the version, at least 1
-   * @return a future that completes when the version is active
-   * @throws IllegalArgumentException if the version is not positive
-   */
+  @Override
+  public CompletableFuture<Void> transferLeadership(String target) {
+    return execute(new Operation.TransferLeadership(new NodeId(target)));
+  }
+
+  @Override
+  public CompletableFuture<Void> transferLeadership() {
+    return execute(new Operation.TransferLeadership(null));
+  }
+
+  @Override
   public CompletableFuture<Void> activateVersion(int version) {
     if (version < 1) {
       throw new IllegalArgumentException(
@@ -234,23 +237,25 @@ public final class RaftAdmin implements AutoCloseable {
     return execute(new Operation.SetVersion(version, false));
   }
 
-  /**
-   * Prevents the automatic activation of later versions of the state machine, like {@link
-   * io.balsa.raft.RaftNode#holdVersion()}.
-   *
-   * @return a future that completes when no later version can become active automatically
-   */
+  @Override
   public CompletableFuture<Void> holdVersion() {
     return execute(new Operation.SetVersion(0, true));
   }
 
+  /** {@inheritDoc} Needs a majority of the voters, like {@link #snapshotForBackup}. */
+  @Override
+  public CompletableFuture<Long> snapshot() {
+    return snapshotForBackup().thenApply(SnapshotMetadata::index);
+  }
+
   /**
-   * Takes a snapshot on the node. The snapshot contains all commands that the cluster acknowledged
-   * before this call. The call therefore needs a majority of the voters, like a linearizable read.
+   * Takes a snapshot on the node, for {@link #readSnapshot}. The snapshot contains all commands
+   * that the cluster acknowledged before this call. The call therefore needs a majority of the
+   * voters, like a linearizable read.
    *
    * @return a future with the snapshot, once it is durable
    */
-  public CompletableFuture<SnapshotMetadata> takeSnapshot() {
+  public CompletableFuture<SnapshotMetadata> snapshotForBackup() {
     return change(
         new ClientRequest.TakeSnapshot(),
         LONG_TIMEOUT,
@@ -261,7 +266,7 @@ public final class RaftAdmin implements AutoCloseable {
    * Reads a piece of a snapshot, for a backup. The node keeps the snapshot for a minute after the
    * last read, even if it takes further snapshots.
    *
-   * @param snapshot a result of {@link #takeSnapshot}
+   * @param snapshot a result of {@link #snapshotForBackup}
    * @param offset the offset of the first byte, below the size of the snapshot
    * @return a future with at least one byte. The future also fails with {@link
    *     NotExecutedException} if the piece was corrupted on its way, or if the node no longer has
@@ -309,9 +314,9 @@ public final class RaftAdmin implements AutoCloseable {
    *
    * @param command at most 4 MiB, less if the nodes have a small heap; copied
    * @return the result of the state machine. The future fails like that of {@link
-   *     io.balsa.raft.RaftNode#propose}.
+   *     io.balsa.raft.RaftNode#proposeAtMostOnce}.
    */
-  public CompletableFuture<byte[]> propose(byte[] command) {
+  public CompletableFuture<byte[]> proposeAtMostOnce(byte[] command) {
     return change(
         new ClientRequest.Command(command.clone()),
         LONG_TIMEOUT,
@@ -333,23 +338,24 @@ public final class RaftAdmin implements AutoCloseable {
   }
 
   private <T> CompletableFuture<T> read(
-      ClientRequest request, Duration timeout, Function<ClientResponse, T> result) {
-    return send(request, false, timeout, result);
+      ClientRequest request, Duration usualTimeout, Function<ClientResponse, T> result) {
+    return send(request, false, usualTimeout, result);
   }
 
   private <T> CompletableFuture<T> change(
-      ClientRequest request, Duration timeout, Function<ClientResponse, T> result) {
-    return send(request, true, timeout, result);
+      ClientRequest request, Duration usualTimeout, Function<ClientResponse, T> result) {
+    return send(request, true, usualTimeout, result);
   }
 
   private <T> CompletableFuture<T> send(
       ClientRequest request,
       boolean isChange,
-      Duration timeout,
+      Duration usualTimeout,
       Function<ClientResponse, T> result) {
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    if (!thread.execute(() -> connection.send(group, request, isChange, timeout, response))) {
-      response.completeExceptionally(new NotExecutedException("the connection is closed"));
+    Duration limit = Objects.requireNonNullElse(timeout, usualTimeout);
+    if (!thread.execute(() -> connection.send(group, request, isChange, limit, response))) {
+      response.completeExceptionally(new ClosedException("the connection is closed", null));
     }
     return response.thenApplyAsync(result, thread.callbacks());
   }

@@ -2,9 +2,9 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.Session;
-import io.balsa.raft.SessionLostException;
 import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.model.Member;
@@ -35,20 +35,11 @@ import org.jspecify.annotations.Nullable;
  * addresses of some nodes. The client finds the leader by itself, also after a change of the leader
  * or the members.
  *
- * <p>The cluster executes each command at most once, even if the client sends the command several
- * times. The first proposal opens a session with the cluster (dissertation section 6.3), in which
- * the cluster recognizes repeated commands. The session survives changes of the leader and restarts
- * of the whole cluster. The client loses the session if the cluster receives nothing from the
- * client for longer than {@link Builder#sessionTimeout}, or if another cluster runs at the same
- * addresses. The commands in flight then fail with a {@link SessionLostException}, and the next
- * command opens another session.
- *
- * <p>Thread-safe. Only {@link #close} blocks, for a few seconds at most. Every future completes
- * within the timeout of its request: that of {@link #withTimeout} or {@link
- * Builder#requestTimeout}. A callback that blocks delays the callbacks of other futures by up to
- * half a second, so run long tasks on a separate executor.
+ * <p>Thread-safe. Only {@link #close} blocks, for a few seconds at most. A callback that blocks
+ * delays the callbacks of other futures by up to half a second, so run long tasks on a separate
+ * executor. {@link Session#onEnd} reports the end of a session at most 250 ms late.
  */
-public final class RaftClient implements AutoCloseable {
+public final class RaftClient implements RaftGroup, AutoCloseable {
   private static final int MAX_QUERY = 4 << 20;
 
   /** Any state is younger. Longer durations do not fit into a message. */
@@ -65,20 +56,7 @@ public final class RaftClient implements AutoCloseable {
     this.clock = clock;
   }
 
-  /**
-   * Returns an object for the same client, whose requests have the given timeout:
-   *
-   * <pre>{@code
-   * client.withTimeout(Duration.ofSeconds(2)).propose(command);
-   * }</pre>
-   *
-   * <p>The call is cheap, and the new object needs no {@link #close}: to close it closes this
-   * client.
-   *
-   * @param requestTimeout positive, at most 7 days
-   * @return an object with all methods of this client
-   * @throws IllegalArgumentException if the timeout is out of range
-   */
+  @Override
   public RaftClient withTimeout(Duration requestTimeout) {
     return new RaftClient(
         groups, group, new RequestClock(clock.nanoTime(), RequestClock.check(requestTimeout)));
@@ -120,101 +98,28 @@ public final class RaftClient implements AutoCloseable {
     return new Builder(List.of(addresses));
   }
 
-  /**
-   * Proposes a command. The cluster may execute concurrent commands in any order.
-   *
-   * @param command 0 bytes to 64 MiB; nodes with a heap below 1 GiB accept less. The array is
-   *     copied.
-   * @return a future that completes with the state machine's response once the command has been
-   *     committed and applied. The future fails with:
-   *     <ul>
-   *       <li>{@link NotExecutedException} – the command was not executed and will not be. There
-   *           was no leader within the time limit, the nodes or this client are overloaded, or the
-   *           client is not authorized to write.
-   *       <li>{@link io.balsa.raft.OutcomeUnknownException} – the command was sent, and no response
-   *           arrived within the time limit. The cluster may have executed the command once, or may
-   *           execute it later.
-   *       <li>{@link SessionLostException} – the client has lost its session. The cluster may have
-   *           executed the command once. Check the state before you propose the command again
-   *       <li>{@link io.balsa.raft.ResponseLostException} – the command was executed, but its
-   *           response is no longer available
-   *       <li>{@link ClosedException} – the client was closed before it sent the command
-   *     </ul>
-   *
-   * @throws IllegalArgumentException if the command is larger than 64 MiB
-   */
+  @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
     return group.sessions().propose(command, clock.deadline());
   }
 
-  /**
-   * Opens a session of its own, which ends independently of the session of this client. Use this
-   * method if the state machine must learn when this process ends, for example to release its
-   * locks.
-   *
-   * @param sessionTimeout the cluster ends the session after this time without a keep-alive from
-   *     this client: 1 second to 7 days, usually 1 minute. The session timeout does not run while
-   *     the cluster has no leader.
-   * @return the session, whose {@link Session#onEnd} reports the end at most 250 ms late. The
-   *     future fails with:
-   *     <ul>
-   *       <li>{@link NotExecutedException} – the cluster did not open the session within the time
-   *           limit, or refused to open it
-   *       <li>{@link ClosedException} – the client was closed
-   *     </ul>
-   *
-   * @throws IllegalArgumentException if the session timeout is out of range
-   */
+  @Override
   public CompletableFuture<Session> openSession(Duration sessionTimeout) {
     return ServiceFuture.forService(
         group.sessions().open(sessionTimeout, clock.deadline()), groups.thread().callbacks());
   }
 
-  /**
-   * Queries the state machine (linearizable, dissertation section 6.4). The result of a query
-   * reflects every command that completed before this call. A query writes nothing to the log and
-   * needs no session.
-   *
-   * @param query the argument of {@link io.balsa.raft.StateMachine#query}, at most 4 MiB. The array
-   *     is copied.
-   * @return a future that completes with the result of the query. The future fails with:
-   *     <ul>
-   *       <li>{@link NotExecutedException} – no leader responded within the time limit, the nodes
-   *           or this client are overloaded, the client is not authorized to read, or the state
-   *           machine threw an exception
-   *       <li>{@link ClosedException} – the client was closed
-   *     </ul>
-   *
-   * @throws IllegalArgumentException if the query is larger than 4 MiB
-   */
+  @Override
   public CompletableFuture<byte[]> read(byte[] query) {
     return read(new ClientRequest.Latest(), query, ClientResponse.Value::value);
   }
 
-  /**
-   * Queries the latest state like {@link #read(byte[])}, but while the leader has a lease, it asks
-   * no other node. Read the conditions of {@link io.balsa.raft.RaftNode#leaseRead} first: the
-   * result depends on the clocks of the nodes, and each failover of the cluster takes longer.
-   *
-   * @param query see {@link #read(byte[])}
-   * @return see {@link #read(byte[])}
-   * @throws IllegalArgumentException if the query is larger than 4 MiB
-   */
+  @Override
   public CompletableFuture<byte[]> leaseRead(byte[] query) {
     return read(new ClientRequest.Leased(), query, ClientResponse.Value::value);
   }
 
-  /**
-   * Queries the state of the node that the client is connected to, which may be stale within a
-   * limit. The client is connected to the leader, unless you call {@link
-   * Builder#readFromFollowers}. While the state is within the limit, the node asks no other node.
-   *
-   * @param bound how old the state may be when the node executes the query
-   * @param query see {@link #read(byte[])}
-   * @return the result and its age, which includes the time since this call. The future fails as
-   *     that of {@link #read(byte[])}.
-   * @throws IllegalArgumentException if the query is larger than 4 MiB
-   */
+  @Override
   public CompletableFuture<StaleRead<byte[]>> staleRead(Staleness bound, byte[] query) {
     Duration maxAge = bound.maxAge();
     long start = clock.now();
@@ -234,31 +139,12 @@ public final class RaftClient implements AutoCloseable {
     return new StaleRead<>(read.value(), read.index(), age, read.entries());
   }
 
-  /**
-   * Returns a token for the latest state that this client has seen in the results of its commands
-   * and queries. A {@code readAfter} with this token, of any client or node, sees at least the same
-   * state.
-   *
-   * <p>The token does not cover a request that has failed, even if it was executed.
-   *
-   * @return a token, which is valid on all nodes of the cluster
-   */
+  @Override
   public ReadToken token() {
     return group.token();
   }
 
-  /**
-   * Queries the state of the node that the client is connected to, as soon as it is at least as
-   * recent as the state that the token identifies. The node asks no other node. See {@link
-   * Builder#readFromFollowers}.
-   *
-   * @param token a token of any client or node of this cluster
-   * @param query see {@link #read(byte[])}
-   * @return a future that completes with the result of the query. The future fails as that of
-   *     {@link #read(byte[])}, and with a {@link NotExecutedException} if the token belongs to
-   *     another cluster.
-   * @throws IllegalArgumentException if the query is larger than 4 MiB
-   */
+  @Override
   public CompletableFuture<byte[]> readAfter(ReadToken token, byte[] query) {
     return read(
         new ClientRequest.After(token.clusterId(), token.index()),
@@ -266,24 +152,7 @@ public final class RaftClient implements AutoCloseable {
         ClientResponse.Value::value);
   }
 
-  /**
-   * Waits until a query has a result. The cluster first runs the query like {@link #read(byte[])}.
-   * While {@link io.balsa.raft.StateMachine#query} returns null, the query runs again when a
-   * command has {@linkplain io.balsa.raft.CommandContext#changed changed} the topic.
-   *
-   * <p>A query counts towards the limits until its result or its timeout, even if its future is
-   * cancelled. So choose a short timeout if callers often give up.
-   *
-   * @param topic names the part of the state that the query reads. The state machine chooses the
-   *     names.
-   * @param query the argument of {@code StateMachine.query}. The query and the topic have at most 2
-   *     KiB together. The array is copied.
-   * @return a future that completes with the first result that is not null. The future fails as
-   *     that of {@link #read(byte[])}, and with a {@link NotExecutedException} if the query had no
-   *     result within the time limit, if another cluster has replaced this one, or if too many
-   *     queries wait: 16,384 on the node, or half of them from this client.
-   * @throws IllegalArgumentException if the query and the topic are larger than 2 KiB
-   */
+  @Override
   public CompletableFuture<byte[]> readWhen(String topic, byte[] query) {
     byte[] name = topic.getBytes(StandardCharsets.UTF_8);
     int bytes = name.length + query.length;
@@ -300,7 +169,7 @@ public final class RaftClient implements AutoCloseable {
    *     NotExecutedException} if no node responds within the time limit, or with {@link
    *     ClosedException} if the client is closed.
    */
-  public CompletableFuture<ClusterStatus> status() {
+  public CompletableFuture<ClusterStatus> clusterStatus() {
     return execute(
         new ClientRequest.Status(), response -> status((ClientResponse.Status) response), () -> {});
   }
@@ -312,22 +181,9 @@ public final class RaftClient implements AutoCloseable {
         leader == null ? null : status.configuration().member(leader), members, status.version());
   }
 
-  /**
-   * Checks that a version of the state machine is active. Call this method before you propose a
-   * command that earlier versions do not know. One successful check is enough, because the active
-   * version never goes back, unless a backup is restored:
-   *
-   * <pre>{@code
-   * client.requireVersion(2).thenCompose(active -> client.propose(command));
-   * }</pre>
-   *
-   * @param version the first version that knows the command
-   * @return a future that completes if the version is active. The future fails with {@link
-   *     NotExecutedException} if the version is not active, usually because a node has not been
-   *     upgraded yet. The future also fails as {@link #status()} does.
-   */
+  @Override
   public CompletableFuture<Void> requireVersion(int version) {
-    return status()
+    return clusterStatus()
         .thenAccept(
             status -> {
               if (status.version() < version) {
@@ -455,10 +311,9 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /**
-     * Sets the session timeout: the cluster ends the session when it has received nothing from this
-     * client for this time. The default session timeout is 1 minute. The session timeout does not
-     * run while the cluster has no leader. With a longer timeout, the session survives longer
-     * network failures, but the cluster keeps the sessions of crashed clients for longer.
+     * Sets the timeout of the implicit session of {@link RaftClient#propose}, 1 minute by default.
+     * Pending commands survive a network failure of about this time. The client closes the session
+     * after a third of this time without a new command.
      *
      * @param limit 1 second to 7 days
      * @return this

@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.transport.netty.TestNode;
@@ -34,6 +35,18 @@ class RaftAdminTest {
 
       assertThat(requests).containsExactly("b DeleteGroup", "a DiscardReplica");
       assertThat(node.transport.usage().clients()).isOne();
+    }
+  }
+
+  @Test
+  void requestToASilentNodeEndsAtTheTimeout() throws IOException {
+    try (TestNode node = TestNode.named("n1");
+        RaftAdmin admin = RaftAdmin.connectInsecure(node.address(), "a")) {
+      node.inbox.service = (client, group, request, reply) -> {};
+      assertThat(admin.withTimeout(Duration.ofMillis(50)).group("b").holdVersion())
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withCauseInstanceOf(RaftException.class);
     }
   }
 

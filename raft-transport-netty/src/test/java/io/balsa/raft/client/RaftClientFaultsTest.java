@@ -224,7 +224,7 @@ class RaftClientFaultsTest {
     client.close();
     assertThat(failure(proposal)).isInstanceOf(OutcomeUnknownException.class);
     assertThat(failure(read)).isInstanceOf(ClosedException.class);
-    assertThat(failure(client.status())).isInstanceOf(ClosedException.class);
+    assertThat(failure(client.clusterStatus())).isInstanceOf(ClosedException.class);
   }
 
   /** A service that waits in callbacks must not lose its session or delay its other requests. */
@@ -304,7 +304,7 @@ class RaftClientFaultsTest {
   void returnsStatusWithoutLeader() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.leader = null;
-    ClusterStatus status = client(node.transport.address()).status().join();
+    ClusterStatus status = client(node.transport.address()).clusterStatus().join();
     assertThat(status.leader()).isNull();
     assertThat(status.members()).containsExactly(node.member());
   }
@@ -372,7 +372,7 @@ class RaftClientFaultsTest {
   void outcomeIsUnknownWhenAGroupLeavesASharedConnection() throws Exception {
     FakeNode node = new FakeNode("n1");
     RaftClient client = client(node.transport.address()).withTimeout(LONG);
-    client.group("stays").status().join();
+    client.group("stays").clusterStatus().join();
     CompletableFuture<byte[]> proposal = client.propose(COMMAND);
     TestNode.until(() -> node.proposals() == 1);
 

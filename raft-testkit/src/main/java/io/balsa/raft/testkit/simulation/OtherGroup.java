@@ -290,7 +290,8 @@ final class OtherGroup {
     if (!candidates.isEmpty()) {
       RaftNode<?> node = candidates.get(random.nextInt(candidates.size())).node;
       long number = ++lastNumber;
-      node.propose(ByteBuffer.allocate(Long.BYTES).putLong(number).array())
+      byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+      (number % 2 == 0 ? node.propose(command) : node.proposeAtMostOnce(command))
           .thenRun(
               () -> {
                 if (number >= firstNumber) {

@@ -34,7 +34,7 @@ public interface Workload<M extends StateMachine, S, I, O> extends Model<S, I, O
   I next(RandomGenerator random);
 
   /**
-   * Sends a request with {@link RaftNode#propose} or {@link RaftNode#read}, and returns without
+   * Sends a request, for example with {@link RaftNode#propose} or {@code read}, and returns without
    * blocking. The simulation has one thread: do not wait, start a thread, or use a timer.
    *
    * <p>The future may fail with:

@@ -154,7 +154,7 @@ class WatchedNodesTest {
   private CompletableFuture<?> propose(NodeId id, RaftNode<?> node) {
     long request = ++requests;
     observe(new Observation.Requested(id, request));
-    return node.propose(new byte[] {(byte) request})
+    return node.proposeAtMostOnce(new byte[] {(byte) request})
         .whenComplete((response, e) -> observe(new Observation.Responded(id, request)));
   }
 

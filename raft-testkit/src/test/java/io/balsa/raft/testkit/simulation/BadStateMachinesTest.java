@@ -83,7 +83,7 @@ class BadStateMachinesTest {
           @Override
           public CompletableFuture<Long> execute(RaftNode<Machine> node, Boolean increases) {
             return increases
-                ? node.propose(new byte[1]).thenApply(response -> (long) response.length)
+                ? node.proposeAtMostOnce(new byte[1]).thenApply(response -> (long) response.length)
                 : super.execute(node, false);
           }
 

@@ -197,14 +197,16 @@ class NamedMistakesTest {
   void detectsTooLargeCommand() {
     mustFail(
         withIncrease(
-            node -> node.propose(new byte[node.maxCommandBytes() + 1]).thenApply(response -> 0L)),
+            node ->
+                node.proposeAtMostOnce(new byte[node.maxCommandBytes() + 1])
+                    .thenApply(response -> 0L)),
         "the workload's execute throws an exception: java.lang.IllegalArgumentException: command");
   }
 
   @Test
   void namesExecuteForRequestsByLease() {
     SimpleCounter counter =
-        withIncrease(node -> node.propose(new byte[0]).thenApply(response -> 0L));
+        withIncrease(node -> node.proposeAtMostOnce(new byte[0]).thenApply(response -> 0L));
     assertThatThrownBy(() -> new CheckedWorkload<>(counter).executeByLease(null, true))
         .hasMessageStartingWith("the workload's execute (by lease) throws an exception: ");
   }

@@ -71,7 +71,8 @@ class QueueSimulationTest {
 
     @Override
     public CompletableFuture<Long> execute(RaftNode<Machine> node, Long number) {
-      return node.propose(command(number)).thenApply(answer -> ByteBuffer.wrap(answer).getLong());
+      return node.proposeAtMostOnce(command(number))
+          .thenApply(answer -> ByteBuffer.wrap(answer).getLong());
     }
 
     @Override

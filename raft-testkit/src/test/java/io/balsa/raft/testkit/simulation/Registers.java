@@ -162,7 +162,9 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
       return node.read(machine -> machine.value(request.key));
     }
     CompletableFuture<byte[]> response =
-        request.inSession ? proposeInSession(node, request) : node.propose(request.command());
+        request.inSession
+            ? proposeInSession(node, request)
+            : node.proposeAtMostOnce(request.command());
     return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
   }
 

@@ -149,7 +149,7 @@ class RequestTimeoutsTest {
     requests.put(
         "after a token, read" + at,
         node.readAfter(new ReadToken(token.clusterId(), token.index() + 1000), m -> 1));
-    requests.put("propose" + at, command(bytes -> node.propose(bytes)));
+    requests.put("propose" + at, command(bytes -> node.proposeAtMostOnce(bytes)));
     requests.put("session" + at, command(bytes -> session.propose(bytes, TIMEOUT)));
     requests.put("openSession" + at, node.openSession(Duration.ofSeconds(1)));
   }

@@ -83,7 +83,7 @@ final class RestingState {
           "LeaderLease.rounds",
           "StalenessTracker.points",
           // replicated sessions; those of ended clients expire with the next session request
-          "ProcessSessions.sessions", // of proposeOnce
+          "ProcessSessions.sessions", // of propose
           "ProcessSession.ended",
           "Session.executed",
           "SessionTable.results",

@@ -52,7 +52,7 @@ class SimpleCounter implements Workload<SimpleCounter.Machine, Long, Boolean, Lo
   }
 
   static CompletableFuture<Long> increase(RaftNode<?> node) {
-    return node.propose(INCREASE).thenApply(encode -> ByteBuffer.wrap(encode).getLong());
+    return node.proposeAtMostOnce(INCREASE).thenApply(encode -> ByteBuffer.wrap(encode).getLong());
   }
 
   @Override

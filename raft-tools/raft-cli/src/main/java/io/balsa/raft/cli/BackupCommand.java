@@ -75,12 +75,12 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private static Backup write(RaftAdmin admin, Path target) throws StorageException {
-    SnapshotMetadata snapshot = admin.takeSnapshot().join();
+    SnapshotMetadata snapshot = admin.snapshotForBackup().join();
     return Backup.write(target, snapshot, new RemoteSnapshot(admin, snapshot));
   }
 
   private void writeStream(RaftAdmin admin) throws IOException {
-    SnapshotMetadata snapshot = admin.takeSnapshot().join();
+    SnapshotMetadata snapshot = admin.snapshotForBackup().join();
     try (OutputStream out =
         file.toString().equals(STANDARD)
             ? new StandardOutput(balsa.out)

@@ -63,7 +63,8 @@ final class LeaderCommands implements Callable<Integer> {
         return show(view, out);
       }
     }
-    cluster.request(admin -> admin.transferLeadership(id == null ? null : id.value()));
+    cluster.request(
+        admin -> id == null ? admin.transferLeadership() : admin.transferLeadership(id.value()));
     view = ClusterReader.read(cluster);
     long end = System.nanoTime() + ELECTION_TIMEOUTS * view.electionTimeout().toNanos();
     while (!view.agreesOnLeader() && System.nanoTime() < end) {

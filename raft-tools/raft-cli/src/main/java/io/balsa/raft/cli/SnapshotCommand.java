@@ -56,7 +56,7 @@ final class SnapshotCommand implements Callable<Integer> {
             Map.of("node", id.value(), "maxRate", maxRate));
         return;
       }
-      SnapshotMetadata snapshot = admin.takeSnapshot().join();
+      SnapshotMetadata snapshot = admin.snapshotForBackup().join();
       output.print(
           id + ": snapshot up to index " + snapshot.index() + ", " + snapshot.bytes() + " bytes",
           Map.of("node", id.value(), "index", snapshot.index(), "bytes", snapshot.bytes()));

@@ -65,7 +65,7 @@ class BackupAllGroupsTest {
   private void create(int host, String group, List<String> members) throws IOException {
     RaftNode<Register> node = hosts.get(host).createGroup(group, members);
     node.ready().join();
-    node.propose(group.getBytes(UTF_8)).join();
+    node.proposeAtMostOnce(group.getBytes(UTF_8)).join();
   }
 
   private static String balsa(int exitCode, Object... args) {

@@ -40,7 +40,7 @@ class BackupCommandTest {
   @BeforeAll
   static void start() throws IOException {
     cluster = new LocalCluster(directory);
-    cluster.node("n1").propose("first".getBytes(UTF_8)).join();
+    cluster.node("n1").proposeAtMostOnce("first".getBytes(UTF_8)).join();
   }
 
   @AfterAll
@@ -91,7 +91,7 @@ class BackupCommandTest {
             .joinExistingCluster(address)
             .start()) {
       assertThat(node.read(LocalCluster.Register::value).join()).asString(UTF_8).isEqualTo("first");
-      node.propose("second".getBytes(UTF_8)).join();
+      node.proposeAtMostOnce("second".getBytes(UTF_8)).join();
     }
     assertRefused(balsa(restore), "has the data of a node");
   }
@@ -99,7 +99,7 @@ class BackupCommandTest {
   @Test
   void readsFromFollower() {
     RaftNode<?> any = cluster.node("n1");
-    any.propose("first".getBytes(UTF_8)).join();
+    any.proposeAtMostOnce("first".getBytes(UTF_8)).join();
     RaftNode<?> leader = cluster.node(any.status().leader().value());
     long before = leader.status().snapshotIndex();
     backUp();
@@ -148,7 +148,7 @@ class BackupCommandTest {
     Path file = work.resolve("orders.backup");
     try (RaftNode<Database> node = startDatabase(work.resolve("old"), address)) {
       node.ready().join();
-      node.propose("durable".getBytes(UTF_8)).join();
+      node.proposeAtMostOnce("durable".getBytes(UTF_8)).join();
       node.snapshot().join();
       Result backup = balsa("backup", file, "--nodes", address);
       assertThat(backup.exitCode).as("%s", backup).isEqualTo(ExitCode.OK);
@@ -169,12 +169,12 @@ class BackupCommandTest {
       node.ready().join();
       Database database = node.read(state -> state).join();
       database.mayWrite = new CompletableFuture<>();
-      admin.takeSnapshot();
+      admin.snapshotForBackup();
       database.writes.join();
-      CompletableFuture<SnapshotMetadata> second = admin.takeSnapshot();
+      CompletableFuture<SnapshotMetadata> second = admin.snapshotForBackup();
       admin.events().join(); // the node has the request before it
       node.read(state -> state).join();
-      node.propose("later".getBytes(UTF_8)).join();
+      node.proposeAtMostOnce("later".getBytes(UTF_8)).join();
       database.mayWrite.complete(null);
       Backup.write(work.resolve("backup"), second.join(), new RemoteSnapshot(admin, second.join()));
     }
@@ -184,18 +184,18 @@ class BackupCommandTest {
   void downloadContinuesAfterLaterSnapshots() throws IOException {
     Path file = work.resolve("orders.backup");
     RaftNode<?> node = cluster.node("n1");
-    node.propose("first".getBytes(UTF_8)).join();
+    node.proposeAtMostOnce("first".getBytes(UTF_8)).join();
     try (RaftAdmin admin = RaftAdmin.connectInsecure(cluster.address("n1"), "default")) {
-      SnapshotMetadata snapshot = admin.takeSnapshot().join();
+      SnapshotMetadata snapshot = admin.snapshotForBackup().join();
       for (int i = 0; i < 3; i++) {
-        node.propose("later".getBytes(UTF_8)).join();
+        node.proposeAtMostOnce("later".getBytes(UTF_8)).join();
         node.snapshot().join();
       }
       assertThat(node.status().snapshotIndex()).isGreaterThan(snapshot.index());
       Backup backup = Backup.write(file, snapshot, new RemoteSnapshot(admin, snapshot));
       assertThat(backup.snapshot()).isEqualTo(snapshot);
     }
-    node.propose("first".getBytes(UTF_8)).join();
+    node.proposeAtMostOnce("first".getBytes(UTF_8)).join();
   }
 
   @Test

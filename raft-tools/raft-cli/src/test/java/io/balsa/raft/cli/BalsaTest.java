@@ -156,7 +156,7 @@ class BalsaTest {
               return super.digest() + 1;
             }
           });
-      second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).proposeOnce(new byte[1]).join();
+      second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).propose(new byte[1]).join();
       String nodes = second.address("n1");
       Result status =
           await(result -> result.out.contains("empty directory"), "status", "--nodes", nodes);

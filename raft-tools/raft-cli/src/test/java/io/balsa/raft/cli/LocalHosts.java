@@ -76,7 +76,7 @@ final class LocalHosts implements AutoCloseable {
   void create(String group, String... ids) throws IOException {
     RaftNode<?> node = host(ids[0]).createGroup(group, Stream.of(ids).map(this::member).toList());
     node.ready().join();
-    node.withTimeout(Duration.ofNanos(LIMIT)).proposeOnce(group.getBytes(UTF_8)).join();
+    node.withTimeout(Duration.ofNanos(LIMIT)).propose(group.getBytes(UTF_8)).join();
   }
 
   /** Returns the option that names only these hosts. */

@@ -59,7 +59,7 @@ class TlsTest {
             .transport(transport)
             .start();
     node.ready().join();
-    node.propose(new byte[1]).join();
+    node.proposeAtMostOnce(new byte[1]).join();
     return node;
   }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * A replicated number, which is 0 at first. To assign many numbers with one command, add the size
  * of the range.
  *
- * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#proposeOnce} and
+ * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
  * {@link RaftNode#read}.
  */
 public final class ClusterCounter {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A small replicated map, for example for settings, feature flags and the addresses of processes.
  * All maps of a cluster can have 64 MiB together. A map without entries needs no memory.
  *
- * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#proposeOnce} and
+ * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
  * {@link RaftNode#read}. A {@link NotExecutedException} also reports a write that needs more memory
  * than the maps have left.
  */

@@ -204,7 +204,7 @@ public final class Coordination implements AutoCloseable {
    *
    * @param name the {@linkplain LockInfo#name name} with its kind, for example {@code lock/printer}
    * @param token the token of the grant; the permits of a semaphore with this token all end
-   * @return a future that fails like that of {@link RaftNode#propose}: with a {@link
+   * @return a future that fails like that of {@link RaftNode#proposeAtMostOnce}: with a {@link
    *     CommandRejectedException} if there is no such grant, or if this process has no node
    * @throws IllegalArgumentException if the name is too long or empty
    */
@@ -222,7 +222,7 @@ public final class Coordination implements AutoCloseable {
    * @return see {@link #revoke(String, long)}
    */
   public static CompletableFuture<Void> revoke(RaftAdmin admin, String name, long token) {
-    return new Revoke(name, token).send(admin::propose).thenAccept(result -> {});
+    return new Revoke(name, token).send(admin::proposeAtMostOnce).thenAccept(result -> {});
   }
 
   /**

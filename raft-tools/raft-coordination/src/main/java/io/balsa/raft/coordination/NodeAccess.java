@@ -36,12 +36,12 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return node.proposeOnce(command);
+    return node.propose(command);
   }
 
   @Override
   public CompletableFuture<byte[]> administer(byte[] command) {
-    return node.propose(command);
+    return node.proposeAtMostOnce(command);
   }
 
   @Override

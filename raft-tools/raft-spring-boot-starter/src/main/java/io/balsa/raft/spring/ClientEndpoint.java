@@ -39,7 +39,7 @@ class ClientEndpoint {
   @ReadOperation
   Status status() {
     try {
-      ClusterStatus cluster = client.status().join();
+      ClusterStatus cluster = client.clusterStatus().join();
       Member leader = cluster.leader();
       return new Status(
           id.value(),

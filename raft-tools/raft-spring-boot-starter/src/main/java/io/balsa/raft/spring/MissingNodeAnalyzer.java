@@ -38,7 +38,7 @@ final class MissingNodeAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefini
         ("The service injects a RaftNode, but this process, %s, has no node, because balsa.members"
                 + " is %s.")
             .formatted(cluster.id(), cluster.nodes()),
-        "Add this process to balsa.members, or inject a RaftClient.",
+        "Inject a RaftGroup, which every replica has, or add this process to balsa.members.",
         failure);
   }
 }

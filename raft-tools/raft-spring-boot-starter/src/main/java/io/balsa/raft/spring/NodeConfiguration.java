@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
@@ -11,6 +12,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 
 /** The beans of a replica with a node, unless the service builds its own node. */
 @Configuration(proxyBeanMethods = false)
@@ -62,6 +65,16 @@ class NodeConfiguration {
   @SuppressWarnings("unchecked")
   RaftNode<CoordinationState> locksNode(NodeProcess process) {
     return (RaftNode<CoordinationState>) (RaftNode<?>) process.node();
+  }
+
+  /** Fails an injection, because a command without a state machine would suspend all nodes. */
+  @Bean
+  @Lazy
+  @Primary
+  @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
+  RaftGroup groupWithoutStateMachine() {
+    throw new IllegalStateException(
+        "the service injects a RaftGroup, but has no bean of the type StateMachine: define your state machine as a bean, for example with @Component");
   }
 
   /** The {@link NodeProcess} closes the node. */

@@ -42,7 +42,7 @@ final class ReplicaHealth {
   /** The request outlives the wait, so that a slow connection is open for the next check. */
   static Check checkCluster(RaftClient client) {
     try {
-      var request = client.withTimeout(REQUEST_TIMEOUT).status();
+      var request = client.withTimeout(REQUEST_TIMEOUT).clusterStatus();
       return request.get(LONGEST_WAIT_MILLIS, TimeUnit.MILLISECONDS).leader() == null
           ? new Check(false, "the cluster has no leader")
           : new Check(true, "the cluster has a leader");

@@ -3,6 +3,7 @@ package io.balsa.raft.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
@@ -92,6 +93,13 @@ class ReplicasTest {
     while (!node(n4).status().configuration().isVoter(new NodeId("n4"))) {
       Thread.sleep(20); // the node first receives the log
     }
+  }
+
+  @Test
+  void refusesCommandsWithoutAStateMachine() {
+    ConfigurableApplicationContext replica = REPLICAS.values().iterator().next();
+    assertThatThrownBy(() -> replica.getBean(RaftGroup.class))
+        .hasRootCauseInstanceOf(IllegalStateException.class);
   }
 
   @Test

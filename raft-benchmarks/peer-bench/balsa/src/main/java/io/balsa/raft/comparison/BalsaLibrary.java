@@ -19,8 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Balsa with default settings. */
+/**
+ * Balsa with default settings: {@code balsa} calls propose, {@code balsa+at-most-once} has no
+ * session.
+ */
 public final class BalsaLibrary implements RaftLibrary {
+  private static final boolean AT_MOST_ONCE =
+      System.getProperty(VARIANT_PROPERTY, "").equals("at-most-once");
+
   private static final class Sum implements StateMachine {
     private long sum;
 
@@ -55,7 +61,7 @@ public final class BalsaLibrary implements RaftLibrary {
 
     @Override
     public CompletableFuture<?> propose(byte[] command) {
-      return node.get().propose(command);
+      return AT_MOST_ONCE ? node.get().proposeAtMostOnce(command) : node.get().propose(command);
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class Comparison {
     }
     List<String> libraries = new ArrayList<>(options.libraries());
     for (String library : libraries) {
-      if (!Files.isDirectory(Path.of(library, "target"))) {
+      if (!Files.isDirectory(Path.of(module(library), "target"))) {
         throw new IllegalArgumentException("unknown library: " + library);
       }
     }
@@ -100,9 +100,16 @@ public final class Comparison {
     }
   }
 
+  /** Returns the name of a library without its variant. */
+  static String module(String library) {
+    return library.replaceFirst("\\+.*", "");
+  }
+
   private static String versions(List<String> libraries) throws IOException {
     String pom = Files.readString(Path.of("pom.xml"));
     return libraries.stream()
+        .map(Comparison::module)
+        .distinct()
         .sorted()
         .map(name -> name + " " + pom.replaceFirst("(?s).*<" + name + ".version>([^<]*).*", "$1"))
         .collect(Collectors.joining(", "));
@@ -138,7 +145,7 @@ public final class Comparison {
       arguments.addAll(options.arguments());
       processes.add(arguments);
     }
-    return start(LibraryRun.class, List.of(library), processes);
+    return start(LibraryRun.class, List.of(module(library)), processes);
   }
 
   private static String join(List<Integer> numbers) {

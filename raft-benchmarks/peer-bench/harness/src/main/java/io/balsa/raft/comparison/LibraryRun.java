@@ -34,6 +34,7 @@ final class LibraryRun {
   public static void main(String[] args) {
     int status = 1;
     try {
+      System.setProperty(RaftLibrary.VARIANT_PROPERTY, args[0].replaceFirst("[^+]*\\+?", ""));
       Options options = Options.parse(Arrays.copyOfRange(args, 4, args.length));
       new LibraryRun(args[0], Path.of(args[1]), options)
           .run(Options.numbers(args[2]), Options.numbers(args[3]));

@@ -12,8 +12,8 @@ record Options(Map<String, String> values) {
   static final String USAGE =
       """
       usage: run.sh [options]
-        --libraries LIST    (default balsa,aeron-cluster,jgroups-raft,microraft,ratis,
-                            sofajraft)
+        --libraries LIST    (default balsa,balsa+at-most-once,aeron-cluster,jgroups-raft,
+                            microraft,ratis,sofajraft)
         --outstanding LIST  numbers of outstanding requests (default 1,64,512)
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
@@ -29,11 +29,13 @@ record Options(Map<String, String> values) {
         --publish           also writes the results to docs/performance.md and docs/comparison.svg
       """;
 
-  private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
+  private static final String WITH_MANY_GROUPS = "balsa,balsa+at-most-once,ratis,sofajraft";
 
   private static final Map<String, String> DEFAULTS =
       Map.ofEntries(
-          Map.entry("--libraries", "balsa,aeron-cluster,jgroups-raft,microraft,ratis,sofajraft"),
+          Map.entry(
+              "--libraries",
+              "balsa,balsa+at-most-once,aeron-cluster,jgroups-raft,microraft,ratis,sofajraft"),
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--payload", "256"),
           Map.entry("--members", "3"),

@@ -10,6 +10,9 @@ import java.util.List;
  * the result of each command and read: as a number, or as the 8 bytes of a number.
  */
 public interface RaftLibrary {
+  /** The system property with the text behind "+" in the name of the measured library. */
+  String VARIANT_PROPERTY = "comparison.variant";
+
   /**
    * Starts a member, which syncs each command to disk before it acknowledges the command. All
    * members run in this process.

@@ -45,7 +45,7 @@ final class Report {
         .formatted(
             most,
             ratio(writes, RATE, true).replaceFirst(" .*", ""),
-            distinct(writes, Sample::subject).size() - 1);
+            distinct(writes, s -> Comparison.module(s.subject())).size() - 1);
   }
 
   static <T> List<T> distinct(List<Sample> samples, Function<Sample, T> part) {
@@ -106,7 +106,7 @@ final class Report {
   private static String ratio(List<Sample> row, String metric, boolean highest) {
     double sign = highest ? -1 : 1;
     return distinct(row, Sample::subject).stream()
-        .filter(library -> !library.equals(BALSA))
+        .filter(library -> !Comparison.module(library).equals(BALSA))
         .min(
             (a, b) ->
                 Double.compare(sign * medianOf(row, a, metric), sign * medianOf(row, b, metric)))

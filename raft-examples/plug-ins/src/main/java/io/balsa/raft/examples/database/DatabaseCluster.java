@@ -100,7 +100,7 @@ public final class DatabaseCluster {
     CompletableFuture<Void> added = leader.node().changeConfiguration(c -> c.withVoter(member));
     long before = keys;
     do {
-      leader.node().proposeOnce(RocksStore.put(nextKey(), nextValue())).join();
+      leader.node().propose(RocksStore.put(nextKey(), nextValue())).join();
     } while (!added.isDone());
     added.join();
     print("n%d is a voter; the cluster has written %,d keys meanwhile", number, keys - before);

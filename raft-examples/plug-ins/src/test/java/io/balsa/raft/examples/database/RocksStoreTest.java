@@ -171,12 +171,15 @@ class RocksStoreTest {
                     .members("n1=n1:1")
                     .transport(network.transport())
                     .requestTimeout(Duration.ofMinutes(1)))) {
-      replica.node().propose(put("a", "1")).join();
+      replica.node().proposeAtMostOnce(put("a", "1")).join();
       byte[] seen =
           replica.read(
               db -> {
                 try (RocksIterator scan = db.newIterator()) {
-                  replica.node().propose(put("a", "2")).join(); // a single node never restores
+                  replica
+                      .node()
+                      .proposeAtMostOnce(put("a", "2"))
+                      .join(); // a single node never restores
                   scan.seekToFirst();
                   return scan.value();
                 }

@@ -83,7 +83,7 @@ final class CounterProcess implements StateMachine {
   private static String add(RaftNode<CounterProcess> node, int count) {
     Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
     for (int i = 0; i < count; i++) {
-      pending.add(node.proposeOnce(new byte[1]));
+      pending.add(node.propose(new byte[1]));
       if (pending.size() > PENDING) {
         pending.remove().join();
       }

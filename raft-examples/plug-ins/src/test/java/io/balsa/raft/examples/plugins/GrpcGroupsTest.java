@@ -50,17 +50,17 @@ class GrpcGroupsTest {
     for (String group : GROUPS) {
       hosts.get("h1").createGroup(group, members);
     }
-    inEachGroup("h2", node -> node.proposeOnce(new byte[1]));
-    inEachGroup("h3", node -> node.proposeOnce(new byte[1]));
+    inEachGroup("h2", node -> node.propose(new byte[1]));
+    inEachGroup("h3", node -> node.propose(new byte[1]));
 
     hosts.remove("h1").close();
-    inEachGroup("h2", node -> node.proposeOnce(new byte[100_000]));
+    inEachGroup("h2", node -> node.propose(new byte[100_000]));
     start("h1");
     assertThat(inEachGroup("h1", node -> node.read(c -> c.bytes))).containsOnly(100_002L);
 
     // With its own fields, this command exceeds the default limit of gRPC for a message.
     RaftNode<ByteCounter> node = node("h1", "shard-0");
-    node.proposeOnce(new byte[4 << 20]).join();
+    node.propose(new byte[4 << 20]).join();
     assertThat(node("h3", "shard-0").read(c -> c.bytes).join()).isEqualTo(100_002L + (4 << 20));
   }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.examples.jobs;
 
-import io.balsa.raft.coordination.ClusterMap;
-import io.balsa.raft.coordination.Coordination;
+import io.balsa.raft.RaftGroup;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.http.HttpStatus;
@@ -13,25 +12,20 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The HTTP API, which every replica serves. */
 @RestController
 @RequestMapping("/jobs")
 class JobController {
-  private final ClusterMap jobs;
-  private final JobRunner runner;
-  private final JsonMapper json;
+  private final RaftGroup group;
 
-  JobController(Coordination coordination, JobRunner runner, JsonMapper json) {
-    this.jobs = coordination.map("jobs");
-    this.runner = runner;
-    this.json = json;
+  JobController(RaftGroup group) {
+    this.group = group;
   }
 
   @GetMapping
-  Map<String, Job> list() {
-    return runner.jobs();
+  CompletableFuture<Map<String, Job>> list() {
+    return Jobs.QUERIES.send(new Jobs.ListAll(), group::read).thenApply(Jobs.Listing::jobs);
   }
 
   /** Adds or replaces a job. The body is its cron expression. */
@@ -43,11 +37,11 @@ class JobController {
     } catch (IllegalArgumentException e) {
       throw new ResponseStatusException(HttpStatus.BAD_REQUEST, e.getMessage(), e);
     }
-    return jobs.put(name, json.writeValueAsString(job)).thenApply(version -> job);
+    return Jobs.COMMANDS.send(new Jobs.Put(name, job), group::propose).thenApply(changed -> job);
   }
 
   @DeleteMapping("/{name}")
-  CompletableFuture<Void> delete(@PathVariable String name) {
-    return jobs.remove(name);
+  CompletableFuture<Boolean> delete(@PathVariable String name) {
+    return Jobs.COMMANDS.send(new Jobs.Remove(name), group::propose);
   }
 }

@@ -1,18 +1,16 @@
 package io.balsa.raft.examples.jobs;
 
-import io.balsa.raft.coordination.ClusterMap;
+import io.balsa.raft.RaftGroup;
+import io.balsa.raft.StaleRead;
+import io.balsa.raft.Staleness;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
-import io.balsa.raft.coordination.MapEntry;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Runs each job on one replica at a time. If this replica fails, another one repeats the run. Each
@@ -23,27 +21,26 @@ class JobRunner {
   private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
 
   private final Coordination coordination;
-  private final ClusterMap map;
-  private final CompletableFuture<Map<String, String>> copy;
-  private final JsonMapper json;
+  private final RaftGroup group;
   private final String process;
 
   JobRunner(
       Coordination coordination,
-      JsonMapper json,
+      RaftGroup group,
       @Value("${balsa.id:${HOSTNAME:local}}") String process) {
     this.coordination = coordination;
-    this.map = coordination.map("jobs");
-    this.copy = map.localCopy();
-    this.json = json;
+    this.group = group;
     this.process = process;
   }
 
-  /** Returns the jobs as this process knows them. They can be some milliseconds old. */
+  /** Returns the jobs as one node knows them, which needs no majority. They can be stale. */
   Map<String, Job> jobs() {
-    Map<String, Job> jobs = new TreeMap<>();
-    copy.getNow(Map.of()).forEach((name, job) -> jobs.put(name, json.readValue(job, Job.class)));
-    return jobs;
+    return Jobs.QUERIES
+        .send(
+            new Jobs.ListAll(),
+            query -> group.staleRead(Staleness.any(), query).thenApply(StaleRead::value))
+        .join()
+        .jobs();
   }
 
   @Scheduled(fixedDelay = 100)
@@ -57,15 +54,14 @@ class JobRunner {
   }
 
   private void run(String name, Grant grant) throws InterruptedException {
-    MapEntry entry = map.get(name).join();
-    Job job = entry == null ? null : json.readValue(entry.value(), Job.class);
+    Job job = Jobs.QUERIES.send(new Jobs.ListAll(), group::read).join().jobs().get(name);
     if (job == null || !job.isDue()) {
       return; // another replica has just completed this run
     }
     LOG.info("{}: starting the run of {}", name, job.next());
     Thread.sleep(1_000); // the work; it can send grant.token() to a database, as a fencing token
-    String next = json.writeValueAsString(job.afterRun(process));
-    if (map.replace(name, next, entry.version()).join() != null) {
+    Jobs.Replace completion = new Jobs.Replace(name, job, job.afterRun(process));
+    if (Jobs.COMMANDS.send(completion, group::propose).join()) {
       LOG.info("{}: completed the run of {}", name, job.next());
     } else { // after a long pause of this process, or a change of the job
       LOG.warn("{}: the run of {} does not count, because the job has changed", name, job.next());

@@ -231,9 +231,9 @@ class ClientMemoryBudgetTest {
       EchoService echo = new EchoService(node);
       echo.resultBytes = 2 * FrameSequence.WINDOW;
       client.send(reads(1));
-      other.status().join(); // the node has read the request before
+      other.clusterStatus().join(); // the node has read the request before
       client.send(RawConnection.request(2, "g", command));
-      other.status().join();
+      other.clusterStatus().join();
       assertThat(echo.proposals).hasValue(0);
 
       client.message();

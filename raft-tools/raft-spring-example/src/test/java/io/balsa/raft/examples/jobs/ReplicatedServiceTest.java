@@ -11,28 +11,50 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.client.RestClient;
 
-/** Spring Boot 4 has another API for health indicators than the version of the starter's tests. */
+/**
+ * Several replicas with Spring Boot 4, whose health indicators differ from those of the starter's
+ * tests.
+ */
 @Tag("slow")
-class MajorityLossTest {
+class ReplicatedServiceTest {
   @TempDir private Path directory;
+
+  @EnableAutoConfiguration
+  static class OnlyLocks {}
+
+  private static String twoMembers() throws IOException {
+    try (ServerSocket one = new ServerSocket(0);
+        ServerSocket two = new ServerSocket(0)) {
+      return "n1=localhost:%d,n2=localhost:%d".formatted(one.getLocalPort(), two.getLocalPort());
+    }
+  }
+
+  @Test
+  void replicaWithoutNodeSendsCommandsAndQueries() throws IOException {
+    String member = twoMembers().split(",")[0];
+    try (ConfigurableApplicationContext n1 = start(JobService.class, member, "n1");
+        ConfigurableApplicationContext further = start(JobService.class, member, "n4")) {
+      awaitReadiness(n1, HttpStatus.OK);
+      Job job = further.getBean(JobController.class).put("report", "0 0 0 1 1 *").join();
+      assertThat(n1.getBean(JobController.class).list().join()).containsEntry("report", job);
+      assertThat(further.getBean(JobController.class).list().join()).containsEntry("report", job);
+    }
+  }
 
   @Test
   void replicaKeepsItsTrafficUnlessItsReadinessIncludesTheIndicator() throws IOException {
-    String members;
-    try (ServerSocket one = new ServerSocket(0);
-        ServerSocket two = new ServerSocket(0)) {
-      members = "n1=localhost:%d,n2=localhost:%d".formatted(one.getLocalPort(), two.getLocalPort());
-    }
+    String members = twoMembers();
     String strict = "management.endpoint.health.group.readiness.include=readinessState,balsa";
-    try (ConfigurableApplicationContext n1 = start(members, "n1");
-        ConfigurableApplicationContext n2 = start(members, "n2");
-        ConfigurableApplicationContext client = start(members, "client", strict)) {
+    try (ConfigurableApplicationContext n1 = start(OnlyLocks.class, members, "n1");
+        ConfigurableApplicationContext n2 = start(OnlyLocks.class, members, "n2");
+        ConfigurableApplicationContext client = start(OnlyLocks.class, members, "client", strict)) {
       awaitReadiness(n1, HttpStatus.OK);
       awaitReadiness(client, HttpStatus.OK);
       n2.getBean(RaftNode.class).close();
@@ -44,8 +66,9 @@ class MajorityLossTest {
     }
   }
 
-  private ConfigurableApplicationContext start(String members, String id, String... properties) {
-    return new SpringApplicationBuilder(JobService.class)
+  private ConfigurableApplicationContext start(
+      Class<?> service, String members, String id, String... properties) {
+    return new SpringApplicationBuilder(service)
         .properties(
             "balsa.members=" + members,
             "balsa.id=" + id,

@@ -1,0 +1,165 @@
+package io.balsa.raft;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Sends commands and queries to a replicated state machine. Code that uses this interface works
+ * with a {@link RaftNode} on a member, and with a {@code RaftClient} in any other process. A {@link
+ * RequestCodec} converts objects to the bytes of requests.
+ *
+ * <p>Thread-safe. No method blocks. Each method copies its arrays. Every future completes within
+ * the timeout of {@link #withTimeout}, or the {@code requestTimeout} of the builder. Every future
+ * can fail with:
+ *
+ * <ul>
+ *   <li>{@link NotExecutedException}: the request was not executed and never will be. No leader
+ *       responded within the timeout, a process is overloaded, or the client is not authorized. Try
+ *       again, unless the exception {@linkplain NotExecutedException#isPermanent is permanent}.
+ *   <li>{@link ClosedException}: the request was not executed, because the node or client is closed
+ *       or has failed.
+ * </ul>
+ */
+public interface RaftGroup {
+
+  /**
+   * Returns a view of this object whose requests have the given timeout. The call is cheap:
+   *
+   * <pre>{@code
+   * group.withTimeout(Duration.ofSeconds(2)).propose(command);
+   * }</pre>
+   *
+   * @param timeout positive, at most 7 days
+   * @return a view that shares the session and the lifetime of this object
+   * @throws IllegalArgumentException if the timeout is out of range
+   */
+  RaftGroup withTimeout(Duration timeout);
+
+  /**
+   * Proposes a command, and retries it across a failover until the timeout. The cluster never
+   * executes the command twice (dissertation section 6.3). The cluster may execute concurrent
+   * commands in any order.
+   *
+   * <p>All calls share an implicit session, which opens on demand and closes when it is idle. Use
+   * {@link #openSession} for state that must end with this process.
+   *
+   * @param command 0 to {@link RaftNode#maxCommandBytes()} bytes
+   * @return the result of the state machine, once the command is durable on a majority and applied.
+   *     Do not change the array. The future can also fail with:
+   *     <ul>
+   *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
+   *       <li>{@link OutcomeUnknownException}: no result arrived within the timeout. The command
+   *           may have been executed once, or may be executed later. Read the state before you
+   *           propose the command again.
+   *       <li>{@link SessionLostException}: the session expired while the command was pending, so
+   *           the command may have been executed once. The next command opens another session.
+   *       <li>{@link ResponseLostException}: the command was executed, but its result is lost.
+   *     </ul>
+   *
+   * @throws IllegalArgumentException if the command is too large. A client throws above 64 MiB;
+   *     below that size, the future fails if the nodes accept less
+   */
+  CompletableFuture<byte[]> propose(byte[] command);
+
+  /**
+   * Opens a session that stays open until the caller closes it or this process ends. The state
+   * machine {@linkplain StateMachine#sessionsEnded learns of its end}, for example to release
+   * locks. A cluster has at most 4,096 sessions, and one process at most half of them.
+   *
+   * @param sessionTimeout the cluster ends the session after this time without a keep-alive: 1
+   *     second to 7 days, usually 1 minute. The time does not pass while there is no leader.
+   * @return the session
+   * @throws IllegalArgumentException if the session timeout is out of range
+   */
+  CompletableFuture<Session> openSession(Duration sessionTimeout);
+
+  /**
+   * Runs a linearizable query (dissertation section 6.4): the result reflects every command that
+   * completed before this call. A majority confirms the leader. A query writes nothing to the log.
+   *
+   * @param query the argument of {@link StateMachine#query}
+   * @return the result of the query. If the state machine throws an exception, the future fails
+   *     with a permanent {@link NotExecutedException}.
+   * @throws IllegalArgumentException if a client gets a query above 4 MiB
+   */
+  CompletableFuture<byte[]> read(byte[] query);
+
+  /**
+   * Runs a linearizable query, which needs no majority while the leader holds a lease (dissertation
+   * section 6.4.1). Without a lease, the query works like {@link #read}.
+   *
+   * <p>The result of a lease read can be stale if a monotonic clock deviates by more than 20 %, if
+   * the members have different election timeouts, or if the clock of a suspended virtual machine
+   * stood still. {@link #read} depends on no clock.
+   *
+   * <p>Lease reads delay each failover. For four election timeouts after a lease read, followers
+   * that lose the connection to the leader wait for up to an election timeout before they elect
+   * another leader. With the default election timeout, a killed leader is replaced after about 1.1
+   * seconds instead of 0.15 seconds.
+   *
+   * @param query see {@link #read}
+   * @return see {@link #read}
+   */
+  CompletableFuture<byte[]> leaseRead(byte[] query);
+
+  /**
+   * Queries the state of one node, which may be stale within a bound. A client asks the node that
+   * it is connected to. While the state is within the bound, that node asks no other node.
+   *
+   * @param bound how old the state may be
+   * @param query see {@link #read}
+   * @return the result and its age. Fails as {@link #read} does.
+   */
+  CompletableFuture<StaleRead<byte[]>> staleRead(Staleness bound, byte[] query);
+
+  /**
+   * Returns a token for the latest state that this object has shown in its results. The token does
+   * not cover a command that has failed, even if it was executed; call {@link #read} first then.
+   *
+   * @return a token for {@link #readAfter} on any node or client of the cluster
+   */
+  ReadToken token();
+
+  /**
+   * Queries the state of one node as soon as it is at least as recent as a token. A client asks the
+   * node that it is connected to. That node asks no other node.
+   *
+   * @param token a {@link #token} of any node or client of this cluster
+   * @param query see {@link #read}
+   * @return the result of the query. Fails as {@link #read} does, and with a permanent {@link
+   *     NotExecutedException} if the token belongs to another cluster.
+   */
+  CompletableFuture<byte[]> readAfter(ReadToken token, byte[] query);
+
+  /**
+   * Waits until a query has a result. The query first runs like {@link #read}. While {@link
+   * StateMachine#query} returns null, the query runs again when a command has {@linkplain
+   * CommandContext#changed changed} the topic, and after the restore of a snapshot.
+   *
+   * <p>At most 16,384 queries can wait on a node, and half of them from one client. The query of a
+   * client counts until its result or its timeout, even if its future is cancelled.
+   *
+   * @param topic names the part of the state that the query reads. The state machine chooses the
+   *     names.
+   * @param query see {@link #read}
+   * @return the first result that is not null. Fails as {@link #read} does, and with a {@link
+   *     NotExecutedException} if there was no result within the timeout, or too many queries wait.
+   * @throws IllegalArgumentException if a client gets a query and a topic above 2 KiB together
+   */
+  CompletableFuture<byte[]> readWhen(String topic, byte[] query);
+
+  /**
+   * Checks that a {@linkplain RaftNode.Builder#version version} of the state machine is active.
+   * Call this method before you propose a command that earlier versions do not know. One successful
+   * check is enough, because the active version never goes back, unless a backup is restored:
+   *
+   * <pre>{@code
+   * group.requireVersion(2).thenCompose(active -> group.propose(command));
+   * }</pre>
+   *
+   * @param version the first version that knows the command
+   * @return a future that completes if the version is active. Otherwise, the future fails with a
+   *     {@link NotExecutedException}: try again when all members are upgraded.
+   */
+  CompletableFuture<Void> requireVersion(int version);
+}

@@ -1,0 +1,71 @@
+package io.balsa.raft.examples.jobs;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.TypedStateMachine;
+import io.balsa.raft.spring.JsonCodec;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The replicated jobs. The result of a command tells whether it has changed a job. */
+@Component
+class Jobs implements TypedStateMachine<Jobs.Command, Boolean> {
+  sealed interface Command {}
+
+  record Put(String name, Job job) implements Command {}
+
+  record Replace(String name, Job expected, Job job) implements Command {}
+
+  record Remove(String name) implements Command {}
+
+  record ListAll() {}
+
+  record Listing(Map<String, Job> jobs) {}
+
+  static final RequestCodec<Command, Boolean> COMMANDS = JsonCodec.of(Command.class, Boolean.class);
+  static final RequestCodec<ListAll, Listing> QUERIES = JsonCodec.of(ListAll.class, Listing.class);
+
+  private Map<String, Job> jobs = new TreeMap<>();
+
+  @Override
+  public RequestCodec<Command, Boolean> codec() {
+    return COMMANDS;
+  }
+
+  @Override
+  public Boolean execute(CommandContext context, Command command) {
+    if (command instanceof Put put) {
+      return !put.job.equals(jobs.put(put.name, put.job));
+    } else if (command instanceof Replace replace) {
+      return jobs.replace(replace.name, replace.expected, replace.job);
+    }
+    return jobs.remove(((Remove) command).name) != null;
+  }
+
+  @Override
+  public byte[] query(byte[] query) {
+    return QUERIES.execute(query, all -> new Listing(jobs));
+  }
+
+  @Override
+  public long digest() {
+    return jobs.entrySet().stream()
+        .mapToLong(e -> e.getKey().hashCode() ^ e.getValue().next().getEpochSecond())
+        .sum();
+  }
+
+  @Override
+  public SnapshotWriter snapshot() {
+    Listing copy = new Listing(Map.copyOf(jobs));
+    return out -> JsonMapper.shared().writeValue(out, copy);
+  }
+
+  @Override
+  public void restore(InputStream image) {
+    jobs = new TreeMap<>(JsonMapper.shared().readValue(image, Listing.class).jobs);
+  }
+}
