@@ -97,6 +97,7 @@ class FutureOutcomesTest {
       RaftNode.propose(byte[])                    I       U      C      C       C      N       N      DNU    NU    O
       RaftNode.read(Function)                     -       T      C      C       C      N       N      DN     N     O
       RaftNode.readAfter(ReadToken,Function)      I       T      C      C       C      N       N      N      N     O
+      RaftNode.readBarrier()                      -       -      C      C       C      N       N      DN     N     O
       RaftNode.readWhen(String,Function)          -       T      C      C       C      N       N      DN     N     O
       RaftNode.ready()                            -       -      C      C       -      -       -      -      -     -
       RaftNode.requireVersion(int)                N       -      -      -       -      -       -      -      -     -
@@ -317,6 +318,7 @@ class FutureOutcomesTest {
         }
         case "RaftNode.readWhen(String,Function)" -> node.readWhen("topic", query);
         case "RaftNode.requireVersion(int)" -> node.requireVersion(2);
+        case "RaftNode.readBarrier()" -> node.readBarrier();
         case "RaftNode.snapshot()" -> node.snapshot();
         case "RaftNode.changeConfiguration(UnaryOperator)" ->
             node.changeConfiguration(

@@ -414,12 +414,15 @@ class RestingGroupTest {
 
   @Test
   void implicitSessionKeepsNoGroupAwakeAndOpensAgain() {
-    for (int idleSeconds : new int[] {1, 15, 35, 100, 1000, 1}) {
+    for (int idleSeconds : new int[] {15, 30, 50, 100, 15}) {
       CompletableFuture<byte[]> result = node.propose(new byte[0]);
-      runFor(10);
+      int awakeSeconds = 0;
+      for (int second = 0; second < idleSeconds; second++) {
+        runFor(1);
+        awakeSeconds += node.isResting() ? 0 : 1;
+      }
       assertThat(result).isCompleted();
-      assertThat(node.isResting()).isTrue();
-      runFor(idleSeconds);
+      assertThat(awakeSeconds).isLessThan(12);
     }
   }
 }

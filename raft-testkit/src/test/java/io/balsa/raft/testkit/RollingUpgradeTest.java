@@ -116,7 +116,7 @@ class RollingUpgradeTest {
       propose(cluster.node("n1"), TestCluster.bytes(1));
       assertThat(cluster.node("n1").version()).isEqualTo(1);
       assertThatThrownBy(() -> cluster.node("n1").requireVersion(2).join())
-          .isInstanceOf(NotExecutedException.class);
+          .hasCauseInstanceOf(NotExecutedException.class);
       upgrade(cluster, "n3", 2);
       awaitVersion(cluster, 2, "n1", "n2", "n3");
       cluster.node("n1").requireVersion(2).join();

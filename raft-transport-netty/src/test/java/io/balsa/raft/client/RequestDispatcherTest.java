@@ -261,6 +261,13 @@ class RequestDispatcherTest {
     assertThat(connector.sent).hasSize(1);
   }
 
+  private void proposeInExplicitSession() {
+    CompletableFuture<Session> opened = client.openSession(Duration.ofMinutes(1));
+    connect("a");
+    respond(new ClientResponse.Opened(7));
+    add(opened.join().propose(new byte[] {1}));
+  }
+
   private void assertKeepAlive() {
     assertThat(connector.sent.peek().request())
         .isInstanceOfSatisfying(
@@ -383,14 +390,13 @@ class RequestDispatcherTest {
 
   /** The keep-alives would otherwise keep the group from resting. */
   @Test
-  void clientOfSeveralGroupsReleasesTheSessionOfAnIdleGroup() {
-    RaftClient other = client.group("other");
-    add(other.propose(new byte[] {1}));
-    connect("a");
-    respond(new ClientResponse.Opened(7));
+  void closesTheIdleImplicitSession() {
+    openSessionAndPropose();
     respond(new ClientResponse.Executed(5, new byte[0]));
-    assertThat(idleForSeconds(55)).noneMatch(ClientRequest.CloseSession.class::isInstance);
-    assertThat(idleForSeconds(25)).last().isInstanceOf(ClientRequest.CloseSession.class);
+    assertThat(idleForSeconds(15)).noneMatch(ClientRequest.CloseSession.class::isInstance);
+    assertThat(idleForSeconds(100))
+        .noneMatch(ClientRequest.KeepAlive.class::isInstance)
+        .anyMatch(ClientRequest.CloseSession.class::isInstance);
 
     assertThat(warnings).isEmpty();
   }
@@ -415,8 +421,8 @@ class RequestDispatcherTest {
   }
 
   @Test
-  void clientOfOneGroupKeepsItsSessionAndItsConnection() {
-    openSessionAndPropose();
+  void keepsAnExplicitSessionAndItsConnection() {
+    proposeInExplicitSession();
     respond(new ClientResponse.Executed(5, new byte[0]));
     assertThat(idleForSeconds(100)).noneMatch(ClientRequest.CloseSession.class::isInstance);
     assertThat(connector.disconnects).isZero();
@@ -934,7 +940,7 @@ class RequestDispatcherTest {
 
   @Test
   void sendsKeepAlivesWhileIdle() {
-    openSessionAndPropose();
+    proposeInExplicitSession();
     respond(new ClientResponse.Executed(1, new byte[0]));
     advance(Duration.ofSeconds(19));
     assertThat(connector.sent).isEmpty();
@@ -969,7 +975,7 @@ class RequestDispatcherTest {
   /** The periodic tick is enough for keep-alives, also if the cluster is down for days. */
   @Test
   void waitingKeepAliveNeedsNoFurtherTicks() {
-    openSessionAndPropose();
+    proposeInExplicitSession();
     respond(new ClientResponse.Executed(1, new byte[0]));
     connector.client.onDisconnected("test");
     advance(Duration.ofSeconds(20));
@@ -1043,7 +1049,7 @@ class RequestDispatcherTest {
   /** A state machine that blocks delays all responses, but not the renewal in the log. */
   @Test
   void repeatsUnansweredKeepAlive() {
-    openSessionAndPropose();
+    proposeInExplicitSession();
     respond(new ClientResponse.Executed(1, new byte[0]));
     advance(Duration.ofSeconds(20));
     assertThat(connector.sent.remove().request()).isInstanceOf(ClientRequest.KeepAlive.class);
