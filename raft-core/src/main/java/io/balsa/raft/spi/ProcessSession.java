@@ -110,7 +110,7 @@ final class ProcessSession implements Session {
   private boolean isSending;
 
   /** The reason why the session accepts no commands, or null. */
-  private RaftException closedBy;
+  private volatile RaftException closedBy;
 
   /** Whether the session is closed, and a caller has found that all commands have a result. */
   private volatile boolean isFinished;
@@ -336,8 +336,8 @@ final class ProcessSession implements Session {
   /** Sends the commands for whose results the cluster has room. */
   private void sendUnsent() {
     synchronized (monitor) {
-      if (isSending) {
-        return; // the other thread sends all
+      if (isSending || key != null && unsent.isEmpty()) {
+        return; // the other thread sends all, or nothing waits
       }
       isSending = true;
     }
@@ -471,15 +471,10 @@ final class ProcessSession implements Session {
   /** Commands that fail again wait for the next tick. */
   void tick(long now) {
     long before = lastTick;
-    RaftException why =
-        key == null ? new NotExecutedException(openFailure) : NotExecutedException.overload(FULL);
-    if (failUnsent(command -> now - command.deadline >= 0, why)) {
-      process.access.onFailed(why);
+    if (hasExpiredCommand(now)) { // the exceptions are too expensive for each tick
+      failExpired(now, before);
     }
-    // Each request has a result one tick after its deadline, unless an error has lost the result.
-    failSent(
-        command -> before - command.deadline >= 0,
-        new OutcomeUnknownException("the command had no result within its timeout"));
+    closeIfIdle();
     boolean isLate;
     synchronized (monitor) {
       isOpening &= before - openingDeadline < 0;
@@ -495,6 +490,30 @@ final class ProcessSession implements Session {
       isOpen(); // runs the actions if it has ended
       sendKeepAlive(now);
     }
+  }
+
+  private boolean hasExpiredCommand(long now) {
+    synchronized (monitor) {
+      for (long sequence = completedBelow; sequence <= lastSequence; sequence++) {
+        Command command = sent[(int) (sequence % sent.length)];
+        if (command != null && now - command.deadline >= 0) {
+          return true;
+        }
+      }
+      return unsent.stream().anyMatch(command -> now - command.deadline >= 0);
+    }
+  }
+
+  private void failExpired(long now, long before) {
+    RaftException why =
+        key == null ? new NotExecutedException(openFailure) : NotExecutedException.overload(FULL);
+    if (failUnsent(command -> now - command.deadline >= 0, why)) {
+      process.access.onFailed(why);
+    }
+    // Each request has a result one tick after its deadline, unless an error has lost the result.
+    failSent(
+        command -> before - command.deadline >= 0,
+        new OutcomeUnknownException("the command had no result within its timeout"));
   }
 
   private void sendKeepAlive(long now) {
@@ -571,10 +590,7 @@ final class ProcessSession implements Session {
   }
 
   private void closeIfIdle() {
-    RaftException why;
-    synchronized (monitor) {
-      why = closedBy;
-    }
+    RaftException why = closedBy;
     if (why != null) {
       close(why);
     }

@@ -5,13 +5,13 @@ import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.Failure;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * The sessions of clients, in front of the state machine (section 6.3). A command that is in the
@@ -34,6 +34,8 @@ public final class SessionTable {
   /** The memory of a stored result without its bytes. */
   private static final int OVERHEAD = 64;
 
+  private static final int WINDOW = ClientRequest.Propose.MAX_PENDING;
+
   /** The state of a session. */
   static final class Session {
     final String owner;
@@ -41,7 +43,9 @@ public final class SessionTable {
     final long timeoutMillis;
     long activeAt;
     long completedBelow;
-    final NavigableSet<Long> executed = new TreeSet<>();
+
+    /** The executed commands from {@link #completedBelow} on, by sequence number modulo WINDOW. */
+    private final BitSet executed = new BitSet(WINDOW);
 
     Session(String owner, long secret, long timeoutMillis, long activeAt) {
       this.owner = owner;
@@ -52,6 +56,23 @@ public final class SessionTable {
 
     long endsAt() {
       return activeAt + timeoutMillis;
+    }
+
+    /** The sequence number must be at least {@link #completedBelow}. */
+    boolean hasExecuted(long sequence) {
+      return sequence - completedBelow < WINDOW && executed.get(Math.floorMod(sequence, WINDOW));
+    }
+
+    void setExecuted(long sequence, boolean value) {
+      executed.set(Math.floorMod(sequence, WINDOW), value);
+    }
+
+    /** Returns the sequence numbers of the executed commands, in ascending order. */
+    long[] executed() {
+      return LongStream.range(0, WINDOW)
+          .map(i -> completedBelow + i)
+          .filter(this::hasExecuted)
+          .toArray();
     }
   }
 
@@ -180,7 +201,7 @@ public final class SessionTable {
           Failure.UNKNOWN,
           "the command may have been executed, but the client no longer waited for its result");
     }
-    if (session.executed.contains(c.sequence())) {
+    if (session.hasExecuted(c.sequence())) {
       byte[] before = results.get(new Executed(c.session().id(), c.sequence()));
       return before == null ? SessionResponse.notKept() : before;
     }
@@ -199,7 +220,7 @@ public final class SessionTable {
       }
       command = largeCommands.take(id);
     }
-    session.executed.add(c.sequence());
+    session.setExecuted(c.sequence(), true);
     if (machine == null) {
       return SessionResponse.notKept();
     }
@@ -222,8 +243,8 @@ public final class SessionTable {
     }
     session.activeAt = time;
     if (completedBelow > session.completedBelow) {
+      forget(key.id(), session, Math.min(completedBelow - session.completedBelow, WINDOW));
       session.completedBelow = completedBelow;
-      forget(key.id(), session.executed.headSet(completedBelow, false));
       largeCommands.forget(key.id(), completedBelow);
     }
     return session;
@@ -235,15 +256,18 @@ public final class SessionTable {
     return session == null || session.secret != key.secret() ? null : session;
   }
 
-  private void forget(long id, NavigableSet<Long> sequences) {
-    for (Iterator<Long> i = sequences.iterator(); i.hasNext(); ) {
-      drop(results.remove(new Executed(id, i.next())));
-      i.remove();
+  private void forget(long id, Session session, long count) {
+    for (int i = 0; i < count; i++) {
+      long sequence = session.completedBelow + i;
+      if (session.hasExecuted(sequence)) {
+        session.setExecuted(sequence, false);
+        drop(results.remove(new Executed(id, sequence)));
+      }
     }
   }
 
   private void end(long id) {
-    forget(id, sessions.remove(id).executed);
+    forget(id, sessions.remove(id), WINDOW);
     largeCommands.forget(id, Long.MAX_VALUE);
     ended.add(id);
     quota.onEnd();

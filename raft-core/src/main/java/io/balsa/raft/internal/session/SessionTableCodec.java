@@ -45,8 +45,9 @@ public final class SessionTableCodec {
       out.writeLong(session.timeoutMillis);
       out.writeLong(session.activeAt);
       out.writeLong(session.completedBelow);
-      out.writeInt(session.executed.size());
-      for (long sequence : session.executed) {
+      long[] executed = session.executed();
+      out.writeInt(executed.length);
+      for (long sequence : executed) {
         out.writeLong(sequence);
       }
     }
@@ -94,7 +95,7 @@ public final class SessionTableCodec {
     session.completedBelow = in.readLong();
     int executed = in.readInt();
     for (int j = 0; j < executed; j++) {
-      session.executed.add(in.readLong());
+      session.setExecuted(in.readLong(), true);
     }
     table.sessions.put(id, session);
   }

@@ -85,7 +85,6 @@ final class RestingState {
           // replicated sessions; those of ended clients expire with the next session request
           "ProcessSessions.sessions", // of propose
           "ProcessSession.ended",
-          "Session.executed",
           "SessionTable.results",
           "LargeCommands.commands",
           "SessionTable.sessions",
