@@ -77,7 +77,7 @@ final class ReplicatedStateMachine {
   private final AtomicReference<String> problem = new AtomicReference<>();
   private final Consumer<String> problems = problem::set;
   private volatile SessionTable sessions;
-  private long lastExecuted;
+  private volatile long lastExecuted;
   private volatile long lastCall;
 
   /** The number of calls for the present entry. */
@@ -381,6 +381,11 @@ final class ReplicatedStateMachine {
    */
   boolean isOnDisk() {
     return keptIndex != StateMachine.IN_MEMORY;
+  }
+
+  /** Returns whether the state contains a command. Thread-safe. */
+  boolean hasCommands() {
+    return lastExecuted > 0;
   }
 
   /** Captures the sessions and, if requested, the state machine. */

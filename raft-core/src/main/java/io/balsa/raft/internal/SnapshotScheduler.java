@@ -314,10 +314,14 @@ final class SnapshotScheduler {
     }
   }
 
-  /** Returns whether the latest snapshot is a copy of a state that the state machine stores. */
+  /**
+   * Returns whether the latest snapshot is a copy of a state that the state machine stores. Before
+   * the first command, only the copy tells existing data from a lost state.
+   */
   private boolean hasSpareImage() {
     SnapshotMetadata latest = raft.snapshot();
     return state.isOnDisk()
+        && state.hasCommands()
         && latest != null
         && latest.id().equals(applier.containedImage)
         && !applier.isSuspended();

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Threads.</b> All methods may block. Several threads may call {@link #read} while the
  *       storage is open, also during a write. Other calls never overlap.
- *   <li><b>Failures.</b> After an exception of {@link #write} or {@link #compact}, the node reports
- *       a failed storage and acknowledges nothing. It calls {@link #close} and {@link #open} until
- *       the storage works again. An {@link Error} fails the node.
+ *   <li><b>Failures.</b> After an exception of any method, the node reports a failed storage and
+ *       acknowledges nothing. It calls {@link #close} and {@link #open} until the storage works
+ *       again. An {@link Error} fails the node.
  * </ul>
  */
 public interface LogStorage {

@@ -30,7 +30,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  *       and the {@link Group} record of group {@code n} at index {@code n}.
  *   <li>Changes wait in a batch, which the next {@link #sync} of any group writes atomically. So
  *       the entries always match their {@link LogHead}, and a crash needs no repair.
- *   <li>After a failed write, each method but {@link #close} fails with the first cause.
+ *   <li>After a failed call of the storage, each method but {@link #close} fails with the first
+ *       cause.
  * </ul>
  */
 final class RecordLog implements HostLog {
@@ -224,11 +225,7 @@ final class RecordLog implements HostLog {
   private void change(String verb, Action action) throws StorageException {
     writing.lock();
     try {
-      checkUsable();
       run(verb, action);
-    } catch (Throwable e) {
-      failure = failure == null ? e : failure;
-      throw e;
     } finally {
       writing.unlock();
     }
@@ -250,14 +247,22 @@ final class RecordLog implements HostLog {
       try {
         return call.call();
       } catch (Exception e) {
-        throw new StorageException(
-            ("could not " + verb + " " + this + ": " + e)
-                + ". Fix the cause; a running node then resumes by itself",
-            e);
+        throw fail(
+            new StorageException(
+                ("could not " + verb + " " + this + ": " + e)
+                    + ". Fix the cause; a running node then resumes by itself",
+                e));
+      } catch (Error e) {
+        throw fail(e);
       }
     } finally {
       inUse.readLock().unlock();
     }
+  }
+
+  private <T extends Throwable> T fail(T cause) {
+    failure = failure == null ? cause : failure;
+    return cause;
   }
 
   /** Throws an exception if the log accepts no more calls. */

@@ -10,17 +10,15 @@ import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.AbstractMap;
-import java.util.AbstractSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,13 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
  * }
  * }</pre>
  *
- * <p>One test kills a process that writes. That process creates the subclass by its constructor
+ * <p>One test kills processes that write. Each of them creates the subclass by its constructor
  * without parameters, and calls only {@link #create}. No test can see a missing fsync, because the
  * operating system keeps the writes of a killed process.
  */
 public abstract class LogStorageContract {
   private static final int KILLED = 137;
-  private static final long ROUNDS = 3;
+  private static final int KILLS = 4;
+  private static final String WRITTEN = "written ";
   private static final int BATCH = 1000;
 
   private Path directory;
@@ -188,17 +187,20 @@ public abstract class LogStorageContract {
 
   @Test
   void killedProcessKeepsWholeWrites() throws Exception {
-    close();
-    runWriter();
-    open(create(directory));
-    Set<Long> rounds = new HashSet<>();
-    for (Key key : batch(0).keySet()) {
-      byte[] record = storage.read(key);
-      rounds.add(record == null ? 0 : ByteBuffer.wrap(record).getLong());
+    for (int kill = 1; kill <= KILLS; kill++) {
+      close();
+      long acknowledged = runWriter(kill);
+      open(create(directory));
+      Set<Long> rounds = new HashSet<>();
+      for (Key key : batch(0).keySet()) {
+        byte[] record = storage.read(key);
+        rounds.add(record == null ? 0 : ByteBuffer.wrap(record).getLong());
+      }
+      assertThat(rounds).as("writes whose records remain; a write must be atomic").hasSize(1);
+      assertThat(rounds.iterator().next())
+          .as("the last write that remains; a write must be durable")
+          .isGreaterThanOrEqualTo(acknowledged);
     }
-    assertThat(rounds)
-        .as("writes whose records remain; each write must be atomic and durable")
-        .containsExactly(ROUNDS);
   }
 
   /** Returns records that replace those of all other rounds. */
@@ -210,11 +212,12 @@ public abstract class LogStorageContract {
     return records;
   }
 
-  private void runWriter() throws Exception {
+  /** Returns the last round that the process has completed. */
+  private long runWriter(int kill) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     ProcessBuilder builder =
         new ProcessBuilder(
-            java, Writer.class.getName(), getClass().getName(), directory.toString());
+            java, Writer.class.getName(), getClass().getName(), directory.toString(), "" + kill);
     String modules = System.getProperty("jdk.module.path", "");
     String classes = System.getProperty("java.class.path");
     builder.environment().put("CLASSPATH", classes + File.pathSeparator + modules);
@@ -222,12 +225,18 @@ public abstract class LogStorageContract {
     try (InputStream out = writer.getInputStream()) {
       String output = new String(out.readAllBytes(), Charset.defaultCharset());
       assertThat(writer.waitFor()).as("exit code after this output:%n%s", output).isEqualTo(KILLED);
+      return output
+          .lines()
+          .filter(line -> line.startsWith(WRITTEN))
+          .mapToLong(line -> Long.parseLong(line.substring(WRITTEN.length())))
+          .max()
+          .orElseThrow();
     } finally {
       writer.destroyForcibly();
     }
   }
 
-  /** A process that dies without warning when the storage has taken half of its last write. */
+  /** A process that dies without warning, each time at a later point of a write. */
   static final class Writer {
     private Writer() {}
 
@@ -237,35 +246,23 @@ public abstract class LogStorageContract {
       LogStorage storage =
           ((LogStorageContract) constructor.newInstance()).create(Path.of(args[1]));
       storage.open();
-      for (long round = 1; round <= ROUNDS; round++) {
-        storage.write(batch(round));
-      }
-      storage.write(fatal(batch(ROUNDS + 1)));
-    }
-
-    private static Map<Key, byte[]> fatal(Map<Key, byte[]> records) {
-      return new AbstractMap<>() {
-        @Override
-        public Set<Entry<Key, byte[]>> entrySet() {
-          return new AbstractSet<>() {
-            @Override
-            public int size() {
-              return records.size();
-            }
-
-            @Override
-            public Iterator<Entry<Key, byte[]>> iterator() {
-              Stream<Entry<Key, byte[]>> half = records.entrySet().stream().limit(BATCH / 2);
-              return Stream.concat(half, Stream.generate(Writer::halt)).iterator();
-            }
-          };
+      int kill = Integer.parseInt(args[2]);
+      long shortest = Long.MAX_VALUE;
+      for (long round = 0; ; round++) {
+        Map<Key, byte[]> records = batch(((long) kill << 32) + round);
+        if (round == 3) {
+          haltAfter(shortest * kill / (KILLS + 1));
         }
-      };
+        long start = System.nanoTime();
+        storage.write(records);
+        shortest = Math.min(shortest, System.nanoTime() - start);
+        System.out.print("\n" + WRITTEN + (((long) kill << 32) + round) + "\n");
+      }
     }
 
-    private static Map.Entry<Key, byte[]> halt() {
-      Runtime.getRuntime().halt(KILLED);
-      throw new AssertionError("the process has survived");
+    private static void haltAfter(long nanos) {
+      CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(() -> Runtime.getRuntime().halt(KILLED));
     }
   }
 }

@@ -34,12 +34,14 @@ class RecordLogTest {
     final Map<Key, byte[]> all = new HashMap<>();
     boolean isOpen;
     boolean fails;
+    boolean isDisconnected;
     int writes;
 
     @Override
     public void open() {
       assertThat(isOpen).isFalse();
       isOpen = true;
+      isDisconnected = false;
     }
 
     @Override
@@ -53,8 +55,11 @@ class RecordLogTest {
     }
 
     @Override
-    public byte[] read(Key key) {
+    public byte[] read(Key key) throws Exception {
       assertThat(isOpen).isTrue();
+      if (isDisconnected) {
+        throw new Exception("the connection is lost");
+      }
       return all.get(key);
     }
 
@@ -130,6 +135,21 @@ class RecordLogTest {
       assertThatThrownBy(() -> append(b, 1, 2)).isInstanceOf(StorageException.class);
     }
     assertThat(records.isOpen).isFalse();
+  }
+
+  @Test
+  void opensTheStorageAgainAfterAFailedRead() throws IOException {
+    try (HostStorage host = host()) {
+      open(host.group("b"), "b");
+      Storage storage = host.group("a");
+      try (LogStore log = open(storage, "a")) {
+        append(log, 1, 1);
+        log.sync();
+        records.isDisconnected = true;
+        assertThatThrownBy(() -> log.read(1, 1, 0)).isInstanceOf(StorageException.class);
+      }
+      assertThat(open(storage, "a").read(1, 1, 0)).hasSize(1);
+    }
   }
 
   @Test

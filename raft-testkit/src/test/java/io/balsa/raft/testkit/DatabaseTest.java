@@ -165,7 +165,7 @@ class DatabaseTest {
   // ---- copies
 
   @ParameterizedTest
-  @CsvSource({"0, false", "2, false", "2, true"})
+  @CsvSource({"2, false", "2, true"})
   void copiesOfATransferAreRemoved(int commands, boolean restartsBefore) {
     database("n1").rows = 1000;
     start("n1");
@@ -182,6 +182,18 @@ class DatabaseTest {
     add("n3");
     THREE.forEach(id -> assertThat(rows(id)).as(id).isEqualTo(1000 + commands));
     assertThat(cluster.states()).containsOnly(NodeStatus.State.OK);
+  }
+
+  @Test
+  void copyReplacesADatabaseThatIsLostBeforeTheFirstCommand() {
+    database("n1").rows = 1000;
+    start("n1");
+    add("n2");
+    cluster.runFor(UNUSED);
+    cluster.stop("n2");
+    database("n2").rows = 0;
+    start("n2");
+    assertThat(rows("n2")).isEqualTo(1000);
   }
 
   @Test

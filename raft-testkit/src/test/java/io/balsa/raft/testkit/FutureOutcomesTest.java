@@ -97,6 +97,7 @@ class FutureOutcomesTest {
       RaftNode.proposeOnce(byte[])                I       U      C      C       C      N       N      DNU    NU    O
       RaftNode.read(Function)                     -       T      C      C       C      N       N      DN     N     O
       RaftNode.readAfter(ReadToken,Function)      I       T      C      C       C      N       N      N      N     O
+      RaftNode.readBarrier()                      -       -      C      C       C      N       N      DN     N     O
       RaftNode.readWhen(String,Function)          -       T      C      C       C      N       N      DN     N     O
       RaftNode.ready()                            -       -      C      C       -      -       -      -      -     -
       RaftNode.snapshot()                         -       N      C      CD      C      N       D      D      D     D
@@ -305,6 +306,7 @@ class FutureOutcomesTest {
         case "RaftNode.openSession(Duration)" ->
             node.openSession(isInvalid ? Duration.ofDays(8) : Duration.ofMinutes(1));
         case "RaftNode.read(Function)" -> node.read(query);
+        case "RaftNode.readBarrier()" -> node.readBarrier();
         case "RaftNode.leaseRead(Function)" -> node.leaseRead(query);
         case "RaftNode.staleRead(Staleness,Function)" ->
             node.staleRead(Staleness.ofAge(Duration.ZERO), query);

@@ -66,15 +66,9 @@ class LogStorageContractTest {
       return new Journal(directory) {
         @Override
         public void write(Map<Key, byte[]> records) throws IOException {
-          Map<Key, byte[]> part = new HashMap<>();
-          for (Map.Entry<Key, byte[]> record : records.entrySet()) {
-            part.put(record.getKey(), record.getValue());
-            if (part.size() == 100) {
-              super.write(part);
-              part.clear();
-            }
+          for (Map.Entry<Key, byte[]> record : Map.copyOf(records).entrySet()) {
+            super.write(Map.of(record.getKey(), record.getValue()));
           }
-          super.write(part);
         }
       };
     }

@@ -42,6 +42,13 @@ final class AlternativeNames {
     }
     Pattern ofNodes = compile(nodes);
     Pattern ofClients = compile(clients);
+    for (String client : clients) {
+      if (ofNodes.matcher(client.replace('*', '_')).matches()) {
+        throw new IllegalArgumentException(
+            "client %s also matches the node patterns %s, and would get all rights of a node. Narrow the node patterns, or list the nodes by name"
+                .formatted(client, nodes));
+      }
+    }
     return (certificate, cluster) -> {
       String node = only(matching(certificate, ofNodes).map(name -> name.split("\\.")[0]));
       if (node != null) {

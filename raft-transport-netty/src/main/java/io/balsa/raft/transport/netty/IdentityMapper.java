@@ -41,12 +41,12 @@ public interface IdentityMapper {
    *   <li>Wildcard names in a certificate and its common name identify no node or client.
    * </ul>
    *
-   * @param nodes the patterns of the nodes. They must match no other service or cluster that has a
-   *     certificate of a trusted authority
+   * @param nodes the patterns of the nodes. They must match no client, other service or cluster
+   *     that has a certificate of a trusted authority
    * @param clients the patterns of the clients; may be empty
    * @return the mapper
-   * @throws IllegalArgumentException if there is no node pattern, or a pattern is invalid or only
-   *     {@code *}
+   * @throws IllegalArgumentException if there is no node pattern, a pattern is invalid or only
+   *     {@code *}, or a node pattern includes a client pattern
    */
   static IdentityMapper dnsNames(List<String> nodes, List<String> clients) {
     return AlternativeNames.byDnsName(nodes, clients);

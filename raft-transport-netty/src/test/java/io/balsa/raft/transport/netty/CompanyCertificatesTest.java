@@ -233,6 +233,14 @@ class CompanyCertificatesTest {
     }
   }
 
+  @Test
+  void reportsAnEmptyTrustStore() throws Exception {
+    Tls tls =
+        withKeyStore(COMPANY.issue(NODE_1)).trustManagers(trusting()::getTrustManagers).build();
+    assertThatThrownBy(() -> Security.tls(tls, new LogLines().logger()))
+        .isInstanceOf(IOException.class);
+  }
+
   private record RevokesAll(X509Certificate authority) implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)

@@ -72,6 +72,16 @@ class IdentityMapperTest {
     assertThat(identify("DNS:shop.example.com")).isNull();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"orders-ui.example.com", "orders-ui*.example.com", "orders-*.example.com"})
+  void se02_rejectsAClientThatWouldBeANode(String client) {
+    assertThatThrownBy(
+            () -> IdentityMapper.dnsNames(List.of("orders-*.example.com"), List.of(client)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(client);
+  }
+
   @Test
   void nodeMayHaveFurtherNames() throws Exception {
     assertThat(

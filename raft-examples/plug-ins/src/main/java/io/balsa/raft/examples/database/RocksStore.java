@@ -56,7 +56,7 @@ public final class RocksStore implements StateMachine, Closeable {
   private final ColumnFamilyOptions familyOptions = new ColumnFamilyOptions();
   private final WriteOptions withoutFsync = new WriteOptions(); // the Raft log has each command
 
-  /** Keeps the database open for queries. Commands need no lock, because RocksDB is thread-safe. */
+  /** Keeps the database open while it is in use. A call of a closed one would crash the JVM. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   private final Path live;
@@ -121,12 +121,26 @@ public final class RocksStore implements StateMachine, Closeable {
   public <T> T read(Query<T> query) throws RocksDBException {
     lock.readLock().lock();
     try {
-      if (!db.isOwningHandle()) {
-        throw new IllegalStateException(live + " is closed");
-      }
+      checkOpen();
       return query.run(db);
     } finally {
       lock.readLock().unlock();
+    }
+  }
+
+  /** Runs an operation for the node, which an exception stops. */
+  private <T> T use(Query<T> operation) {
+    try {
+      return read(operation);
+    } catch (RocksDBException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** A closed node does not wait for a long call of its state machine, such as a restore. */
+  private void checkOpen() {
+    if (!db.isOwningHandle()) {
+      throw new IllegalStateException(live + " is closed");
     }
   }
 
@@ -138,17 +152,19 @@ public final class RocksStore implements StateMachine, Closeable {
     }
     byte[] key = Arrays.copyOfRange(command, HEADER_BYTES, HEADER_BYTES + keyLength);
     byte[] value = Arrays.copyOfRange(command, HEADER_BYTES + keyLength, command.length);
+    return use(db -> change(command[0], key, value, context.index()));
+  }
+
+  private byte[] change(byte type, byte[] key, byte[] value, long at) throws RocksDBException {
     try (WriteBatch batch = new WriteBatch()) {
-      switch (command[0]) {
+      switch (type) {
         case PUT -> batch.put(key, value);
         case DELETE -> batch.delete(key);
-        default -> throw new UnknownCommandException("type " + command[0]);
+        default -> throw new UnknownCommandException("type " + type);
       }
-      digest += (command[0] == PUT ? hash(key, value) : 0) - hash(key, db.get(key));
-      write(batch, context.index());
+      digest += (type == PUT ? hash(key, value) : 0) - hash(key, db.get(key));
+      write(batch, at);
       return null;
-    } catch (RocksDBException e) {
-      throw new IllegalStateException(e); // stops this node
     }
   }
 
@@ -156,11 +172,13 @@ public final class RocksStore implements StateMachine, Closeable {
   @Override
   public void batchApplied(long lastIndex) {
     if (lastIndex > index) {
-      try (WriteBatch batch = new WriteBatch()) {
-        write(batch, lastIndex);
-      } catch (RocksDBException e) {
-        throw new IllegalStateException(e);
-      }
+      use(
+          db -> {
+            try (WriteBatch batch = new WriteBatch()) {
+              write(batch, lastIndex);
+              return null;
+            }
+          });
     }
   }
 
@@ -174,12 +192,11 @@ public final class RocksStore implements StateMachine, Closeable {
 
   @Override
   public long appliedIndex() {
-    try {
-      db.syncWal();
-      return index;
-    } catch (RocksDBException e) {
-      throw new IllegalStateException(e);
-    }
+    return use(
+        db -> {
+          db.syncWal();
+          return index;
+        });
   }
 
   /** Returns the sum of the hashes of all entries. */
@@ -212,11 +229,13 @@ public final class RocksStore implements StateMachine, Closeable {
   @Override
   public SnapshotWriter snapshot() {
     Path checkpoint = scratch.resolve(UUID.randomUUID().toString());
-    try (Checkpoint creator = Checkpoint.create(db)) {
-      creator.createCheckpoint(checkpoint.toString());
-    } catch (RocksDBException e) {
-      throw new IllegalStateException(e);
-    }
+    use(
+        db -> {
+          try (Checkpoint creator = Checkpoint.create(db)) {
+            creator.createCheckpoint(checkpoint.toString());
+            return null;
+          }
+        });
     return new SnapshotWriter() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
@@ -234,9 +253,10 @@ public final class RocksStore implements StateMachine, Closeable {
   public void restore(InputStream image) throws IOException {
     Path incoming = scratch.resolve(UUID.randomUUID().toString());
     Directories.unpack(image, incoming); // queries still read the old database
-    Directories.moveDurably(incoming, restored); // from here on, a restart uses the new one
     lock.writeLock().lock();
     try {
+      checkOpen();
+      Directories.moveDurably(incoming, restored); // from here on, a restart uses the new one
       db.close();
       open();
     } finally {

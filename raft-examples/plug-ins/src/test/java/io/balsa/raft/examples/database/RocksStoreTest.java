@@ -161,6 +161,20 @@ class RocksStoreTest {
   }
 
   @Test
+  void callsThatOutlastTheShutdownFail() throws Exception {
+    byte[] image = newImage();
+    RocksStore store = oldStore();
+    store.close();
+    assertThatIllegalStateException()
+        .isThrownBy(() -> store.restore(new ByteArrayInputStream(image)));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> store.apply(CommandContext.of(2), put("a", "1")));
+    assertThatIllegalStateException().isThrownBy(() -> store.batchApplied(2));
+    assertThatIllegalStateException().isThrownBy(store::appliedIndex);
+    assertThatIllegalStateException().isThrownBy(store::snapshot);
+  }
+
+  @Test
   void writesContinueDuringAScan() throws Exception {
     try (Replica replica =
         Replica.start(

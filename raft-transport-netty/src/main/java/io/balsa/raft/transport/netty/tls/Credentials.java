@@ -76,6 +76,11 @@ final class Credentials {
     } catch (CertificateException e) {
       throw new CertificateException(
           "not trusted by " + KeyMaterial.trustSource(tls) + ": " + e.getMessage(), e);
+    } catch (RuntimeException e) { // the JDK reports an empty trust store in this way
+      throw new CertificateException(
+          "%s has failed: %s. If its store is empty, add the authority with \"keytool -importcert\""
+              .formatted(KeyMaterial.trustSource(tls), e.getMessage()),
+          e);
     }
   }
 
