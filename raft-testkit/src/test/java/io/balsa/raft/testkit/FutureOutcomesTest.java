@@ -307,6 +307,7 @@ class FutureOutcomesTest {
         case "RaftNode.openSession(Duration)" ->
             node.openSession(isInvalid ? Duration.ofDays(8) : Duration.ofMinutes(1));
         case "RaftNode.read(Function)" -> node.read(query);
+        case "RaftNode.readBarrier()" -> node.readBarrier();
         case "RaftNode.leaseRead(Function)" -> node.leaseRead(query);
         case "RaftNode.staleRead(Staleness,Function)" ->
             node.staleRead(Staleness.ofAge(Duration.ZERO), query);
