@@ -319,7 +319,6 @@ class FutureOutcomesTest {
         }
         case "RaftNode.readWhen(String,Function)" -> node.readWhen("topic", query);
         case "RaftNode.requireVersion(int)" -> node.requireVersion(2);
-        case "RaftNode.readBarrier()" -> node.readBarrier();
         case "RaftNode.snapshot()" -> node.snapshot();
         case "RaftNode.changeConfiguration(UnaryOperator)" ->
             node.changeConfiguration(
