@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
@@ -91,11 +92,24 @@ public final class InspectedGroup {
   }
 
   /**
-   * Returns the node, its cluster and the random id of its data.
+   * Returns the owner of the directory.
    *
-   * @return the identity; the id of the cluster is null if it is unknown
+   * @return the id of the node
    */
-  public Identity identity() {
+  public NodeId node() {
+    return owner.node();
+  }
+
+  /**
+   * Returns the random id of the group's data on this node.
+   *
+   * @return the incarnation
+   */
+  public UUID incarnation() {
+    return log.incarnation();
+  }
+
+  private Identity identity() {
     return new Identity(
         configuration == null ? null : configuration.clusterId(), owner.node(), log.incarnation());
   }

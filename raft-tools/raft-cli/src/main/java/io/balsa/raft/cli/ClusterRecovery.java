@@ -165,7 +165,7 @@ final class ClusterRecovery {
         "group",
         s.group().name(),
         "incarnation",
-        s.group().identity().incarnation().toString(),
+        s.group().incarnation().toString(),
         "cluster",
         s.cluster());
     facts.print(
@@ -248,7 +248,7 @@ final class ClusterRecovery {
     return ("recovered from the loss of a majority\n")
         + ("at " + context.now + "\n")
         + ("by " + FactPrinter.printable(context.user) + "\n")
-        + ("node " + taken.node() + " " + taken.group().identity().incarnation() + "\n")
+        + ("node " + taken.node() + " " + taken.group().incarnation() + "\n")
         + ("log " + taken.group().log().last() + " term " + taken.group().log().hardState().term())
         + (" committed " + taken.group().log().commitIndex() + "\n")
         + ("new cluster " + context.cluster + "\n")

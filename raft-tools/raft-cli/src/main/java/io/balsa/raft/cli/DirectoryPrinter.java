@@ -48,7 +48,7 @@ final class DirectoryPrinter {
         .segments()
         .forEach((number, bytes) -> out.print("segment", "number", number, "bytes", bytes));
     for (InspectedGroup group : groups) {
-      String incarnation = group.identity().incarnation().toString();
+      String incarnation = group.incarnation().toString();
       out.print(
           "group",
           "name",

@@ -50,7 +50,7 @@ record Survivor(Path directory, InspectedGroup group) {
   }
 
   NodeId node() {
-    return group.identity().nodeId();
+    return group.node();
   }
 
   /** Returns the last position of the log in words. */
