@@ -12,4 +12,10 @@ module io.balsa.raft.core {
   exports io.balsa.raft.internal.store to
       io.balsa.raft.storage,
       io.balsa.raft.testkit;
+  exports io.balsa.raft.internal.value to
+      io.balsa.raft.coordination,
+      io.balsa.raft.testkit,
+      io.balsa.raft.transport.netty;
+
+  opens io.balsa.raft.internal.value; // for JSON libraries
 }

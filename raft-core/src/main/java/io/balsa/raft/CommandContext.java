@@ -1,40 +1,37 @@
 package io.balsa.raft;
 
 import java.time.Instant;
-import java.util.function.Consumer;
 
 /**
  * The context in which the state machine executes a command. The context has the same values on all
  * nodes. A state machine uses the log time in this context in place of a clock.
  *
- * @param index the index of the command in the log; higher than that of the previous command, not
- *     always by one. Only the commands of {@linkplain Timers timers} can share an index
- * @param time the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
- *     runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
- *     while there is no leader, so it is not the time of day. Use the log time for durations, for
- *     example the expiry of a lock. The resolution of the log time is a millisecond.
- * @param session the id of the session in which the command was proposed, 0 without a session
- * @param version the active version of the state machine
- * @param timers schedules commands for a later log time
- * @param topics gets the topics that the command has changed; see {@link #changed}
- * @param problems gets the problems that the command has found; see {@link #reportProblem}
+ * <p>Later releases add methods. A unit test gets a context from {@link #of}, or uses the {@code
+ * StateMachineDriver} of the test kit for log time, sessions and timers.
  */
-public record CommandContext(
-    long index,
-    Instant time,
-    long session,
-    int version,
-    Timers timers,
-    Consumer<String> topics,
-    Consumer<String> problems) {
-  private static final Timers NO_TIMERS =
-      new Timers() {
-        @Override
-        public void schedule(String name, Instant time, byte[] command) {}
+public interface CommandContext {
+  /**
+   * Returns the index of the command in the log; higher than that of the previous command, not
+   * always by one. Only the commands of {@linkplain Timers timers} can share an index.
+   */
+  long index();
 
-        @Override
-        public void cancel(String name) {}
-      };
+  /**
+   * Returns the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
+   * runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
+   * while there is no leader, so it is not the time of day. Use the log time for durations, for
+   * example the expiry of a lock. The resolution of the log time is a millisecond.
+   */
+  Instant time();
+
+  /** Returns the id of the session in which the command was proposed, 0 without a session. */
+  long session();
+
+  /** Returns the active version of the state machine. */
+  int version();
+
+  /** Returns the timers, which schedule commands for a later log time. */
+  Timers timers();
 
   /**
    * Reports that the command changes the results of queries that wait for a topic. These queries
@@ -43,9 +40,7 @@ public record CommandContext(
    *
    * @param topic the topic, as in {@link RaftNode#readWhen}
    */
-  public void changed(String topic) {
-    topics.accept(topic);
-  }
+  void changed(String topic);
 
   /**
    * Reports a problem that needs an operator, for example that the state is full and the command
@@ -55,9 +50,7 @@ public record CommandContext(
    *
    * @param problem the problem and the next step, in a sentence
    */
-  public void reportProblem(String problem) {
-    problems.accept(problem);
-  }
+  void reportProblem(String problem);
 
   /**
    * Creates a context for unit tests of a state machine, with time {@link Instant#EPOCH}, no
@@ -66,7 +59,26 @@ public record CommandContext(
    * @param index the index of the command
    * @return the context
    */
-  public static CommandContext of(long index) {
-    return new CommandContext(index, Instant.EPOCH, 0, 1, NO_TIMERS, topic -> {}, problem -> {});
+  static CommandContext of(long index) {
+    record Fixed(long index, Instant time, long session, int version)
+        implements CommandContext, Timers {
+      @Override
+      public Timers timers() {
+        return this;
+      }
+
+      @Override
+      public void changed(String topic) {}
+
+      @Override
+      public void reportProblem(String problem) {}
+
+      @Override
+      public void schedule(String name, Instant time, byte[] command) {}
+
+      @Override
+      public void cancel(String name) {}
+    }
+    return new Fixed(index, Instant.EPOCH, 0, 1);
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft;
 import io.balsa.raft.internal.host.Departures;
 import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
@@ -153,9 +154,11 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   private List<GroupSummary> summaries() {
     Map<String, GroupSummary> all = new TreeMap<>();
-    failures().forEach((group, reason) -> all.put(group, GroupSummary.failed(group, id, reason)));
+    failures()
+        .forEach((group, reason) -> all.put(group, GroupSummaryRecord.failed(group, id, reason)));
     nodes.forEach(
-        (group, node) -> all.put(group, new GroupSummary(group, node.status(), node.isResting())));
+        (group, node) ->
+            all.put(group, new GroupSummaryRecord(group, node.status(), node.isResting())));
     return List.copyOf(all.values());
   }
 

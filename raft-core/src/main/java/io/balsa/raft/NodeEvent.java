@@ -6,29 +6,38 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event in the history of a node, for operators. Merge the events of all nodes by time to see,
- * for example, why the leader changed.
- *
- * @param time the time of day on the machine of the node
- * @param kind the subject of the event
- * @param isProblem whether the log line of the event is a warning or an error
- * @param term the latest term that the node knew
- * @param leader the leader of this term, or null if the node did not know it
- * @param firstIndex the first log index that the event is about, or 0
- * @param lastIndex the last log index that the event is about, or 0
- * @param text a description, as in the log line of the event
+ * for example, why the leader changed. Only the library implements this interface, and later
+ * releases add methods.
  */
-public record NodeEvent(
-    Instant time,
-    Kind kind,
-    boolean isProblem,
-    long term,
-    @Nullable NodeId leader,
-    long firstIndex,
-    long lastIndex,
-    String text) {
+public interface NodeEvent {
+  /** Returns the time of the event, by the wall clock of the node. */
+  Instant time();
+
+  /** Returns the subject of the event. */
+  Kind kind();
+
+  /** Returns whether the log line of the event is a warning or an error. */
+  boolean isProblem();
+
+  /** Returns the latest term that the node knew. */
+  long term();
+
+  /** Returns the leader of this term, or null if the node did not know it. */
+  @Nullable NodeId leader();
+
+  /** Returns the first log index that the event is about, or 0. */
+  long firstIndex();
+
+  /** Returns the last log index that the event is about, or 0. */
+  long lastIndex();
+
+  /** Returns a description, as in the log line of the event. */
+  String text();
 
   /** The subjects of events. */
-  public enum Kind {
+  enum Kind {
+    /** A subject of a later release, as an older client or tool reads it. */
+    UNKNOWN,
     /**
      * The node opened its log after the start of its process, or after a failure of its storage.
      */

@@ -11,71 +11,98 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a node at one moment.
- *
- * @param id the node
- * @param health whether the node works, and the problem if it does not
- * @param ready whether the node can serve requests: its health is OK, it knows the leader, and it
- *     has applied everything that was committed in the cluster an election timeout ago. Use this
- *     check for readiness probes
- * @param safeToStop whether the cluster stays available without this node, according to the leader:
- *     a majority of the voters is connected and up to date without this node. Use this check before
- *     each step of a rolling restart. It does not show whether the other voters reach each other
- * @param role the role of the node in the present term
- * @param term the latest term that the node knows
- * @param leader the leader, or null if the node knows none
- * @param lastIndex the index of the last entry of the node's log
- * @param commitIndex the index of the last entry that the node knows to be committed
- * @param leaderCommitIndex the latest commit index that the node has heard from the leader. The log
- *     of this node may end before this index
- * @param appliedIndex the index of the last entry that the node's state machine has applied
- * @param lag the time from the commit of an entry on the leader until this node has applied the
- *     entry, to the nearest tick. It grows while the node knows no leader
- * @param snapshotIndex the last index that the node's latest snapshot covers, 0 without a snapshot
- * @param snapshotDownload the snapshot that the node is receiving from another node, or null
- * @param followers the other members as the leader sees them, sorted by id; empty unless this node
- *     is the leader
- * @param unreachablePeers the other members that take no part, or to which this node cannot
- *     connect, sorted by id. If such a member has connected to this node, they may still exchange
- *     messages
- * @param pendingRequestBytes the memory of requests that wait for their results on this node, in
- *     bytes
- * @param applyQueueBytes the size of committed entries that wait for the state machine, in bytes
- * @param version the active version of the state machine at {@code appliedIndex}
- * @param configurationIndex the index of the log entry that contains {@code configuration}, 0 for
- *     the initial configuration
- * @param configuration the members, according to the log of this node
- * @param electionTimeout the election timeout of this node; it should be the same on all nodes
+ * The status of a node at one moment. Only the library implements this interface, and later
+ * releases add methods.
  */
-public record NodeStatus(
-    NodeId id,
-    Health health,
-    Check ready,
-    Check safeToStop,
-    Role role,
-    long term,
-    @Nullable NodeId leader,
-    long lastIndex,
-    long commitIndex,
-    long leaderCommitIndex,
-    long appliedIndex,
-    Duration lag,
-    long snapshotIndex,
-    @Nullable DownloadProgress snapshotDownload,
-    List<Follower> followers,
-    List<UnreachablePeer> unreachablePeers,
-    long pendingRequestBytes,
-    long applyQueueBytes,
-    int version,
-    long configurationIndex,
-    Configuration configuration,
-    Duration electionTimeout) {
+public interface NodeStatus {
+  /** Returns the id of the node. */
+  NodeId id();
 
-  public NodeStatus {
-    // Messages between processes have an empty download in place of null.
-    snapshotDownload =
-        snapshotDownload == null || snapshotDownload.from() == null ? null : snapshotDownload;
-  }
+  /** Returns whether the node works, and the problem if it does not. */
+  Health health();
+
+  /**
+   * Returns whether the node can serve requests: its health is OK, it knows the leader, and it has
+   * applied everything that was committed in the cluster an election timeout ago. Use this check
+   * for readiness probes.
+   */
+  Check ready();
+
+  /**
+   * Returns whether the cluster stays available without this node, according to the leader: a
+   * majority of the voters is connected and up to date without this node. Use this check before
+   * each step of a rolling restart. It does not show whether the other voters reach each other.
+   */
+  Check safeToStop();
+
+  /** Returns the role of the node in the present term. */
+  Role role();
+
+  /** Returns the latest term that the node knows. */
+  long term();
+
+  /** Returns the leader, or null if the node knows none. */
+  @Nullable NodeId leader();
+
+  /** Returns the index of the last entry of the node's log. */
+  long lastIndex();
+
+  /** Returns the index of the last entry that the node knows to be committed. */
+  long commitIndex();
+
+  /**
+   * Returns the latest commit index that the node has heard from the leader. The log of this node
+   * may end before this index.
+   */
+  long leaderCommitIndex();
+
+  /** Returns the index of the last entry that the node's state machine has applied. */
+  long appliedIndex();
+
+  /**
+   * Returns the time from the commit of an entry on the leader until this node has applied the
+   * entry, to the nearest tick. It grows while the node knows no leader.
+   */
+  Duration lag();
+
+  /** Returns the last index that the node's latest snapshot covers, 0 without a snapshot. */
+  long snapshotIndex();
+
+  /** Returns the snapshot that the node is receiving from another node, or null. */
+  @Nullable DownloadProgress snapshotDownload();
+
+  /**
+   * Returns the other members as the leader sees them, sorted by id; empty unless this node is the
+   * leader.
+   */
+  List<Follower> followers();
+
+  /**
+   * Returns the other members that take no part, or to which this node cannot connect, sorted by
+   * id. If such a member has connected to this node, they may still exchange messages.
+   */
+  List<UnreachablePeer> unreachablePeers();
+
+  /** Returns the memory of requests that wait for their results on this node, in bytes. */
+  long pendingRequestBytes();
+
+  /** Returns the size of committed entries that wait for the state machine, in bytes. */
+  long applyQueueBytes();
+
+  /** Returns the active version of the state machine at {@code appliedIndex}. */
+  int version();
+
+  /**
+   * Returns the index of the log entry that contains {@code configuration}, 0 for the initial
+   * configuration.
+   */
+  long configurationIndex();
+
+  /** Returns the members, according to the log of this node. */
+  Configuration configuration();
+
+  /** Returns the election timeout of this node; it should be the same on all nodes. */
+  Duration electionTimeout();
 
   /**
    * Returns whether the node is live, which means that it needs no restart. Use this method for
@@ -85,11 +112,11 @@ public record NodeStatus(
    * @return false if the node has failed for good, was closed, or has the condition {@link
    *     Condition#LOOP_STOPPED}
    */
-  public Check live() {
-    boolean hasEnded = health.state == State.FAILED || health.state == State.CLOSED;
-    String problem = health.problem();
+  default Check live() {
+    boolean hasEnded = health().state() == State.FAILED || health().state() == State.CLOSED;
+    String problem = health().problem();
     return new Check(
-        !hasEnded && !health.has(Condition.LOOP_STOPPED),
+        !hasEnded && !health().has(Condition.LOOP_STOPPED),
         problem.isEmpty() ? "the node works" : problem);
   }
 
@@ -99,34 +126,45 @@ public record NodeStatus(
    * @param ok true if the check succeeded
    * @param reason the reason in a sentence
    */
-  public record Check(boolean ok, String reason) {}
+  record Check(boolean ok, String reason) {}
 
-  /**
-   * The state of a member of the cluster, as the leader knows it.
-   *
-   * @param id the member
-   * @param replication how the leader sends the log to the member
-   * @param matchIndex the last index up to which the member's log is known to match the leader's
-   *     log
-   * @param behind the number of entries in the leader's log after {@code matchIndex}
-   * @param behindBytes the size of the entries after {@code matchIndex}, in bytes. The leader
-   *     counts only the latest 65,535 entries, and no entries from before the start of its process
-   * @param silence the time since the last response of the member, or since the election of the
-   *     leader if there was no response
-   * @param replicationTime the average time from the sending of entries until the member has stored
-   *     them, or zero if the leader has sent none
-   */
-  public record Follower(
-      NodeId id,
-      Replication replication,
-      long matchIndex,
-      long behind,
-      long behindBytes,
-      Duration silence,
-      Duration replicationTime) {}
+  /** The state of a member of the cluster, as the leader knows it. */
+  interface Follower {
+    /** Returns the id of the member. */
+    NodeId id();
+
+    /** Returns how the leader sends the log to the member. */
+    Replication replication();
+
+    /** Returns the last index up to which the member's log is known to match the leader's log. */
+    long matchIndex();
+
+    /** Returns the number of entries in the leader's log after {@code matchIndex}. */
+    long behind();
+
+    /**
+     * Returns the size of the entries after {@code matchIndex}, in bytes. The leader counts only
+     * the latest 65,535 entries, and no entries from before the start of its process.
+     */
+    long behindBytes();
+
+    /**
+     * Returns the time since the last response of the member, or since the election of the leader
+     * if there was no response.
+     */
+    Duration silence();
+
+    /**
+     * Returns the average time from the sending of entries until the member has stored them, or
+     * zero if the leader has sent none.
+     */
+    Duration replicationTime();
+  }
 
   /** The state of the replication from the leader to a follower. */
-  public enum Replication {
+  enum Replication {
+    /** A state of a later release, as an older client or tool reads it. */
+    UNKNOWN,
     /** The follower gets new entries at once. */
     STREAMING,
     /** The leader is finding out where the logs match, or repeats lost entries. */
@@ -137,15 +175,20 @@ public record NodeStatus(
     UNREACHABLE
   }
 
-  /**
-   * The progress of a snapshot that the node is receiving.
-   *
-   * @param from the sender
-   * @param index the last index that the snapshot covers
-   * @param received the number of bytes that have arrived
-   * @param bytes the size of the snapshot in bytes
-   */
-  public record DownloadProgress(NodeId from, long index, long received, long bytes) {}
+  /** The progress of a snapshot that the node is receiving. */
+  interface DownloadProgress {
+    /** Returns the sender. */
+    NodeId from();
+
+    /** Returns the last index that the snapshot covers. */
+    long index();
+
+    /** Returns the number of bytes that have arrived. */
+    long received();
+
+    /** Returns the size of the snapshot in bytes. */
+    long bytes();
+  }
 
   /**
    * The health of a node: a state and the conditions that hold now. Metrics, the actuator and the
@@ -155,7 +198,7 @@ public record NodeStatus(
    * @param reason the reason for the state in a sentence; empty if the problems explain it
    * @param problems the conditions with their details
    */
-  public record Health(State state, String reason, List<Problem> problems) {
+  record Health(State state, String reason, List<Problem> problems) {
     /**
      * Creates a health without conditions.
      *
@@ -217,7 +260,7 @@ public record NodeStatus(
    * @param condition the condition, for programs
    * @param detail the cause and the next step, for people. The text can change with each release
    */
-  public record Problem(Condition condition, String detail) {
+  record Problem(Condition condition, String detail) {
     @Override
     public String toString() {
       return condition + ": " + detail;
@@ -225,7 +268,7 @@ public record NodeStatus(
   }
 
   /** All conditions that a node reports. Rates and latencies are in {@link NodeMetrics}. */
-  public enum Condition {
+  enum Condition {
     /** A condition of a later release, as an older tool reads it. The detail describes it. */
     UNKNOWN,
     /** The event loop has not run for two election timeouts. */
@@ -294,7 +337,9 @@ public record NodeStatus(
   }
 
   /** The kinds of health. */
-  public enum State {
+  enum State {
+    /** A state of a later release, as an older client or tool reads it. */
+    UNKNOWN,
     /** The node takes part in its cluster. */
     OK,
     /**

@@ -561,22 +561,14 @@ public final class RaftNode<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Returns the counters and latencies of this node, even after the node has failed or was closed.
+   * Returns the counters, latencies and resources of this node, even after the node has failed or
+   * was closed. The values for the disk can be some election timeouts old, and ten minutes in a
+   * group at rest.
    *
    * @return the current values
    */
   public NodeMetrics metrics() {
-    return runtime.measurements.read();
-  }
-
-  /**
-   * Returns the resources that this node uses now. The values for the disk can be some election
-   * timeouts old, and ten minutes in a group at rest.
-   *
-   * @return the current values
-   */
-  public NodeResources resources() {
-    return runtime.resources();
+    return runtime.metrics();
   }
 
   /**

@@ -37,7 +37,7 @@ record ClientRequestExecutor(
     } else if (request instanceof ClientRequest.Events) {
       return now(new ClientResponse.Events(runtime.events.latest()));
     } else if (request instanceof ClientRequest.Metrics) {
-      return now(new ClientResponse.Metrics(runtime.measurements.read()));
+      return now(new ClientResponse.Metrics(runtime.metrics()));
     } else if (request instanceof ClientRequest.Execute r) {
       return runtime.execute(r.operation()).thenApply(nothing -> DONE);
     } else if (request instanceof ClientRequest.TakeSnapshot) {

@@ -4,6 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.value.NodeStatusRecord;
 import io.balsa.raft.model.Role;
 import java.util.List;
 
@@ -65,7 +66,7 @@ final class ClosedLog extends LogState {
   /** Keeps what the node knew when its log was open. */
   @Override
   NodeStatus status(NodeStatus last, NodeStatus.Health others) {
-    return new NodeStatus(
+    return new NodeStatusRecord(
         last.id(),
         health,
         new NodeStatus.Check(false, health.problem()),

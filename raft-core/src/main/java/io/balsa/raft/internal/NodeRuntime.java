@@ -3,7 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeResources;
+import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.ResponseLostException;
@@ -15,7 +15,7 @@ import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
@@ -26,7 +26,6 @@ import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.ProcessSessions;
 import io.balsa.raft.spi.RequestClock;
@@ -57,7 +56,7 @@ public final class NodeRuntime {
   private final NodeSettings settings;
   public final Limits limits;
   public final EventRecorder events;
-  public final Measurements measurements;
+  private final Measurements measurements;
   private final ByteBudget budget;
   public final LongAccumulator readTokenIndex = new LongAccumulator(Math::max, 0);
   public final RequestClock clock;
@@ -464,26 +463,17 @@ public final class NodeRuntime {
   }
 
   GroupSummary summary() {
-    return new GroupSummary(settings.group(), status.current(), loop.isResting());
+    return new GroupSummaryRecord(settings.group(), status.current(), loop.isResting());
   }
 
   public NodeId id() {
     return settings.id();
   }
 
-  /** Returns the resources that the node uses now. */
-  public NodeResources resources() {
-    StorageUsage storage = disk.usage();
-    LinkUsage connections = link.usage();
-    return new NodeResources(
-        storage.freeBytes(),
-        storage.logBytes(),
-        storage.segments(),
-        connections.queuedBytes(),
-        applier.state.sessions().size(),
-        connections.clients(),
-        callbacks.busyThreads() + (applier.userCode.isBusy() ? 1 : 0),
-        connections.certificateExpiry());
+  public NodeMetrics metrics() {
+    int busyThreads = callbacks.busyThreads() + (applier.userCode.isBusy() ? 1 : 0);
+    return measurements.read(
+        disk.usage(), link.usage(), applier.state.sessions().size(), busyThreads);
   }
 
   // ---- shutdown

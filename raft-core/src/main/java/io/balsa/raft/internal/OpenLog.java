@@ -14,6 +14,7 @@ import io.balsa.raft.internal.monitor.ReplicationTimes;
 import io.balsa.raft.internal.monitor.StopAdvisor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.value.NodeStatusRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.LogPosition;
@@ -626,7 +627,7 @@ final class OpenLog extends LogState {
 
   @Override
   NodeStatus status(NodeStatus last, NodeStatus.Health health) {
-    return new NodeStatus(
+    return new NodeStatusRecord(
         raft.self(),
         health,
         readiness.check(health),

@@ -7,6 +7,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.session.SessionTableCodec;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -281,7 +282,7 @@ final class ReplicatedStateMachine {
   }
 
   private CommandContext context(long index, long session) {
-    return new CommandContext(index, instant, session, version, timers, topics, problems);
+    return new CommandContextRecord(index, instant, session, version, timers, topics, problems);
   }
 
   private void setLogTime(long millis) {

@@ -5,6 +5,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.value.NodeStatusRecord.DownloadProgressRecord;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
@@ -301,6 +302,6 @@ final class SnapshotDownload {
     }
     SnapshotMetadata snapshot = current.snapshot();
     long bytes = complete ? snapshot.bytes() : received;
-    return new NodeStatus.DownloadProgress(sender, snapshot.index(), bytes, snapshot.bytes());
+    return new DownloadProgressRecord(sender, snapshot.index(), bytes, snapshot.bytes());
   }
 }

@@ -5,21 +5,9 @@ import java.util.List;
 /**
  * A message between two nodes. Each RPC of the dissertation (figures 3.1 and 6.1) corresponds to a
  * request message and a response message. The network may lose, delay, repeat or reorder each
- * message. The order of the permitted types is part of the wire format.
+ * message.
  */
-public sealed interface Message
-    permits Message.AppendEntries,
-        Message.AppendEntriesAccepted,
-        Message.AppendEntriesRejected,
-        Message.PreVote,
-        Message.PreVoteReply,
-        Message.RequestVote,
-        Message.RequestVoteReply,
-        Message.InstallSnapshot,
-        Message.EarlierAcknowledgement,
-        Message.TimeoutNow,
-        Message.ReadIndex,
-        Message.ReadIndexReply {
+public sealed interface Message {
 
   /**
    * Returns the term of the sender. In a {@link PreVote}, the term is the one in which the sender

@@ -2,12 +2,8 @@ package io.balsa.raft.model;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request that only the leader can execute, whichever way it arrives. The order of the permitted
- * types is part of the wire format.
- */
-public sealed interface Operation
-    permits Operation.ChangeConfiguration, Operation.TransferLeadership, Operation.SetVersion {
+/** A request that only the leader can execute, whichever way it arrives. */
+public sealed interface Operation {
 
   /**
    * Changes the members (section 4.3).

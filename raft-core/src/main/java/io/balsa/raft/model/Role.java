@@ -2,6 +2,8 @@ package io.balsa.raft.model;
 
 /** The role of a node in its term (dissertation section 3.3). */
 public enum Role {
+  /** A role of a later release, as an older client or tool reads it. */
+  UNKNOWN,
   /** The node follows a leader, or waits for one. */
   FOLLOWER,
   /**

@@ -10,28 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request of a client that is not a member of the cluster. A transport passes the request to
- * {@link Transport.Receiver#clientRequested} and sends the {@link ClientResponse} back. The order
- * of the permitted types is part of the wire format.
+ * {@link Transport.Receiver#clientRequested} and sends the {@link ClientResponse} back.
  */
-public sealed interface ClientRequest
-    permits ClientRequest.OpenSession,
-        ClientRequest.KeepAlive,
-        ClientRequest.CloseSession,
-        ClientRequest.Propose,
-        ClientRequest.Read,
-        ClientRequest.Status,
-        ClientRequest.Report,
-        ClientRequest.Events,
-        ClientRequest.Execute,
-        ClientRequest.TakeSnapshot,
-        ClientRequest.ReadSnapshot,
-        ClientRequest.LimitSnapshots,
-        ClientRequest.EndSessions,
-        ClientRequest.Metrics,
-        ClientRequest.Groups,
-        ClientRequest.Command,
-        ClientRequest.DeleteGroup,
-        ClientRequest.DiscardReplica {
+public sealed interface ClientRequest {
 
   /** A request about sessions. It becomes an entry of the log, which every replica executes. */
   interface SessionRequest {}
@@ -148,7 +129,7 @@ public sealed interface ClientRequest
   }
 
   /** The state that a query needs. */
-  sealed interface Consistency permits Latest, Awaited, MaxAge, MaxEntries, After, Leased {}
+  sealed interface Consistency {}
 
   /** The query is linearizable. */
   record Latest() implements Consistency {}

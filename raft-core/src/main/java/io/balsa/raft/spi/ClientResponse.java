@@ -12,25 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The response of a node to a {@link ClientRequest}. The order of the permitted types is part of
- * the wire format.
- */
-public sealed interface ClientResponse
-    permits ClientResponse.Opened,
-        ClientResponse.Done,
-        ClientResponse.Executed,
-        ClientResponse.Value,
-        ClientResponse.Status,
-        ClientResponse.NotLeader,
-        ClientResponse.Failed,
-        ClientResponse.Report,
-        ClientResponse.Events,
-        ClientResponse.SnapshotTaken,
-        ClientResponse.SnapshotPiece,
-        ClientResponse.Received,
-        ClientResponse.Metrics,
-        ClientResponse.Groups {
+/** The response of a node to a {@link ClientRequest}. */
+public sealed interface ClientResponse {
 
   /**
    * The session is open.

@@ -14,20 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between two nodes: a message of the Raft algorithm, a forwarded request, its outcome,
- * or a piece of a snapshot. The order of the permitted types is part of the wire format.
+ * or a piece of a snapshot.
  */
-public sealed interface Packet
-    permits Packet.Raft,
-        Packet.Proposals,
-        Packet.Outcomes,
-        Packet.Execute,
-        Packet.ReplicaReport,
-        Packet.StopAdvice,
-        Packet.SnapshotRequest,
-        Packet.SnapshotPiece,
-        Packet.HostedGroups,
-        Packet.Rest,
-        Packet.Closing {
+public sealed interface Packet {
 
   /**
    * Returns whether the sender waits for an {@link Outcome}. A transport should drop a packet that

@@ -15,6 +15,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -107,7 +108,7 @@ class MessageValidatorTest {
   @Test
   void handlesEveryMessageInEveryRole() {
     LogPosition last = new LogPosition(2, 3);
-    for (Role role : Role.values()) {
+    for (Role role : EnumSet.complementOf(EnumSet.of(Role.UNKNOWN))) {
       long term = inRole(role).raft("n1").term();
       for (long t : new long[] {term - 1, term, term + 1}) {
         List<Message> all =
@@ -162,7 +163,7 @@ class MessageValidatorTest {
             new Event.Persisted(-1),
             new Event.Disconnected(id("n2")),
             new Event.Disconnected(id("n9")));
-    for (Role role : Role.values()) {
+    for (Role role : EnumSet.complementOf(EnumSet.of(Role.UNKNOWN))) {
       for (Event event : events) {
         Raft raft = inRole(role).raft("n1");
         raft.step(event);
@@ -177,7 +178,7 @@ class MessageValidatorTest {
    */
   @Test
   void handlesRandomMessagesInEveryRole() {
-    for (Role role : Role.values()) {
+    for (Role role : EnumSet.complementOf(EnumSet.of(Role.UNKNOWN))) {
       for (long seed = 0; seed < 1500; seed++) {
         SplittableRandom random = new SplittableRandom(seed);
         Raft raft = inRole(role).raft("n1");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.model.NodeId;
 import java.time.Instant;
 import java.util.List;
@@ -49,6 +50,7 @@ class EventRecorderTest {
     events.record(Level.WARN, Kind.NO_RESULT, 5, 9, "lost commands");
     assertThat(events.latest())
         .containsExactly(
-            new NodeEvent(Instant.EPOCH, Kind.NO_RESULT, true, 7, leader, 5, 9, "lost commands"));
+            new NodeEventRecord(
+                Instant.EPOCH, Kind.NO_RESULT, true, 7, leader, 5, 9, "lost commands"));
   }
 }

@@ -7,6 +7,7 @@ import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.LeaderLoss;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.value.NodeMetricsRecord.LeaderChangesRecord;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
@@ -161,8 +162,7 @@ class MeasurementsTest {
     measurements.lostLeader(LeaderLoss.SILENCE);
     measurements.foundLeader(true);
     measurements.foundLeader(true); // the only voter replaces another leader in a single step
-    assertThat(measurements.read().leaderChanges())
-        .isEqualTo(new NodeMetrics.LeaderChanges(1, 1, 1, 1));
+    assertThat(measurements.read().leaderChanges()).isEqualTo(new LeaderChangesRecord(1, 1, 1, 1));
   }
 
   @Test

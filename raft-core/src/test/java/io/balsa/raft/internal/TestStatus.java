@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.value.NodeStatusRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
@@ -40,7 +41,7 @@ final class TestStatus {
       Duration lag) {
     Map<String, Object> given =
         Map.of("id", self, "health", health, "role", role, "configuration", members, "lag", lag);
-    RecordComponent[] components = NodeStatus.class.getRecordComponents();
+    RecordComponent[] components = NodeStatusRecord.class.getRecordComponents();
     Object[] values = new Object[components.length];
     for (int i = 0; i < values.length; i++) {
       String name = components[i].getName();
@@ -48,7 +49,7 @@ final class TestStatus {
       values[i] = name.equals("leader") ? leader : given.getOrDefault(name, other);
     }
     try {
-      return (NodeStatus) NodeStatus.class.getDeclaredConstructors()[0].newInstance(values);
+      return (NodeStatus) NodeStatusRecord.class.getDeclaredConstructors()[0].newInstance(values);
     } catch (ReflectiveOperationException e) {
       throw new AssertionError(e);
     }

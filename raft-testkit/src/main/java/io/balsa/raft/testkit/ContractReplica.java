@@ -5,6 +5,7 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -73,7 +74,8 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     long index = entry.context().index();
     now = entry.context().time();
     CommandContext context =
-        new CommandContext(index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
+        new CommandContextRecord(
+            index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
     List<String> responses = new ArrayList<>();
     if (entry instanceof Command command) {
       responses.add(execute(context, command.command));

@@ -8,6 +8,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
 import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.testkit.ContractReplica.Command;
 import io.balsa.raft.testkit.ContractReplica.DueTimers;
 import io.balsa.raft.testkit.ContractReplica.EndOfSession;
@@ -151,7 +152,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
   }
 
   private static CommandContext context(long index, Instant time, long session) {
-    return new CommandContext(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
+    return new CommandContextRecord(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
   }
 
   private static Outcome outcome(StateMachine machine, Step step) {
@@ -166,7 +167,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     CommandContext context = step.context;
     RecordedTimers timers = new RecordedTimers(new TreeMap<>());
     CommandContext recording =
-        new CommandContext(
+        new CommandContextRecord(
             context.index(),
             context.time(),
             context.session(),

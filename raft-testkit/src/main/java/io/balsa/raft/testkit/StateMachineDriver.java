@@ -6,8 +6,10 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,8 @@ public final class StateMachineDriver<M extends StateMachine> {
 
   private final M machine;
   private final Map<String, Timer> timers = new HashMap<>();
+  private final List<String> changedTopics = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
   private long index;
   private Instant time = Instant.EPOCH;
   private int version = 1;
@@ -114,6 +118,18 @@ public final class StateMachineDriver<M extends StateMachine> {
     this.version = version;
   }
 
+  /** Returns the arguments of all calls of {@link CommandContext#changed}, the oldest first. */
+  public List<String> changedTopics() {
+    return List.copyOf(changedTopics);
+  }
+
+  /**
+   * Returns the arguments of all calls of {@link CommandContext#reportProblem}, the oldest first.
+   */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
   private CompletableFuture<byte[]> execute(long session, byte[] command) {
     CompletableFuture<byte[]> outcome = new CompletableFuture<>();
     try {
@@ -127,8 +143,8 @@ public final class StateMachineDriver<M extends StateMachine> {
   }
 
   private CommandContext context(long session) {
-    return new CommandContext(
-        ++index, time, session, version, new DriverTimers(), topic -> {}, problem -> {});
+    return new CommandContextRecord(
+        ++index, time, session, version, new DriverTimers(), changedTopics::add, problems::add);
   }
 
   private final class DriverTimers implements Timers {

@@ -102,14 +102,14 @@ class ClientCoordinationTest extends CoordinationTest {
   void closedCoordinationLeavesNoSession() throws Exception {
     Coordination.connect(clients.get(0)).counter("c").add(1).join(); // in the client's session
     nodes.get(0).read(state -> true).join(); // a follower may not have applied that session yet
-    int before = nodes.get(0).resources().sessions();
+    int before = nodes.get(0).metrics().sessions();
     for (int i = 0; i < 3; i++) {
       try (Coordination coordination = Coordination.connect(clients.get(0))) {
         coordination.counter("c").add(1).join();
         coordination.lock("a").acquire();
       }
     }
-    while (nodes.get(0).resources().sessions() > before && !Thread.interrupted()) {
+    while (nodes.get(0).metrics().sessions() > before && !Thread.interrupted()) {
       Thread.onSpinWait();
     }
   }

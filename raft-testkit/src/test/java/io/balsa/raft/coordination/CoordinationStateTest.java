@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.balsa.raft.CommandContext;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
@@ -16,6 +15,7 @@ import io.balsa.raft.coordination.CoordinationCommand.Release;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.testkit.StateMachineDriver;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,7 +188,7 @@ class CoordinationStateTest {
     CoordinationResult refused = put(ann, "k" + written, large, ANY);
     List<String> reports = new ArrayList<>();
     state.apply(
-        new CommandContext(1000, Instant.EPOCH, 0, 1, null, null, reports::add),
+        new CommandContextRecord(1000, Instant.EPOCH, 0, 1, null, null, reports::add),
         CoordinationCommand.CODEC.encode(write("k" + written, large, ANY, Lifetime.UNLIMITED)));
 
     assertThat(catchThrowable(refused::checkLimit))

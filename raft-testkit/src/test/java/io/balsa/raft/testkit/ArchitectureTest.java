@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
   private static final String BASE = "io.balsa.raft";
   private static final String STORE = ".internal.store";
+  private static final String VALUE = ".internal.value";
   private static final String NETTY = ".transport.netty";
   private static final String CODEC = NETTY + ".codec";
 
@@ -51,18 +52,21 @@ class ArchitectureTest {
           entry(".model", Set.of()),
           entry("", Set.of(".model")),
           entry(".core", Set.of(".model")),
+          entry(VALUE, Set.of(".model", "")),
           entry(STORE, Set.of(".model", "")),
           entry(".spi", Set.of(".model", "", STORE)),
           entry(".internal.session", Set.of(".model", "", ".spi")),
           entry(".internal.link", Set.of(".model", "", STORE, ".spi")),
           entry(
-              ".internal.monitor", Set.of(".model", "", STORE, ".core", ".spi", ".internal.link")),
+              ".internal.monitor",
+              Set.of(".model", "", STORE, VALUE, ".core", ".spi", ".internal.link")),
           entry(
               ".internal",
               Set.of(
                   ".model",
                   "",
                   STORE,
+                  VALUE,
                   ".core",
                   ".spi",
                   ".internal.session",
@@ -74,7 +78,7 @@ class ArchitectureTest {
           entry(".storage", Set.of(".model", "", STORE, ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
-          entry(CODEC, Set.of(".model", "", ".spi", NETTY + ".concurrent")),
+          entry(CODEC, Set.of(".model", "", VALUE, ".spi", NETTY + ".concurrent")),
           entry(NETTY + ".tls", Set.of(".model", "", ".spi", NETTY, CODEC, NETTY + ".concurrent")),
           entry(
               NETTY + ".internal",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.storage.TestStorage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,9 +86,9 @@ class CommandContextTest {
   private static List<CommandContext> contexts(TestCluster cluster, String id) {
     return ((Recorder) cluster.counters.get(id))
         .contexts.stream()
-            .map(
+            .<CommandContext>map(
                 c ->
-                    new CommandContext(
+                    new CommandContextRecord(
                         c.index(), c.time(), c.session(), c.version(), null, null, null))
             .toList();
   }

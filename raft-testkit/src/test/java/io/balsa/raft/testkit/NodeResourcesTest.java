@@ -3,7 +3,7 @@ package io.balsa.raft.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.NodeResources;
+import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.client.RaftAdmin;
@@ -48,8 +48,8 @@ class NodeResourcesTest {
         RaftAdmin client = RaftAdmin.connectInsecure(transport.address(), "default")) {
       client.status().join();
       Session session = node.openSession(Duration.ofMinutes(1)).join();
-      Await.until("the log was inspected", () -> node.resources().logBytes() > 0);
-      NodeResources idle = node.resources();
+      Await.until("the log was inspected", () -> node.metrics().logBytes() > 0);
+      NodeMetrics idle = node.metrics();
       assertThat(idle.freeDiskBytes()).isPositive();
       assertThat(idle.logSegments()).isPositive();
       assertThat(idle.sessions()).isEqualTo(1);
@@ -57,10 +57,10 @@ class NodeResourcesTest {
       assertThat(idle.sendQueueBytes()).isEmpty();
       assertThat(idle.certificateExpiry()).isNull();
       CompletableFuture<byte[]> result = session.propose(TestCluster.bytes(1));
-      Await.until("a thread is busy", () -> node.resources().busyThreads() == 1);
+      Await.until("a thread is busy", () -> node.metrics().busyThreads() == 1);
       machine.released.countDown();
       result.join();
-      Await.until("no thread is busy", () -> node.resources().busyThreads() == 0);
+      Await.until("no thread is busy", () -> node.metrics().busyThreads() == 0);
     }
   }
 }

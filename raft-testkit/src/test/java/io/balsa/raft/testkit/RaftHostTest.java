@@ -154,7 +154,7 @@ class RaftHostTest {
       addToAllGroups(clients);
       hosts.remove("h3").close();
       addToAllGroups(clients);
-      assertThat(node("h1", 0).resources().clients()).isLessThanOrEqualTo(clients.size());
+      assertThat(node("h1", 0).metrics().clients()).isLessThanOrEqualTo(clients.size());
       assertThat(add(node("h1", 0), 0)).isEqualTo(2 * clients.size());
     } finally {
       clients.forEach(RaftClient::close);
@@ -318,7 +318,7 @@ class RaftHostTest {
           .thenRun(() -> assertThatCode(released::await).doesNotThrowAnyException());
     }
     try {
-      Await.until("all callbacks block", () -> careless.resources().busyThreads() >= 100);
+      Await.until("all callbacks block", () -> careless.metrics().busyThreads() >= 100);
       assertThat(add(other, 1)).isEqualTo(1);
     } finally {
       released.countDown();

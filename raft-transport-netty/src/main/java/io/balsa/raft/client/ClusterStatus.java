@@ -6,11 +6,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a cluster, as far as one of its nodes knows it. If this node lags behind, the status
- * is outdated.
- *
- * @param leader the leader, or null if the node knows of none
- * @param members the voters and learners; during a change of the members, also the members that are
- *     being removed
- * @param version the active version of the state machine
+ * is outdated. Only the library implements this interface, and later releases add methods.
  */
-public record ClusterStatus(@Nullable Member leader, List<Member> members, int version) {}
+public interface ClusterStatus {
+  /** Returns the leader, or null if the node knows of none. */
+  @Nullable Member leader();
+
+  /**
+   * Returns the voters and learners; during a change of the members, also the members that are
+   * being removed.
+   */
+  List<Member> members();
+
+  /** Returns the active version of the state machine. */
+  int version();
+}

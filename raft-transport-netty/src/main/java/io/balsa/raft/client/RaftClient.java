@@ -308,7 +308,7 @@ public final class RaftClient implements AutoCloseable {
   private static ClusterStatus status(ClientResponse.Status status) {
     List<Member> members = status.configuration().members();
     NodeId leader = status.leader();
-    return new ClusterStatus(
+    return new ClusterStatusRecord(
         leader == null ? null : status.configuration().member(leader), members, status.version());
   }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.monitor;
 
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
+import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.BackgroundLogger;
 import java.time.Instant;
@@ -107,7 +108,8 @@ public final class EventRecorder {
     NodeEvent event;
     synchronized (this) {
       event =
-          new NodeEvent(clock.get(), kind, isProblem, term, leader, firstIndex, lastIndex, text);
+          new NodeEventRecord(
+              clock.get(), kind, isProblem, term, leader, firstIndex, lastIndex, text);
       keep(event);
     }
     JfrPublisher.publish(node, event);

@@ -5,6 +5,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Replication;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.value.NodeStatusRecord.FollowerRecord;
 import io.balsa.raft.model.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class FollowerMonitor {
   }
 
   private NodeStatus.Follower describe(Raft raft, FollowerProgress p) {
-    return new NodeStatus.Follower(
+    return new FollowerRecord(
         p.id(),
         replication(raft, p),
         p.matchIndex(),

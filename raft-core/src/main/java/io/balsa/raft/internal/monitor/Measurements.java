@@ -4,10 +4,14 @@ import static io.balsa.raft.internal.monitor.LatencyRecorder.histogram;
 
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeMetrics;
-import io.balsa.raft.NodeMetrics.LeaderChanges;
 import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.internal.value.NodeMetricsRecord;
+import io.balsa.raft.internal.value.NodeMetricsRecord.LeaderChangesRecord;
+import io.balsa.raft.internal.value.NodeMetricsRecord.SendQueue;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.LinkUsage;
 import io.balsa.raft.spi.LogLimiter;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -256,11 +260,16 @@ public final class Measurements {
     return nanos / 1_000_000;
   }
 
-  /** Returns all counters and latencies. */
+  /** Returns the counters and latencies, without resources. */
   public NodeMetrics read() {
-    return new NodeMetrics(
+    return read(StorageUsage.UNKNOWN, LinkUsage.UNKNOWN, 0, 0);
+  }
+
+  /** Returns the counters and latencies, with the given resources. */
+  public NodeMetrics read(StorageUsage storage, LinkUsage link, int sessions, int busyThreads) {
+    return new NodeMetricsRecord(
         elections.get(),
-        new LeaderChanges(
+        new LeaderChangesRecord(
             leaderChanges.get(LeaderLoss.START.ordinal()),
             leaderChanges.get(LeaderLoss.TRANSFER.ordinal()),
             leaderChanges.get(LeaderLoss.CONNECTION.ordinal()),
@@ -280,6 +289,16 @@ public final class Measurements {
         histogram(staleRead),
         histogram(readAfter),
         histogram(snapshot),
-        differentResults.get());
+        differentResults.get(),
+        storage.freeBytes(),
+        storage.logBytes(),
+        storage.segments(),
+        link.queuedBytes().entrySet().stream()
+            .map(queue -> new SendQueue(queue.getKey(), queue.getValue()))
+            .toList(),
+        sessions,
+        link.clients(),
+        busyThreads,
+        link.certificateExpiry());
   }
 }

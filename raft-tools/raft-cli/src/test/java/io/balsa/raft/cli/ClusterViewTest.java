@@ -9,6 +9,8 @@ import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NodeStatus.Health;
 import io.balsa.raft.NodeStatus.Problem;
 import io.balsa.raft.NodeStatus.State;
+import io.balsa.raft.internal.value.NodeEventRecord;
+import io.balsa.raft.internal.value.NodeStatusRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -36,7 +38,7 @@ class ClusterViewTest {
   }
 
   private static NodeStatus status(NodeId id, String leader, String lostPeer, int electionTimeout) {
-    return new NodeStatus(
+    return new NodeStatusRecord(
         id,
         new Health(
             State.OK, "", List.of(new Problem(Condition.CERTIFICATE, "the certificate expires"))),
@@ -90,7 +92,8 @@ class ClusterViewTest {
   @Test
   void pastEventIsNoProblem() {
     NodeEvent event =
-        new NodeEvent(Instant.now(), NodeEvent.Kind.NODE, true, 1, N1, 0, 0, "the disk was slow");
+        new NodeEventRecord(
+            Instant.now(), NodeEvent.Kind.NODE, true, 1, N1, 0, 0, "the disk was slow");
     Map<NodeId, NodeStatus> nodes = Map.of(N1, status("n1", "n4"));
     Map<NodeId, List<NodeEvent>> events = Map.of(N1, List.of(event));
     assertThat(

@@ -6,6 +6,7 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -35,7 +36,7 @@ class HostsViewTest {
     running.put(
         host + ":1",
         List.of(
-            new GroupSummary(
+            new GroupSummaryRecord(
                 "g",
                 new NodeId(host),
                 host.equals("h1") ? Role.LEADER : Role.FOLLOWER,

@@ -96,7 +96,7 @@ class TlsTest {
           .isEqualTo(ExitCode.NOT_EXECUTED);
       assertThat(balsa("ops", address, "backup", file)).as("%s", output).isEqualTo(ExitCode.OK);
       assertThat(file("orders.backup")).isNotEmptyFile();
-      assertThat(node.resources().certificateExpiry()).isAfter(Instant.now());
+      assertThat(node.metrics().certificateExpiry()).isAfter(Instant.now());
     }
   }
 

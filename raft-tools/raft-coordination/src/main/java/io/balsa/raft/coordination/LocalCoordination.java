@@ -5,6 +5,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -147,7 +148,7 @@ public final class LocalCoordination {
       Instant logTime = Instant.EPOCH.plus(time);
       result =
           command.apply(
-              new CommandContext(
+              new CommandContextRecord(
                   ++lastIndex,
                   logTime,
                   session,

@@ -60,7 +60,7 @@ final class FollowerMetrics implements RaftListener {
   private List<Meter> register(NodeId peer) {
     Tags ofPeer = tags.and("peer", peer.value());
     List<Meter> ofFollower = new ArrayList<>();
-    for (NodeStatus.Replication state : NodeStatus.Replication.values()) {
+    for (NodeStatus.Replication state : RaftMetrics.known(NodeStatus.Replication.UNKNOWN)) {
       ofFollower.add(
           Gauge.builder(
                   PREFIX + "follower.state",
@@ -108,7 +108,7 @@ final class FollowerMetrics implements RaftListener {
   }
 
   private static double queued(RaftNode<?> sender, NodeId peer) {
-    return sender.resources().sendQueueBytes().getOrDefault(peer, 0L);
+    return sender.metrics().sendQueueBytes().getOrDefault(peer, 0L);
   }
 
   private static double value(

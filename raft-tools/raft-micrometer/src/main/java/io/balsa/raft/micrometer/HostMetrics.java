@@ -47,10 +47,10 @@ public final class HostMetrics implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     RaftMetrics.removeMeters(registry, PREFIX, tags);
-    for (NodeStatus.State state : NodeStatus.State.values()) {
+    for (NodeStatus.State state : RaftMetrics.known(NodeStatus.State.UNKNOWN)) {
       health(registry, "state", state, status -> status.health().state() == state);
     }
-    for (NodeStatus.Condition condition : NodeStatus.Condition.values()) {
+    for (NodeStatus.Condition condition : RaftMetrics.known(NodeStatus.Condition.UNKNOWN)) {
       health(registry, "condition", condition, status -> status.health().has(condition));
     }
     groups(registry, "groups", "Open groups", status -> true);

@@ -3,7 +3,6 @@ package io.balsa.raft.micrometer;
 import io.balsa.raft.LatencyHistogram;
 import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.NodeMetrics.LeaderChanges;
-import io.balsa.raft.NodeResources;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Role;
@@ -18,8 +17,10 @@ import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -113,11 +114,16 @@ public final class RaftMetrics implements MeterBinder {
         .forEach(registry::remove);
   }
 
+  /** Returns the other constants of an enum, because only a tool sees those of later releases. */
+  static <E extends Enum<E>> Set<E> known(E unknown) {
+    return EnumSet.complementOf(EnumSet.of(unknown));
+  }
+
   private void bindHealth(MeterRegistry registry) {
-    for (NodeStatus.State state : NodeStatus.State.values()) {
+    for (NodeStatus.State state : known(NodeStatus.State.UNKNOWN)) {
       health(registry, "state", state, health -> health.state() == state);
     }
-    for (NodeStatus.Condition condition : NodeStatus.Condition.values()) {
+    for (NodeStatus.Condition condition : known(NodeStatus.Condition.UNKNOWN)) {
       health(registry, "condition", condition, health -> health.has(condition));
     }
   }
@@ -211,7 +217,7 @@ public final class RaftMetrics implements MeterBinder {
             PREFIX + "certificate.validity",
             node,
             TimeUnit.SECONDS,
-            n -> secondsUntil(n.resources().certificateExpiry()))
+            n -> secondsUntil(n.metrics().certificateExpiry()))
         .description("The time until the certificate of this node expires")
         .tags(tags)
         .register(registry);
@@ -278,8 +284,8 @@ public final class RaftMetrics implements MeterBinder {
       String name,
       String description,
       String unit,
-      ToDoubleFunction<NodeResources> value) {
-    Gauge.builder(PREFIX + name, node, n -> value.applyAsDouble(n.resources()))
+      ToDoubleFunction<NodeMetrics> value) {
+    Gauge.builder(PREFIX + name, node, n -> value.applyAsDouble(n.metrics()))
         .description(description)
         .baseUnit(unit)
         .tags(tags)

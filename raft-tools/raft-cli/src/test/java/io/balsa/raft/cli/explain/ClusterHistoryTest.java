@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.cli.explain.Explanation.Evidence;
+import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.model.NodeId;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,7 @@ class ClusterHistoryTest {
 
   /** Records an event of the leader n1 in term 2. */
   private static NodeEvent event(long second, Kind kind, boolean isProblem, String text) {
-    return new NodeEvent(Instant.ofEpochSecond(second), kind, isProblem, 2, N1, 0, 0, text);
+    return new NodeEventRecord(Instant.ofEpochSecond(second), kind, isProblem, 2, N1, 0, 0, text);
   }
 
   private static List<String> problemsAroundRequest(long second, NodeEvent... earlier) {
@@ -57,10 +58,13 @@ class ClusterHistoryTest {
   @Test
   void leaderWithSlowDiskIsReplacedLater() {
     NodeEvent elected = event(-60, Kind.ROLE, false, "became leader in term 2");
-    NodeEvent end = new NodeEvent(at(600), Kind.ROLE, false, 3, null, 0, 0, "became follower");
-    NodeEvent next = new NodeEvent(at(600), Kind.ROLE, false, 3, null, 0, 0, "became leader");
-    NodeEvent known = new NodeEvent(at(600), Kind.LEADER, false, 3, N2, 0, 0, "the leader is n2");
-    NodeEvent last = new NodeEvent(at(700), Kind.ROLE, false, 3, null, 0, 0, "became follower");
+    NodeEvent end =
+        new NodeEventRecord(at(600), Kind.ROLE, false, 3, null, 0, 0, "became follower");
+    NodeEvent next = new NodeEventRecord(at(600), Kind.ROLE, false, 3, null, 0, 0, "became leader");
+    NodeEvent known =
+        new NodeEventRecord(at(600), Kind.LEADER, false, 3, N2, 0, 0, "the leader is n2");
+    NodeEvent last =
+        new NodeEventRecord(at(700), Kind.ROLE, false, 3, null, 0, 0, "became follower");
     ClusterHistory history =
         new ClusterHistory(
             Map.of(),
@@ -87,10 +91,12 @@ class ClusterHistoryTest {
 
   private static String replacementAfterPause(Kind candidacy) {
     NodeEvent elected = event(0, Kind.ROLE, false, "became leader in term 2");
-    NodeEvent end = new NodeEvent(at(60), Kind.ROLE, false, 2, null, 0, 0, "lost its office");
+    NodeEvent end = new NodeEventRecord(at(60), Kind.ROLE, false, 2, null, 0, 0, "lost its office");
     NodeEvent pause = event(3_670, Kind.PAUSE, false, "paused for 9000 ms");
-    NodeEvent next = new NodeEvent(at(3_671), candidacy, false, 3, null, 0, 0, "became candidate");
-    NodeEvent known = new NodeEvent(at(3_672), Kind.LEADER, false, 3, N2, 0, 0, "the leader is n2");
+    NodeEvent next =
+        new NodeEventRecord(at(3_671), candidacy, false, 3, null, 0, 0, "became candidate");
+    NodeEvent known =
+        new NodeEventRecord(at(3_672), Kind.LEADER, false, 3, N2, 0, 0, "the leader is n2");
     ClusterHistory history =
         new ClusterHistory(
             Map.of(), Map.of(N1, List.of(elected, end), N2, List.of(pause, next, known)), Map.of());

@@ -27,10 +27,11 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>The components of a record are the fields 1 to n of its message, in their order.
- *   <li>A sealed interface is a message with one field for each permitted record, in the order of
- *       its {@code permits} clause.
- *   <li>Enums are sent as their position, durations in microseconds, and times in milliseconds
- *       since 1970.
+ *   <li>A sealed interface is a message with one field for each permitted record, as {@link
+ *       WireTypes} numbers them.
+ *   <li>Enums are sent as their position, which {@code raft.proto} fixes. A constant of a later
+ *       release is read as {@code UNKNOWN}, if the enum has it.
+ *   <li>Durations are sent in microseconds, and times in milliseconds since 1970.
  *   <li>Numbers that are 0, empty values and null are not written. A missing {@link NodeId} or
  *       {@link UUID} is read as null, and a missing record as one whose components are all missing.
  *   <li>Lists, texts and configurations have limits, so that no message keeps a thread busy for
@@ -44,35 +45,18 @@ public final class RecordCodec {
   private static final int MAX_TEXT_BYTES = 3 * MAX_TEXT_LENGTH; // in UTF-8
   private static final int MAX_LIST_ITEMS = 1 << 16;
 
-  /**
-   * The type of a record or of a sealed interface.
-   *
-   * @param constructor the canonical constructor of the record
-   * @param components the components of the record
-   * @param choices the records that the interface permits, or null for a record
-   */
-  private record Schema(
-      Constructor<?> constructor, Component[] components, List<Class<?>> choices) {
+  /** The canonical constructor and the components of a record. */
+  private record Schema(Constructor<?> constructor, Component[] components) {
     static Schema of(Class<?> type) {
-      if (type.isSealed()) {
-        return new Schema(null, null, choices(type).toList());
-      }
       RecordComponent[] all = type.getRecordComponents();
       Class<?>[] types = Stream.of(all).map(RecordComponent::getType).toArray(Class<?>[]::new);
       try {
         return new Schema(
             type.getDeclaredConstructor(types),
-            Stream.of(all).map(Component::of).toArray(Component[]::new),
-            null);
+            Stream.of(all).map(Component::of).toArray(Component[]::new));
       } catch (NoSuchMethodException e) {
         throw new AssertionError(type + " is not accessible", e);
       }
-    }
-
-    private static Stream<Class<?>> choices(Class<?> type) {
-      return type.isSealed()
-          ? Stream.of(type.getPermittedSubclasses()).flatMap(Schema::choices)
-          : Stream.of(type);
     }
   }
 
@@ -91,7 +75,8 @@ public final class RecordCodec {
               : component.getType();
       boolean isNumber =
           type.isPrimitive() || type.isEnum() || type == Duration.class || type == Instant.class;
-      return new Component(component.getAccessor(), type, isList, isNumber);
+      return new Component(
+          component.getAccessor(), WireTypes.implementation(type), isList, isNumber);
     }
 
     Object in(Record message) {
@@ -169,7 +154,7 @@ public final class RecordCodec {
       MessageWriter out, Class<?> type, Record value, BiConsumer<MessageWriter, Record> writer) {
     int end = out.size();
     writer.accept(out, value);
-    out.head(SCHEMAS.get(type).choices.indexOf(value.getClass()) + 1, end);
+    out.head(WireTypes.CHOICES.get(type).indexOf(value.getClass()) + 1, end);
   }
 
   private static long number(Object value) {
@@ -334,7 +319,7 @@ public final class RecordCodec {
   /** Reads a value of a sealed interface. Returns null if only later releases know its type. */
   static <C> C readChoice(Class<C> type, CodedInputStream in, RecordReader reader)
       throws IOException {
-    List<Class<?>> choices = SCHEMAS.get(type).choices;
+    List<Class<?>> choices = WireTypes.CHOICES.get(type);
     C value = null;
     boolean isUnknown = false;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

@@ -32,7 +32,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The records on the wire against {@code raft.proto}. */
@@ -59,7 +58,8 @@ class WireFormatTest {
 
   private static void compare(Class<?> type, Descriptor message) {
     if (type.isSealed()) {
-      List<Class<?>> choices = choices(type).toList();
+      List<Class<?>> choices = WireTypes.CHOICES.get(type);
+      assertThat(choices).containsExactlyInAnyOrder(type.getPermittedSubclasses());
       for (Class<?> choice : choices) {
         FieldDescriptor field = message.findFieldByNumber(choices.indexOf(choice) + 1);
         if (choice == Packet.Raft.class) {
@@ -75,7 +75,7 @@ class WireFormatTest {
       assertThat(message.findFieldByNumber(choices.size() + 1)).isNull();
       return;
     }
-    RecordComponent[] components = type.getRecordComponents();
+    RecordComponent[] components = WireTypes.implementation(type).getRecordComponents();
     assertThat(message.getFields().stream().map(FieldDescriptor::getName))
         .as("%s and %s", type, message.getFullName())
         .containsExactlyElementsOf(
@@ -92,18 +92,13 @@ class WireFormatTest {
     }
   }
 
-  private static Stream<Class<?>> choices(Class<?> type) {
-    return type.isSealed()
-        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(WireFormatTest::choices)
-        : Stream.of(type);
-  }
-
   private static String snakeCase(String name) {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 
   private static void compare(Class<?> type, FieldDescriptor field) {
-    if (type.isEnum() && field.getJavaType() == JavaType.ENUM) {
+    if (type.isEnum() && !field.getFullName().endsWith("Outcome.failure")) { // sent plus 1
+      assertThat(field.getJavaType()).as("%s", field).isEqualTo(JavaType.ENUM);
       for (Object constant : type.getEnumConstants()) {
         assertThat(field.getEnumType().findValueByNumber(((Enum<?>) constant).ordinal()).getName())
             .isEqualTo(snakeCase(type.getSimpleName()).toUpperCase(Locale.ROOT) + "_" + constant);

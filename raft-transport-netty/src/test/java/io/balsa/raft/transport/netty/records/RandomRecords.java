@@ -10,6 +10,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
+import io.balsa.raft.transport.netty.codec.WireTypes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -68,7 +69,8 @@ public final class RandomRecords {
             .flatMap(RandomRecords::records);
   }
 
-  private static Object record(Class<?> type, long seed, @Nullable Object choice) {
+  private static Object record(Class<?> declared, long seed, @Nullable Object choice) {
+    Class<?> type = WireTypes.implementation(declared);
     RecordComponent[] components = type.getRecordComponents();
     Class<?>[] types = new Class<?>[components.length];
     Object[] values = new Object[components.length];
@@ -128,7 +130,7 @@ public final class RandomRecords {
         && record != SnapshotMetadata.class
         && random.nextInt(4) == 0) {
       return LogPosition.ZERO;
-    } else if (type.isRecord() && type != NodeId.class) {
+    } else if (WireTypes.implementation(type).isRecord() && type != NodeId.class) {
       return record(type, seed, null);
     } else if (type == long.class || type == int.class) {
       boolean any = ANY_BITS.contains(record.getSimpleName() + "." + component.getName());

@@ -1,0 +1,28 @@
+package io.balsa.raft.internal.value;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.Timers;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/** The implementation of {@link CommandContext}. */
+public record CommandContextRecord(
+    long index,
+    Instant time,
+    long session,
+    int version,
+    Timers timers,
+    Consumer<String> topics,
+    Consumer<String> problems)
+    implements CommandContext {
+
+  @Override
+  public void changed(String topic) {
+    topics.accept(topic);
+  }
+
+  @Override
+  public void reportProblem(String problem) {
+    problems.accept(problem);
+  }
+}
