@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.host.Departures;
 import io.balsa.raft.internal.link.HostLink;
 import io.balsa.raft.internal.store.Departure;
@@ -182,7 +183,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     if (node == null && departures.movedCluster(group) != null) {
       throw new IllegalStateException(hasMoved(group));
     }
-    return node == null ? start(group, members.foundedBy(id), NO_CLUSTER) : node;
+    return node == null ? start(group, Configurations.foundedBy(members, id), NO_CLUSTER) : node;
   }
 
   private String hasMoved(String group) {

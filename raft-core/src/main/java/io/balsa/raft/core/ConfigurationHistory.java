@@ -60,7 +60,7 @@ final class ConfigurationHistory {
    * 4.6 of section 4.2.2 the only node that has {@code C_new} is not a member of it.
    */
   boolean mayNeedVoteOf(NodeId id, UUID incarnation, long commitIndex) {
-    return possible(commitIndex).anyMatch(c -> c.isVoter(id, incarnation));
+    return possible(commitIndex).anyMatch(c -> Configurations.isVoter(c, id, incarnation));
   }
 
   /**

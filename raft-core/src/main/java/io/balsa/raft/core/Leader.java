@@ -227,7 +227,7 @@ final class Leader extends RoleState {
 
   /** Returns the highest round that a quorum has acknowledged. */
   private long confirmedRound() {
-    return raft.configuration().quorumIndex(this::roundOf);
+    return Configurations.quorumIndex(raft.configuration(), this::roundOf);
   }
 
   private long roundOf(NodeId id) {
@@ -419,7 +419,7 @@ final class Leader extends RoleState {
    * (figure 3.7).
    */
   private void advanceCommitIndex() {
-    long index = raft.configuration().quorumIndex(this::matchOf);
+    long index = Configurations.quorumIndex(raft.configuration(), this::matchOf);
     if (index <= raft.log.commitIndex() || raft.log.termAt(index) != raft.term()) {
       return;
     }

@@ -522,7 +522,7 @@ public final class Raft implements RaftView {
    * 4.2.1), and neither does a node that does not know which members are a quorum.
    */
   boolean mayCampaign() {
-    return configuration().isKnown()
+    return Configurations.isKnown(configuration())
         && configurations.mayNeedVoteOf(self, incarnation, log.commitIndex());
   }
 

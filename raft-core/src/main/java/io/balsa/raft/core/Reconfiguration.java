@@ -80,7 +80,7 @@ final class Reconfiguration {
 
   void request(long id, Operation.ChangeConfiguration change) {
     Configuration current = raft.configuration();
-    Configuration target = current.complete(change.target());
+    Configuration target = Configurations.completed(current, change.target());
     String objection = objection(change, target);
     if (objection != null || target.equals(current)) {
       raft.output.complete(id, objection);
@@ -95,7 +95,7 @@ final class Reconfiguration {
     if (!e.target().isSimple()) {
       return "the requested configuration must be simple, but is "
           + (e.target().isJoint() ? "joint" : "prepared");
-    } else if (!e.target().isKnown()) {
+    } else if (!Configurations.isKnown(e.target())) {
       return "the requested configuration has a role that the leader does not know: upgrade the"
           + " leader";
     } else if (!leader.hasCommittedInTerm()) {
@@ -122,7 +122,7 @@ final class Reconfiguration {
     }
     List<NodeId> silent = new ArrayList<>();
     for (Member m : target.voters()) {
-      if (!current.isNewVoter(m) && !leader.isPresumedActive(m.id())) {
+      if (!Configurations.isNewVoter(current, m) && !leader.isPresumedActive(m.id())) {
         silent.add(m.id());
       }
     }
@@ -140,10 +140,10 @@ final class Reconfiguration {
    */
   private Configuration firstStep(Configuration target) {
     Configuration current = raft.configuration();
-    return target.voters().stream().anyMatch(current::isNewVoter)
+    return target.voters().stream().anyMatch(m -> Configurations.isNewVoter(current, m))
             || !target.hasQuorum(leader::isUpToDate)
-        ? current.preparing(target)
-        : current.jointWith(target);
+        ? Configurations.prepared(current, target)
+        : Configurations.joint(current, target);
   }
 
   private void begin(Configuration target) {
@@ -157,7 +157,7 @@ final class Reconfiguration {
   private Configuration pinned(Configuration target) {
     Map<NodeId, UUID> known = new TreeMap<>(raft.knownIncarnations);
     known.keySet().removeIf(id -> target.isVoter(id) && !raft.configuration().isVoter(id));
-    return target.pinned(known);
+    return Configurations.pinned(target, known);
   }
 
   // ---- the steps of a change
@@ -172,7 +172,7 @@ final class Reconfiguration {
     requiredIndex = raft.log.commitIndex();
     Configuration current = raft.configuration();
     if (current.isJoint()) {
-      leader.appendConfiguration(current.simple());
+      leader.appendConfiguration(Configurations.simple(current));
     } else if (current.isPrepared()) {
       startCatchUp(current);
     } else {
@@ -195,7 +195,7 @@ final class Reconfiguration {
     roundSince = leader.now();
     rounds = 1;
     for (Member m : prepared.next().voters()) {
-      if (prepared.isNewVoter(m)) {
+      if (Configurations.isNewVoter(prepared, m)) {
         newVoters.put(m.id(), new NewVoter(leader.matchOf(m.id()), leader.now()));
       }
     }
@@ -223,7 +223,8 @@ final class Reconfiguration {
         && !needsAnotherRound()) {
       newVoters.clear();
       leader.appendConfiguration(
-          raft.configuration().jointWith(next.pinned(raft.knownIncarnations)));
+          Configurations.joint(
+              raft.configuration(), Configurations.pinned(next, raft.knownIncarnations)));
     }
   }
 
@@ -309,7 +310,7 @@ final class Reconfiguration {
     failure = reason;
     newVoters.clear();
     raft.output.note(new Decision.Noted("configuration change aborted: " + reason));
-    leader.appendConfiguration(raft.configuration().simple());
+    leader.appendConfiguration(Configurations.simple(raft.configuration()));
   }
 
   // ---- members that have lost their disks
@@ -346,9 +347,10 @@ final class Reconfiguration {
     Configuration current = raft.configuration();
     for (Member m : current.members()) {
       if (hasLostItsDisk(m.id())) {
-        Configuration target = current.rejoining(m.id(), raft.knownIncarnations.get(m.id()));
-        if (current.jointWith(target).hasQuorum(leader::isActive)) {
-          leader.appendConfiguration(current.jointWith(pinned(target)));
+        Configuration target =
+            Configurations.rejoining(current, m.id(), raft.knownIncarnations.get(m.id()));
+        if (Configurations.joint(current, target).hasQuorum(leader::isActive)) {
+          leader.appendConfiguration(Configurations.joint(current, pinned(target)));
           return;
         }
       } else if (current.isRejoining(m.id()) && hasCaughtUp(m.id())) {
@@ -363,8 +365,8 @@ final class Reconfiguration {
 
   /** Waits an election timeout for all members, because one change is faster than two. */
   private void endFounding(Configuration current) {
-    Configuration complete = current.founded(id -> true);
-    Configuration target = current.founded(this::hasCaughtUp);
+    Configuration complete = Configurations.founded(current, id -> true);
+    Configuration target = Configurations.founded(current, this::hasCaughtUp);
     if (target.equals(complete)
         || leader.now() >= raft.options.electionTicks() && complete.hasQuorum(target::isVoter)) {
       begin(target);

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
@@ -80,8 +81,8 @@ final class ClusterBootstrap {
 
   /** Returns the first configuration of the cluster. */
   Configuration configuration() {
-    Configuration first = members.pinned(present);
-    return first.withClusterId(named(self.clusterId() + "\n" + first));
+    Configuration first = Configurations.pinned(members, present);
+    return Configurations.withClusterId(first, named(self.clusterId() + "\n" + first));
   }
 
   /** Returns the condition that is missing for the bootstrap, as text. */

@@ -1,6 +1,7 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.NodeEvent.Kind;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.link.Link;
@@ -233,7 +234,7 @@ final class Membership {
 
   private void apply(Raft raft, boolean isFinal, long now) {
     Configuration inForce = raft.configuration();
-    hasUnknownRoles = !inForce.isKnown();
+    hasUnknownRoles = !Configurations.isKnown(inForce);
     logCondition();
     if (inForce == Configuration.NONE || !hasClusterLog && raft.persistedIndex() == 0) {
       return;

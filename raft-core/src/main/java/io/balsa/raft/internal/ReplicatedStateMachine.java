@@ -4,6 +4,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.session.SessionTableCodec;
@@ -204,7 +205,7 @@ final class ReplicatedStateMachine {
    */
   private static boolean isKnown(Entry entry) {
     return switch (entry.type()) {
-      case CONFIGURATION -> Configuration.fromBytes(entry.data()).isKnown();
+      case CONFIGURATION -> Configurations.isKnown(Configuration.fromBytes(entry.data()));
       case SESSION -> SessionEntry.isKnown(entry.data());
       case VERSION -> entry.data().length == VERSION_BYTES;
       case CHECKPOINT -> entry.data().length == CHECKPOINT_BYTES;
@@ -439,7 +440,7 @@ final class ReplicatedStateMachine {
    * command. Returns whether the snapshot has an image.
    */
   boolean restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
-    if (!metadata.configuration().isKnown()) {
+    if (!Configurations.isKnown(metadata.configuration())) {
       throw ofLaterRelease("the configuration in " + metadata);
     }
     SnapshotContent content = SnapshotContent.read(snapshot);

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  *       another incarnation. A replaced voter no longer votes, but a majority still needs as many
  *       votes as before.
  *   <li>A later release may introduce roles. Its new roles are kept in the configuration, and their
- *       members count as learners here. But a node does not lead without {@linkplain #isKnown()
- *       knowing} all roles.
+ *       members count as learners here. But a node does not lead without knowing all roles.
  *   <li>A simple configuration has at most 256 members. A method that would exceed this limit
  *       throws an {@link IllegalArgumentException}.
  *   <li>The lists are sorted by node id, so the order of iteration is deterministic.
@@ -58,16 +56,18 @@ public final class Configuration {
   private final List<Member> outgoing;
   private final List<Member> learners;
 
-  /** The roles of learners, except {@link ConfigurationCodec#LEARNER}. */
   private final Map<NodeId, String> roles;
 
   private final @Nullable Configuration next;
-  private final VoterSet counted;
-  private final VoterSet countedOutgoing;
   private final List<Member> members;
   private final boolean isFounding;
 
-  Configuration(
+  /**
+   * Creates a configuration for the algorithm, without checks.
+   *
+   * @hidden
+   */
+  public Configuration(
       @Nullable UUID clusterId,
       Collection<Member> voters,
       Collection<Member> outgoing,
@@ -80,8 +80,6 @@ public final class Configuration {
     this.learners = sorted(learners);
     this.roles = Map.copyOf(roles);
     this.next = next;
-    counted = next == null ? VoterSet.of(this.voters) : VoterSet.of(this.voters, next);
-    countedOutgoing = VoterSet.of(this.outgoing, this);
     members = allMembers();
     isFounding = roles.containsValue(ConfigurationCodec.FOUNDING);
   }
@@ -157,7 +155,7 @@ public final class Configuration {
     return List.copyOf(list);
   }
 
-  // ---- changes by users
+  // ---- changes
 
   /**
    * Returns a copy of this configuration with an additional voter. If a member with the same id
@@ -169,7 +167,7 @@ public final class Configuration {
    * @throws IllegalArgumentException if another member has the address
    */
   public Configuration withVoter(Member member) {
-    return with(member.id(), withKnownFields(member), ConfigurationCodec.VOTER).checked();
+    return with(member.id(), withKnownFields(member), true);
   }
 
   /**
@@ -195,7 +193,7 @@ public final class Configuration {
    *     address
    */
   public Configuration withLearner(Member member) {
-    return with(member.id(), withKnownFields(member), ConfigurationCodec.LEARNER).checked();
+    return with(member.id(), withKnownFields(member), false);
   }
 
   /**
@@ -222,7 +220,7 @@ public final class Configuration {
     if (memberOfNewHalf(id) == null) {
       throw new IllegalArgumentException("node " + id + " is not a member");
     }
-    return with(id, null, ConfigurationCodec.LEARNER).checked();
+    return with(id, null, false);
   }
 
   /**
@@ -251,25 +249,18 @@ public final class Configuration {
     if (member == null) {
       throw new IllegalArgumentException("node " + id + " is not a member");
     }
-    return simple().mapped(m -> m == member ? m.withPriority(priority) : m);
+    UnaryOperator<Member> change = m -> m == member ? m.withPriority(priority) : m;
+    return new Configuration(
+        clusterId,
+        voters.stream().map(change).toList(),
+        List.of(),
+        learners.stream().map(change).toList(),
+        roles,
+        null);
   }
 
-  /**
-   * Returns a copy of this configuration with the given cluster id.
-   *
-   * @param id the id of the cluster, or null
-   * @return the configuration
-   */
-  public Configuration withClusterId(@Nullable UUID id) {
-    Configuration nextOfCluster = next == null ? null : next.withClusterId(id);
-    return new Configuration(id, voters, outgoing, learners, roles, nextOfCluster);
-  }
-
-  /**
-   * Returns a simple configuration in which a member has the given role, or is removed if it is
-   * null. The result has no voters if the member was the last one.
-   */
-  private Configuration with(NodeId id, @Nullable Member member, String role) {
+  /** Returns a simple configuration with a member as a voter or learner, or without it if null. */
+  private Configuration with(NodeId id, @Nullable Member member, boolean votes) {
     List<Member> newVoters = new ArrayList<>(voters);
     List<Member> newLearners = new ArrayList<>(learners);
     Map<NodeId, String> newRoles = new HashMap<>(roles);
@@ -277,121 +268,23 @@ public final class Configuration {
     newLearners.removeIf(m -> m.id().equals(id));
     newRoles.remove(id);
     if (member != null) {
-      (role.equals(ConfigurationCodec.VOTER) ? newVoters : newLearners).add(member);
+      (votes ? newVoters : newLearners).add(member);
     }
-    if (!role.equals(ConfigurationCodec.VOTER) && !role.equals(ConfigurationCodec.LEARNER)) {
-      newRoles.put(id, role);
-    }
-    return new Configuration(clusterId, newVoters, List.of(), newLearners, newRoles, null);
+    return new Configuration(clusterId, newVoters, List.of(), newLearners, newRoles, null)
+        .checked();
   }
 
   /** Keeps the priority and the incarnation of a member if the user did not repeat them. */
   private Member withKnownFields(Member member) {
     Member now = memberOfNewHalf(member.id());
-    boolean isKept = now != null && member.priority() == 0;
-    return identified(isKept ? member.withPriority(now.priority()) : member);
-  }
-
-  private Member identified(Member member) {
-    Member now = memberOfNewHalf(member.id());
-    return now == null || member.incarnation() != null
-        ? member
-        : member.withIncarnation(now.incarnation());
-  }
-
-  // ---- changes by the leader
-
-  /**
-   * Returns the first configuration of a group that one of the voters of this configuration creates
-   * alone. The other voters are {@linkplain #isFounding founding} members.
-   */
-  public Configuration foundedBy(NodeId creator) {
-    Configuration first = this;
-    for (Member m : voters) {
-      first = m.id().equals(creator) ? first : first.with(m.id(), m, ConfigurationCodec.FOUNDING);
+    if (now == null) {
+      return member;
     }
-    return first;
-  }
-
-  /**
-   * Returns the configuration that ends the founding. The founding members that have joined are its
-   * voters, and the others are {@linkplain #isRejoining rejoining}.
-   */
-  public Configuration founded(Predicate<NodeId> hasJoined) {
-    Configuration result = this;
-    for (Member m : learners) {
-      if (isFounding(m.id())) {
-        String role =
-            hasJoined.test(m.id()) ? ConfigurationCodec.VOTER : ConfigurationCodec.REJOINING;
-        result = result.with(m.id(), m, role);
-      }
-    }
-    return result;
-  }
-
-  /**
-   * Returns the joint configuration for the change from this configuration to the given one. A
-   * voter that becomes a learner is both a voter and a learner in the joint configuration.
-   *
-   * @param target the simple configuration that follows
-   * @return {@code C_old,new}
-   */
-  public Configuration jointWith(Configuration target) {
-    return new Configuration(clusterId, target.voters, voters, target.learners, target.roles, null);
-  }
-
-  /**
-   * Returns a prepared configuration with the members of this configuration and the given next
-   * configuration.
-   */
-  public Configuration preparing(Configuration target) {
-    return new Configuration(clusterId, voters, List.of(), learners, roles, target);
-  }
-
-  /**
-   * Returns this configuration without outgoing voters and without a next configuration. A joint
-   * configuration therefore becomes {@code C_new}.
-   */
-  public Configuration simple() {
-    return new Configuration(clusterId, voters, List.of(), learners, roles, null);
-  }
-
-  /**
-   * Returns the target configuration with the cluster id and the known incarnations of this
-   * configuration.
-   */
-  public Configuration complete(Configuration target) {
-    return target.mapped(this::identified).withClusterId(clusterId);
-  }
-
-  /**
-   * Returns a copy of this configuration that also contains the given incarnations. Members that
-   * have an incarnation keep it.
-   */
-  public Configuration pinned(Map<NodeId, UUID> met) {
-    return mapped(m -> m.incarnation() == null ? m.withIncarnation(met.get(m.id())) : m);
-  }
-
-  /**
-   * Returns a copy of this configuration in which the given member, which lost its disk, is a
-   * learner. A voter that lost its disk becomes a voter again when it has caught up.
-   */
-  public Configuration rejoining(NodeId id, UUID incarnation) {
-    boolean votes = VoterSet.indexOf(voters, id) >= 0 || isRejoining(id);
-    return with(
-        id,
-        memberOfNewHalf(id).withIncarnation(incarnation),
-        votes ? ConfigurationCodec.REJOINING : roles.getOrDefault(id, ConfigurationCodec.LEARNER));
-  }
-
-  private Configuration mapped(UnaryOperator<Member> change) {
-    return new Configuration(
-        clusterId,
-        voters.stream().map(change).toList(),
-        outgoing,
-        learners.stream().map(change).toList(),
-        roles,
-        next);
+    return new Member(
+        member.id(),
+        member.address(),
+        member.incarnation() == null ? now.incarnation() : member.incarnation(),
+        member.priority() == 0 ? now.priority() : member.priority());
   }
 
   // ---- contents
@@ -453,24 +346,13 @@ public final class Configuration {
     return isFounding;
   }
 
-  private boolean isFounding(NodeId id) {
-    return ConfigurationCodec.FOUNDING.equals(roles.get(id));
-  }
-
-  /** Returns the role of a learner, as in {@link #toString()}. */
-  String roleOf(Member learner) {
-    return roles.getOrDefault(learner.id(), ConfigurationCodec.LEARNER);
-  }
-
   /**
-   * Returns whether this release knows the roles of all members. Otherwise, only a later release
-   * knows which members are a quorum.
+   * Returns the roles of the learners that are no plain learners, as in {@link #toString()}.
    *
-   * @return false if a member has an unknown role
+   * @hidden
    */
-  public boolean isKnown() {
-    return roles.keySet().stream().allMatch(id -> isRejoining(id) || isFounding(id))
-        && (next == null || next.isKnown());
+  public Map<NodeId, String> roles() {
+    return roles;
   }
 
   /**
@@ -500,7 +382,9 @@ public final class Configuration {
     if (next != null) {
       for (Member m : next.members) {
         all.merge(
-            m.id(), m, (now, later) -> later.isOtherThan(now) || !isVoter(now.id()) ? later : now);
+            m.id(),
+            m,
+            (now, later) -> later.isOtherThan(now) || find(voters, now.id()) == null ? later : now);
       }
     }
     return List.copyOf(all.values());
@@ -513,18 +397,21 @@ public final class Configuration {
    * @return the member as in {@link #members()}, or null
    */
   public @Nullable Member member(NodeId id) {
-    for (Member m : members()) {
-      if (m.id().equals(id)) {
-        return m;
+    return find(members, id);
+  }
+
+  private @Nullable Member memberOfNewHalf(NodeId id) {
+    Member voter = find(voters, id);
+    return voter != null ? voter : find(learners, id);
+  }
+
+  private static @Nullable Member find(List<Member> members, NodeId id) {
+    for (int i = 0; i < members.size(); i++) {
+      if (members.get(i).id().equals(id)) {
+        return members.get(i);
       }
     }
     return null;
-  }
-
-  @Nullable Member memberOfNewHalf(NodeId id) {
-    int voter = VoterSet.indexOf(voters, id);
-    int learner = VoterSet.indexOf(learners, id);
-    return voter >= 0 ? voters.get(voter) : learner >= 0 ? learners.get(learner) : null;
   }
 
   /**
@@ -561,23 +448,13 @@ public final class Configuration {
    * @return true for a voter that is not replaced
    */
   public boolean isVoter(NodeId id) {
-    return counted.isVoter(id) || countedOutgoing.isVoter(id);
+    return counts(find(voters, id)) || counts(find(outgoing, id));
   }
 
-  /** Returns whether a node is a voter with the incarnation that this configuration expects. */
-  public boolean isVoter(NodeId id, UUID incarnation) {
-    Member now = member(id);
-    boolean another = now != null && now.withIncarnation(incarnation).isOtherThan(now);
-    return !another && isVoter(id);
+  /** Returns false for null, and for a voter that is replaced. */
+  private boolean counts(@Nullable Member voter) {
+    return voter != null && (isSimple() || !member(voter.id()).isOtherThan(voter));
   }
-
-  /** Returns whether the given member is not a voter of this configuration. */
-  public boolean isNewVoter(Member m) {
-    int voter = VoterSet.indexOf(voters, m.id());
-    return voter < 0 || m.isOtherThan(voters.get(voter));
-  }
-
-  // ---- quorums
 
   /**
    * Returns whether the voters that satisfy the condition form a quorum.
@@ -587,20 +464,17 @@ public final class Configuration {
    *     outgoing voters
    */
   public boolean hasQuorum(Predicate<NodeId> holds) {
-    return counted.hasMajority(holds) && (!isJoint() || countedOutgoing.hasMajority(holds));
+    return hasMajority(voters, holds) && (!isJoint() || hasMajority(outgoing, holds));
   }
 
-  /**
-   * Returns the highest value that a quorum of the voters has reached, for example the highest
-   * index that a quorum has persisted.
-   *
-   * @param reached the value that a voter has reached
-   * @return the highest x such that the voters with {@code reached >= x} are a quorum; {@code
-   *     Long.MIN_VALUE} if too many voters are replaced for a quorum
-   */
-  public long quorumIndex(ToLongFunction<NodeId> reached) {
-    long index = counted.majorityIndex(reached);
-    return isJoint() ? Math.min(index, countedOutgoing.majorityIndex(reached)) : index;
+  private boolean hasMajority(List<Member> half, Predicate<NodeId> holds) {
+    int count = 0;
+    for (int i = 0; i < half.size(); i++) {
+      if (counts(half.get(i)) && holds.test(half.get(i).id())) {
+        count++;
+      }
+    }
+    return count > half.size() / 2;
   }
 
   // ---- encoding

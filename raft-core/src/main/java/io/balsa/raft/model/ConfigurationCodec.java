@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConfigurationCodec {
   private static final String CLUSTER = "cluster ";
-  static final String VOTER = "voter";
+  private static final String VOTER = "voter";
   private static final String OUTGOING = "outgoing";
-  static final String LEARNER = "learner";
+  private static final String LEARNER = "learner";
   static final String REJOINING = "rejoining";
   static final String FOUNDING = "founding";
   private static final String NEXT = "next-";
@@ -54,7 +54,7 @@ final class ConfigurationCodec {
   private static void append(StringBuilder s, String prefix, Configuration c) {
     c.voters().forEach(m -> append(s, prefix + VOTER, m));
     c.outgoing().forEach(m -> append(s, prefix + OUTGOING, m));
-    c.learners().forEach(m -> append(s, prefix + c.roleOf(m), m));
+    c.learners().forEach(m -> append(s, prefix + c.roles().getOrDefault(m.id(), LEARNER), m));
   }
 
   private static void append(StringBuilder s, String role, Member m) {

@@ -291,7 +291,7 @@ class CatchUpTest {
     long third = cluster.change("n1", 3, configuration("n1", "n2"));
     assertThat(cluster.succeeded()).containsExactly(first, third);
     assertThat(cluster.raft("n1").configuration()).isEqualTo(configuration("n1", "n2"));
-    long prepared = cluster.change("n1", THREE.preparing(FOUR));
+    long prepared = cluster.change("n1", Configurations.prepared(THREE, FOUR));
     assertRefused(cluster, prepared, "prepared");
   }
 

@@ -415,7 +415,8 @@ class MembershipFailuresTest {
     assertThat(cluster.refused())
         .extracting(Effects.Completed::id)
         .containsExactlyInAnyOrder(second, third);
-    long joint = cluster.change("n1", configuration("n1").jointWith(configuration("n2")));
+    long joint =
+        cluster.change("n1", Configurations.joint(configuration("n1"), configuration("n2")));
     assertThat(cluster.refused()).last().extracting(Effects.Completed::id).isEqualTo(joint);
     long elsewhere = cluster.change("n2", configuration("n2"));
     assertThat(cluster.refused())

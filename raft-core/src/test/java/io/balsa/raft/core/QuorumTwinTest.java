@@ -72,13 +72,15 @@ class QuorumTwinTest {
         reached[i] = random.nextBoolean() ? 0 : 100;
       }
     }
-    assertThat(c.quorumIndex(id -> reached[indexOf(id)]))
+    assertThat(Configurations.quorumIndex(c, id -> reached[indexOf(id)]))
         .isEqualTo(modelIndex(reached, voters, outgoing));
   }
 
   private static Configuration joint(int voters, int outgoing) {
     Configuration target = Configuration.of(members(voters));
-    return outgoing == 0 ? target : Configuration.of(members(outgoing)).jointWith(target);
+    return outgoing == 0
+        ? target
+        : Configurations.joint(Configuration.of(members(outgoing)), target);
   }
 
   @Test
@@ -153,8 +155,8 @@ class QuorumTwinTest {
                       .map(m -> m.withIncarnation(Cluster.incarnation(m.id().value(), 1)))
                       .toList());
           Configuration target = target(voters, outgoing, gone);
-          checkVoid(old.jointWith(target), voters, outgoing, gone);
-          checkVoid(old.preparing(target), outgoing, outgoing, gone);
+          checkVoid(Configurations.joint(old, target), voters, outgoing, gone);
+          checkVoid(Configurations.prepared(old, target), outgoing, outgoing, gone);
         }
       }
     }
@@ -167,7 +169,7 @@ class QuorumTwinTest {
           isMajority(c.isJoint() ? part : part & ~gone, voters)
               && isMajority(part & ~gone, outgoing);
       assertThat(c.hasQuorum(id -> (granted >> indexOf(id) & 1) == 1)).isEqualTo(expected);
-      long index = c.quorumIndex(id -> granted >> indexOf(id) & 1);
+      long index = Configurations.quorumIndex(c, id -> granted >> indexOf(id) & 1);
       assertThat(index == 1).isEqualTo(expected);
     }
   }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
 import io.balsa.raft.internal.monitor.EventRecorder;
@@ -156,7 +157,7 @@ class MembershipTest {
   void cm16_adoptsIdOfRecoveredCluster() {
     assertThat(membership.clusterId()).isEqualTo(CLUSTER);
     UUID next = new UUID(8, 8);
-    Configuration recovered = MEMBERS.withClusterId(next);
+    Configuration recovered = Configurations.withClusterId(MEMBERS, next);
     Entry entry = new Entry(1, 1, EntryType.CONFIGURATION, recovered.toBytes());
     membership.update(raft(recovered, List.of(entry)), 1);
     assertThat(membership.clusterId()).isEqualTo(next);

@@ -4,6 +4,7 @@ import static io.balsa.raft.core.Cluster.incarnation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.raft.core.Configurations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -58,18 +59,21 @@ class ConfigurationTest {
   }
 
   private static Configuration largest(String prefix) {
-    return Configuration.of(
+    return Configurations.withClusterId(
+        Configuration.of(
             IntStream.rangeClosed(1, 256)
                 .mapToObj(i -> Member.parse(prefix + i + "=" + prefix + ":" + i))
-                .toList())
-        .withClusterId(CLUSTER);
+                .toList()),
+        CLUSTER);
   }
 
   /** Otherwise, a leader could append a configuration that no node can read. */
   @Test
   void readsEachStepOfTheLargestChange() {
     Configuration old = largest("a");
-    for (Configuration step : List.of(old.preparing(largest("b")), old.jointWith(largest("b")))) {
+    for (Configuration step :
+        List.of(
+            Configurations.prepared(old, largest("b")), Configurations.joint(old, largest("b")))) {
       assertThat(Configuration.fromBytes(step.toBytes())).isEqualTo(step);
     }
   }
@@ -118,20 +122,22 @@ class ConfigurationTest {
     for (Configuration c :
         List.of(
             ABC,
-            ABC.pinned(met),
-            ABC.preparing(target),
-            ABC.preparing(target.pinned(met)),
-            ABC.jointWith(target),
-            ABC.pinned(met).rejoining(N2, incarnation("n2", 2)),
-            ABC.pinned(met).preparing(target.rejoining(N2, incarnation("n2", 2))))) {
-      for (Configuration clustered : List.of(c, c.withClusterId(CLUSTER))) {
+            Configurations.pinned(ABC, met),
+            Configurations.prepared(ABC, target),
+            Configurations.prepared(ABC, Configurations.pinned(target, met)),
+            Configurations.joint(ABC, target),
+            Configurations.rejoining(Configurations.pinned(ABC, met), N2, incarnation("n2", 2)),
+            Configurations.prepared(
+                Configurations.pinned(ABC, met),
+                Configurations.rejoining(target, N2, incarnation("n2", 2))))) {
+      for (Configuration clustered : List.of(c, Configurations.withClusterId(c, CLUSTER))) {
         assertThat(Configuration.fromBytes(clustered.toBytes())).isEqualTo(clustered);
       }
-      assertThat(c.withClusterId(CLUSTER)).isNotEqualTo(c);
+      assertThat(Configurations.withClusterId(c, CLUSTER)).isNotEqualTo(c);
     }
-    assertThat(ABC.preparing(target)).isNotEqualTo(ABC);
-    assertThat(ABC.preparing(target).simple()).isEqualTo(ABC);
-    assertThat(ABC.jointWith(target).simple()).isEqualTo(target);
+    assertThat(Configurations.prepared(ABC, target)).isNotEqualTo(ABC);
+    assertThat(Configurations.simple(Configurations.prepared(ABC, target))).isEqualTo(ABC);
+    assertThat(Configurations.simple(Configurations.joint(ABC, target))).isEqualTo(target);
   }
 
   @ParameterizedTest
@@ -154,17 +160,17 @@ class ConfigurationTest {
   @Test
   void up04_keepsRolesOfLaterReleases() {
     Configuration later = read("voter n1=h1:1", "witness n2=h2:1" + id("n2", 1) + " 5");
-    assertThat(later.isKnown()).isFalse();
-    assertThat(ABC.preparing(later).isKnown()).isFalse();
+    assertThat(Configurations.isKnown(later)).isFalse();
+    assertThat(Configurations.isKnown(Configurations.prepared(ABC, later))).isFalse();
     assertThat(later.isVoter(N2)).isFalse();
     assertThat(later.withVoter("n3=h3:1").toString()).contains("witness n2=h2:1 ");
     assertThat(Configuration.fromBytes(later.toBytes())).isEqualTo(later);
-    assertThat(later.without("n2").isKnown()).isTrue();
+    assertThat(Configurations.isKnown(later.without("n2"))).isTrue();
   }
 
   @Test
   void listsItsMembers() {
-    Configuration prepared = ABC.preparing(ABC.withVoter("n4=h4:1").without("n1"));
+    Configuration prepared = Configurations.prepared(ABC, ABC.withVoter("n4=h4:1").without("n1"));
     assertThat(prepared.members())
         .extracting(m -> m.id().value())
         .containsExactly("n1", "n2", "n3", "n4");
@@ -179,7 +185,8 @@ class ConfigurationTest {
   @Test
   void cm11_promotedLearnerHasNewAddressAtOnce() {
     Configuration typo = ABC.withLearner("n4=h5:1");
-    Configuration prepared = typo.preparing(typo.withVoter("n4=h4:1").withVoter("n1=h1:2"));
+    Configuration prepared =
+        Configurations.prepared(typo, typo.withVoter("n4=h4:1").withVoter("n1=h1:2"));
     assertThat(prepared.member(new NodeId("n4")).address()).isEqualTo("h4:1");
     assertThat(prepared.member(new NodeId("n1")).address())
         .isEqualTo(ABC.member(new NodeId("n1")).address());
@@ -187,16 +194,17 @@ class ConfigurationTest {
 
   @Test
   void cm14_otherIncarnationIsOtherNode() {
-    Configuration old = ABC.pinned(Map.of(N2, incarnation("n2", 1)));
-    Configuration joint = old.jointWith(old.rejoining(N2, incarnation("n2", 2)));
+    Configuration old = Configurations.pinned(ABC, Map.of(N2, incarnation("n2", 1)));
+    Configuration joint =
+        Configurations.joint(old, Configurations.rejoining(old, N2, incarnation("n2", 2)));
     assertThat(joint.isVoter(N2)).isFalse();
     assertThat(joint.member(N2).incarnation()).isEqualTo(incarnation("n2", 2));
     assertThat(joint.hasQuorum(id -> true)).isFalse(); // one of two old voters is no majority
-    assertThat(joint.quorumIndex(id -> 5)).isEqualTo(Long.MIN_VALUE);
+    assertThat(Configurations.quorumIndex(joint, id -> 5)).isEqualTo(Long.MIN_VALUE);
     assertThat(joint.isRejoining(N2)).isTrue();
-    assertThat(joint.simple().withLearner("n2=h2:1").isRejoining(N2)).isFalse();
-    assertThat(joint.simple().withVoter("n2=h2:1").isRejoining(N2)).isFalse();
-    assertThat(joint.simple().without("n2").isRejoining(N2)).isFalse();
+    assertThat(Configurations.simple(joint).withLearner("n2=h2:1").isRejoining(N2)).isFalse();
+    assertThat(Configurations.simple(joint).withVoter("n2=h2:1").isRejoining(N2)).isFalse();
+    assertThat(Configurations.simple(joint).without("n2").isRejoining(N2)).isFalse();
   }
 
   /**

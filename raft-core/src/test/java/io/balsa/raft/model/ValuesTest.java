@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
 import java.nio.charset.StandardCharsets;
@@ -131,7 +132,7 @@ class ValuesTest {
     Configuration old = Configuration.of(List.of(Member.parse("n1=h:1"), Member.parse("n2=h:2")));
     Configuration target =
         Configuration.of(List.of(Member.parse("n3=h:3")), List.of(Member.parse("n1=h:1")));
-    Configuration joint = old.jointWith(target);
+    Configuration joint = Configurations.joint(old, target);
     for (Configuration c : List.of(old, target, joint)) {
       assertThat(Configuration.fromBytes(c.toBytes())).isEqualTo(c).hasSameHashCodeAs(c);
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
@@ -225,7 +226,7 @@ public record Backup(
     }
     Configuration first = Configuration.of(voters);
     for (Member other : voters) {
-      first = other.equals(node) ? first : first.rejoining(other.id(), null);
+      first = other.equals(node) ? first : Configurations.rejoining(first, other.id(), null);
     }
     Environment environment = Environment.system();
     try (HostStorage host = open(directory, environment)) {
@@ -246,7 +247,8 @@ public record Backup(
     try (Storage storage = host.group(group);
         LogStore log = storage.open(group, identity, environment)) {
       Member only = node.withIncarnation(log.identity().incarnation());
-      Configuration members = first.withVoter(only).withClusterId(identity.clusterId());
+      Configuration members =
+          Configurations.withClusterId(first.withVoter(only), identity.clusterId());
       SnapshotMetadata found = log.snapshots().latest();
       if (found != null && isRestored(log, found, members)) {
         return found.configuration();
@@ -261,7 +263,7 @@ public record Backup(
   private boolean isRestored(LogStore log, SnapshotMetadata found, Configuration members) {
     Configuration before = found.configuration();
     return found.id().equals(snapshot.id())
-        && before.equals(members.withClusterId(before.clusterId()))
+        && before.equals(Configurations.withClusterId(members, before.clusterId()))
         && log.recovered().lastIndex() == found.index();
   }
 

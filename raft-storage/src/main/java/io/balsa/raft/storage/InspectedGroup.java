@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
@@ -179,7 +180,7 @@ public final class InspectedGroup {
    */
   public Configuration alone(String address, UUID cluster) {
     Member only = new Member(owner.node(), address, log.incarnation());
-    return Configuration.of(List.of(only)).withClusterId(cluster);
+    return Configurations.withClusterId(Configuration.of(List.of(only)), cluster);
   }
 
   /**

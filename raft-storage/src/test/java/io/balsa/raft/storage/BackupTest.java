@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
@@ -38,8 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupTest {
   private static final UUID CLUSTER = new UUID(3, 4);
   private static final Configuration MEMBERS =
-      Configuration.of(List.of(Member.parse("n1=host1:1"), Member.parse("n2=host2:2")))
-          .withClusterId(CLUSTER);
+      Configurations.withClusterId(
+          Configuration.of(List.of(Member.parse("n1=host1:1"), Member.parse("n2=host2:2"))),
+          CLUSTER);
   private static final LogPosition LAST = new LogPosition(1, 20);
   private static final Member NODE = Member.parse("n7=host7:7");
 

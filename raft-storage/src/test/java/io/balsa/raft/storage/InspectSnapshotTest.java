@@ -5,6 +5,7 @@ import static io.balsa.raft.storage.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
@@ -26,12 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 class InspectSnapshotTest {
   private static final UUID CLUSTER = new UUID(3, 4);
   private static final Configuration MEMBERS =
-      Configuration.of(
-              List.of(
-                  Member.parse("n1=host1:7000").withIncarnation(new UUID(5, 6)),
-                  Member.parse("n2=host2:7000")))
-          .withLearner("n3=host3:7000")
-          .withClusterId(CLUSTER);
+      Configurations.withClusterId(
+          Configuration.of(
+                  List.of(
+                      Member.parse("n1=host1:7000").withIncarnation(new UUID(5, 6)),
+                      Member.parse("n2=host2:7000")))
+              .withLearner("n3=host3:7000"),
+          CLUSTER);
 
   @TempDir(factory = FastTempDir.class)
   Path parent;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
@@ -39,7 +40,8 @@ class InspectTest {
   private static final String SEGMENT_3 = "wal/" + WalFormat.fileName(3);
 
   private static final Configuration MEMBERS =
-      Configuration.of(List.of(Member.parse("n1=host:1"))).withClusterId(new UUID(3, 4));
+      Configurations.withClusterId(
+          Configuration.of(List.of(Member.parse("n1=host:1"))), new UUID(3, 4));
 
   @TempDir(factory = FastTempDir.class)
   Path directory;

@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
@@ -30,11 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LiveCopyTest {
   private static final Configuration MEMBERS =
-      Configuration.of(
+      Configurations.withClusterId(
+          Configuration.of(
               List.of(
                   Member.parse("n1=host1:1").withIncarnation(new UUID(0x1111, 0x2222)),
-                  Member.parse("n2=host2:2")))
-          .withClusterId(new UUID(3, 4));
+                  Member.parse("n2=host2:2"))),
+          new UUID(3, 4));
 
   private static final int SEGMENT = 2000;
   private static final int PIECE = 700;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
@@ -27,14 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Recovery of a cluster from the log of one node. */
 class ReplaceMembersTest {
   private static final Configuration OLD =
-      Configuration.of(List.of(Member.parse("n1=host1:1"), Member.parse("n2=host2:2")))
-          .withClusterId(new UUID(3, 4));
+      Configurations.withClusterId(
+          Configuration.of(List.of(Member.parse("n1=host1:1"), Member.parse("n2=host2:2"))),
+          new UUID(3, 4));
 
   private static final Configuration NEW =
-      Configuration.of(
+      Configurations.withClusterId(
+          Configuration.of(
               List.of(
-                  new Member(new NodeId("n1"), "host1:1", StorageFixture.IDENTITY.incarnation())))
-          .withClusterId(new UUID(5, 6));
+                  new Member(new NodeId("n1"), "host1:1", StorageFixture.IDENTITY.incarnation()))),
+          new UUID(5, 6));
 
   @TempDir(factory = FastTempDir.class)
   Path directory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
@@ -113,7 +114,7 @@ class StorageLimitsTest {
     LogStore log = fixture.openInTerm100();
     log.append(List.of(entry(1, 1, 1)), 0);
     log.sync();
-    Configuration largest = largestConfiguration().preparing(largestConfiguration());
+    Configuration largest = Configurations.prepared(largestConfiguration(), largestConfiguration());
     publish(log, largest);
     assertThat(fixture.open().snapshots().latest().configuration()).isEqualTo(largest);
   }

@@ -15,10 +15,8 @@ import io.balsa.raft.coordination.CoordinationCommand.Release;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
-import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.testkit.StateMachineDriver;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -186,13 +184,10 @@ class CoordinationStateTest {
     }
     assertThat((long) written * large.length()).isBetween(60L << 20, (long) Limit.MAP_BYTES.max());
     CoordinationResult refused = put(ann, "k" + written, large, ANY);
-    List<String> reports = new ArrayList<>();
-    state.apply(
-        new CommandContextRecord(1000, Instant.EPOCH, 0, 1, null, null, reports::add),
-        CoordinationCommand.CODEC.encode(write("k" + written, large, ANY, Lifetime.UNLIMITED)));
+    assertThat(driver.changedTopics()).isNotEmpty();
 
     assertThat(catchThrowable(refused::checkLimit))
-        .hasMessage(reports.get(0))
+        .hasMessage(driver.problems().get(driver.problems().size() - 1))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContaining("limit of 67,108,864 bytes in maps; remove entries");
     Write renewal = write("k1", large, ANY, Lifetime.of(MINUTE));

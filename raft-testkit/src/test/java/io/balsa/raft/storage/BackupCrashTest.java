@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
@@ -46,7 +47,8 @@ class BackupCrashTest {
   void takeSnapshot() throws IOException {
     SimulatedDisk source = new SimulatedDisk(new SplittableRandom(2));
     Configuration members =
-        Configuration.of(List.of(Member.parse("n1=host1:1"))).withClusterId(OLD.clusterId());
+        Configurations.withClusterId(
+            Configuration.of(List.of(Member.parse("n1=host1:1"))), OLD.clusterId());
     try (Storage storage = FileStorage.open(source.root().resolve("n1"))) {
       LogStore log = storage.open("group", OLD, environment());
       try (SnapshotStore.Writer out =

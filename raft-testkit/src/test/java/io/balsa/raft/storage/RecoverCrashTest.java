@@ -2,6 +2,7 @@ package io.balsa.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
@@ -66,12 +67,13 @@ class RecoverCrashTest {
   private void makeLog() throws IOException {
     List<Entry> entries = new ArrayList<>();
     Configuration members =
-        Configuration.of(
+        Configurations.withClusterId(
+            Configuration.of(
                 List.of(
                     new Member(NODE.nodeId(), "host1:1", NODE.incarnation()),
                     Member.parse("n2=host2:2"),
-                    Member.parse("n3=host3:3")))
-            .withClusterId(OLD);
+                    Member.parse("n3=host3:3"))),
+            OLD);
     entries.add(new Entry(1, 1, EntryType.CONFIGURATION, members.toBytes()));
     for (long index = 2; index <= LAST; index++) {
       entries.add(new Entry(1, index, EntryType.COMMAND, new byte[40]));

@@ -75,7 +75,7 @@ class ArchitectureTest {
           entry(
               ".internal.host",
               Set.of(".model", "", STORE, ".spi", ".internal.monitor", ".internal.link")),
-          entry(".storage", Set.of(".model", "", STORE, ".spi")),
+          entry(".storage", Set.of(".model", "", STORE, ".core", ".spi")),
           entry(NETTY, Set.of(".model")),
           entry(NETTY + ".concurrent", Set.of()),
           entry(CODEC, Set.of(".model", "", VALUE, ".spi", NETTY + ".concurrent")),

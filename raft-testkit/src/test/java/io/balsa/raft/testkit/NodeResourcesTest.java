@@ -56,6 +56,9 @@ class NodeResourcesTest {
       assertThat(idle.clients()).isEqualTo(1);
       assertThat(idle.sendQueueBytes()).isEmpty();
       assertThat(idle.certificateExpiry()).isNull();
+      NodeMetrics remote = client.metrics().join();
+      assertThat(remote.sessions()).isEqualTo(1);
+      assertThat(remote.certificateExpiry()).isNull();
       CompletableFuture<byte[]> result = session.propose(TestCluster.bytes(1));
       Await.until("a thread is busy", () -> node.metrics().busyThreads() == 1);
       machine.released.countDown();

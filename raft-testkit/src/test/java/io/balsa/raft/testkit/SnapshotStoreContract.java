@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
@@ -42,8 +43,9 @@ abstract class SnapshotStoreContract extends StoragePlace {
       new Identity(new UUID(8, 8), new NodeId("n2"), new UUID(3, 3));
 
   private static final Configuration MEMBERS =
-      Configuration.of(List.of(Member.parse("n1=host:1"), Member.parse("n2=host:2")))
-          .withClusterId(PEER.clusterId());
+      Configurations.withClusterId(
+          Configuration.of(List.of(Member.parse("n1=host:1"), Member.parse("n2=host:2"))),
+          PEER.clusterId());
 
   private final Random random = new Random(7);
   private Storage peerStorage;

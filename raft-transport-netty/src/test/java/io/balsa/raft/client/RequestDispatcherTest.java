@@ -9,6 +9,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -239,7 +240,7 @@ class RequestDispatcherTest {
         leader == null ? null : new NodeId(leader),
         1,
         index,
-        Configuration.of(list).withClusterId(TestNode.CLUSTER));
+        Configurations.withClusterId(Configuration.of(list), TestNode.CLUSTER));
   }
 
   private void respond(ClientResponse response) {
@@ -408,7 +409,11 @@ class RequestDispatcherTest {
     UUID other = new UUID(9, 9);
     respond(
         new ClientResponse.Status(
-            old.node(), old.leader(), 1, 1, old.configuration().withClusterId(other)));
+            old.node(),
+            old.leader(),
+            1,
+            1,
+            Configurations.withClusterId(old.configuration(), other)));
     respond(new ClientResponse.Value(new byte[0], 3));
 
     assertThat(client.token()).isEqualTo(new ReadToken(other, 3));
@@ -1177,7 +1182,11 @@ class RequestDispatcherTest {
     ClientResponse.Status same = status("b", "b");
     respond(
         new ClientResponse.Status(
-            same.node(), same.leader(), 1, 1, same.configuration().withClusterId(new UUID(3, 4))));
+            same.node(),
+            same.leader(),
+            1,
+            1,
+            Configurations.withClusterId(same.configuration(), new UUID(3, 4))));
     assertThat(connector.sent).as("commands sent to the other cluster").isEmpty();
     assertThat(results).hasSize(2).allMatch(r -> r instanceof SessionLostException);
     propose();
@@ -1199,7 +1208,11 @@ class RequestDispatcherTest {
     ClientResponse.Status same = status("b", "b");
     respond(
         new ClientResponse.Status(
-            same.node(), same.leader(), 1, 1, same.configuration().withClusterId(new UUID(3, 4))));
+            same.node(),
+            same.leader(),
+            1,
+            1,
+            Configurations.withClusterId(same.configuration(), new UUID(3, 4))));
     assertThat(connector.sent)
         .singleElement()
         .satisfies(

@@ -5,6 +5,7 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.GroupView.Problem;
 import io.balsa.raft.cli.GroupView.Replica;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class HostsView {
   /** Returns the addresses that the groups have for a host. */
   Set<String> addresses(NodeId host) {
     return groups().stream()
-        .map(group -> group.configuration().simple().member(host))
+        .map(group -> Configurations.simple(group.configuration()).member(host))
         .filter(Objects::nonNull)
         .map(Member::address)
         .collect(Collectors.toSet());

@@ -6,6 +6,7 @@ import io.balsa.raft.GroupSummary;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.Test;
 
 class HostsViewTest {
   private static final Configuration MEMBERS =
-      Configuration.of(Stream.of("h1=h1:1", "h2=h2:1", "h3=h3:1").map(Member::parse).toList())
-          .withClusterId(new UUID(1, 1));
+      Configurations.withClusterId(
+          Configuration.of(Stream.of("h1=h1:1", "h2=h2:1", "h3=h3:1").map(Member::parse).toList()),
+          new UUID(1, 1));
   private static final NodeStatus.Health OK = new NodeStatus.Health(NodeStatus.State.OK, "");
 
   /** The groups of the hosts that respond, by address. */
@@ -87,7 +89,7 @@ class HostsViewTest {
 
   @Test
   void rejoiningMemberThatIsNotReadyIsAMissingVoter() {
-    Configuration rejoining = MEMBERS.rejoining(new NodeId("h3"), new UUID(2, 2));
+    Configuration rejoining = Configurations.rejoining(MEMBERS, new NodeId("h3"), new UUID(2, 2));
     Stream.of("h1", "h2").forEach(host -> run(host, OK, true, rejoining));
     run("h3", OK, false, Configuration.NONE); // without a cluster id, it is no second cluster
     assertVoterMissing(read("h1", "h2", "h3"));

@@ -1,5 +1,6 @@
 package io.balsa.raft.page.raft;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
@@ -90,6 +91,7 @@ final class Conditions {
       return false;
     }
     Raft leader = cluster.leader().raft();
-    return leader.configuration().quorumIndex(Narrator.matches(leader)) > leader.commitIndex();
+    return Configurations.quorumIndex(leader.configuration(), Narrator.matches(leader))
+        > leader.commitIndex();
   }
 }

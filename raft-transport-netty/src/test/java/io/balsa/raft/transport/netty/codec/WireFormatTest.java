@@ -2,14 +2,17 @@ package io.balsa.raft.transport.netty.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.PacketBytes;
 import io.balsa.raft.transport.netty.generated.Hello;
@@ -31,6 +34,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -181,6 +185,51 @@ class WireFormatTest {
             .isEqualTo(RandomRecords.text(response));
       }
     }
+  }
+
+  @Test
+  void toolReadsTheReportsOfALaterRelease() throws Exception {
+    Set<Class<?>> reports =
+        Set.of(
+            ClientResponse.Report.class,
+            ClientResponse.Events.class,
+            ClientResponse.Metrics.class,
+            ClientResponse.Groups.class);
+    for (int seed = 0; seed < 20; seed++) {
+      for (ClientMessage.Response sent : RandomRecords.each(ClientMessage.Response.class, seed)) {
+        if (reports.contains(sent.response().getClass())) {
+          Message later =
+              ofLaterRelease(
+                  DynamicMessage.parseFrom(ResponseMessage.getDescriptor(), bytes(sent)));
+          assertThat(RandomRecords.text(read(later.toByteArray(), ClientMessage.Response.class)))
+              .isEqualTo(RandomRecords.text(sent).replaceAll("=[A-Z_]+\\b", "=UNKNOWN"));
+        }
+      }
+    }
+  }
+
+  /** Adds two new fields to each message, and replaces each constant by a new one. */
+  private static Message ofLaterRelease(Message message) {
+    Message.Builder later = message.toBuilder();
+    for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+      if (field.getJavaType() == JavaType.ENUM) {
+        later.setField(field, field.getEnumType().findValueByNumberCreatingIfUnknown(99));
+      } else if (field.isRepeated()) {
+        List<?> items = (List<?>) message.getField(field);
+        later.setField(field, items.stream().map(item -> ofLaterRelease((Message) item)).toList());
+      } else if (field.getJavaType() == JavaType.MESSAGE && message.hasField(field)) {
+        later.setField(field, ofLaterRelease((Message) message.getField(field)));
+      }
+    }
+    UnknownFieldSet.Field number = UnknownFieldSet.Field.newBuilder().addVarint(7).build();
+    UnknownFieldSet.Field text =
+        UnknownFieldSet.Field.newBuilder()
+            .addLengthDelimited(ByteString.copyFromUtf8("new"))
+            .build();
+    return later
+        .setUnknownFields(
+            UnknownFieldSet.newBuilder().addField(98, number).addField(99, text).build())
+        .build();
   }
 
   private static byte[] bytes(Record message) {
