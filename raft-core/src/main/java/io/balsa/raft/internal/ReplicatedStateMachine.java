@@ -4,9 +4,11 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.session.SessionTableCodec;
+import io.balsa.raft.internal.value.CommandContextRecord;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -203,7 +205,7 @@ final class ReplicatedStateMachine {
    */
   private static boolean isKnown(Entry entry) {
     return switch (entry.type()) {
-      case CONFIGURATION -> Configuration.fromBytes(entry.data()).isKnown();
+      case CONFIGURATION -> Configurations.isKnown(Configuration.fromBytes(entry.data()));
       case SESSION -> SessionEntry.isKnown(entry.data());
       case VERSION -> entry.data().length == VERSION_BYTES;
       case CHECKPOINT -> entry.data().length == CHECKPOINT_BYTES;
@@ -281,7 +283,7 @@ final class ReplicatedStateMachine {
   }
 
   private CommandContext context(long index, long session) {
-    return new CommandContext(index, instant, session, version, timers, topics, problems);
+    return new CommandContextRecord(index, instant, session, version, timers, topics, problems);
   }
 
   private void setLogTime(long millis) {
@@ -443,7 +445,7 @@ final class ReplicatedStateMachine {
    * command. Returns whether the snapshot has an image.
    */
   boolean restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
-    if (!metadata.configuration().isKnown()) {
+    if (!Configurations.isKnown(metadata.configuration())) {
       throw ofLaterRelease("the configuration in " + metadata);
     }
     SnapshotContent content = SnapshotContent.read(snapshot);
