@@ -177,7 +177,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   private static ClusterStatus status(ClientResponse.Status status) {
     List<Member> members = status.configuration().members();
     NodeId leader = status.leader();
-    return new ClusterStatus(
+    return new ClusterStatusRecord(
         leader == null ? null : status.configuration().member(leader), members, status.version());
   }
 
