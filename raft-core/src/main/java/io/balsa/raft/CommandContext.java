@@ -24,7 +24,10 @@ public interface CommandContext {
    */
   Instant time();
 
-  /** Returns the id of the session in which the command was proposed, 0 without a session. The implicit session of {@link RaftGroup#propose} is replaced whenever it is idle. */
+  /**
+   * Returns the id of the session in which the command was proposed, 0 without a session. The
+   * implicit session of {@link RaftGroup#propose} is replaced whenever it is idle.
+   */
   long session();
 
   /** Returns the active version of the state machine. */

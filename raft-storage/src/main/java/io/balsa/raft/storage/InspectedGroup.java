@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.NodeId;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.Identity;
@@ -10,6 +9,7 @@ import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Environment;
