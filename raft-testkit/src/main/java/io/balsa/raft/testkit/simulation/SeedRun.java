@@ -160,8 +160,8 @@ final class SeedRun<M extends StateMachine> {
       return;
     }
     Set<String> leaks = new TreeSet<>(leaks());
-    long end =
-        cluster.timeline().now() + 2 * ELECTIONS * cluster.parameters().electionTimeout().toNanos();
+    long timeout = cluster.parameters().electionTimeout().toNanos();
+    long end = cluster.timeline().now() + 70 * timeout; // health remembers a slow disk for 60
     while (!leaks.isEmpty() && cluster.timeline().now() < end && cluster.failure() == null) {
       cluster.advance(RunParameters.SECOND / 10);
       leaks.retainAll(leaks());
