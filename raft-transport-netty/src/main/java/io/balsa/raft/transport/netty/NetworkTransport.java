@@ -36,7 +36,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final TransportContext context;
-  private final Reactor reactor;
+  final Reactor reactor;
   private final ConnectionLimiter inbound;
   private final AtomicBoolean isNetworkClosed = new AtomicBoolean();
   private volatile @Nullable LocalProcess process;

@@ -120,6 +120,8 @@ public final class TestNode implements AutoCloseable {
     List<Member> members = Arrays.stream(nodes).map(TestNode::member).toList();
     for (TestNode node : nodes) {
       node.transport.setPeers(members);
+      // Until its thread has taken the peers, the transport reports none of them as unreachable.
+      assertThat(node.transport.reactor.call(() -> {}, Duration.ofMinutes(2))).isTrue();
     }
     for (TestNode from : nodes) {
       for (TestNode to : nodes) {
