@@ -1,4 +1,4 @@
-// Replaces each sync by a pause of SYNC_MICROS microseconds, which other syncs do not prolong. The
+// Replaces each fsync by a pause of SYNC_MICROS microseconds, which other syncs do not prolong. The
 // members of a cluster on one machine then behave as if each of them had its own disk.
 #define _GNU_SOURCE
 #include <stddef.h>

@@ -19,7 +19,7 @@ public interface CommandContext {
   /**
    * Returns the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
    * runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
-   * while there is no leader, so it is not the time of day. Use the log time for durations, for
+   * while there is no leader, so it is not the wall clock. Use the log time for durations, for
    * example the expiry of a lock. The resolution of the log time is a millisecond.
    */
   Instant time();

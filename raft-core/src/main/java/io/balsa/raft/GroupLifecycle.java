@@ -159,7 +159,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
         .forEach((group, reason) -> all.put(group, GroupSummaryRecord.failed(group, id, reason)));
     nodes.forEach(
         (group, node) ->
-            all.put(group, new GroupSummaryRecord(group, node.status(), node.isResting())));
+            all.put(group, new GroupSummaryRecord(group, node.status(), node.isQuiescent())));
     return List.copyOf(all.values());
   }
 

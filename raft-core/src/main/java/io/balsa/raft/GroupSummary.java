@@ -22,8 +22,8 @@ public interface GroupSummary {
   /** Returns the leader of the group, or null if the node knows none. */
   @Nullable NodeId leader();
 
-  /** Returns whether the group is idle; see {@link RaftNode#isResting}. */
-  boolean isResting();
+  /** Returns whether the group is idle; see {@link RaftNode#isQuiescent}. */
+  boolean isQuiescent();
 
   /** Returns the health of the node; {@link NodeStatus.State#FAILED} if it did not start. */
   NodeStatus.Health health();

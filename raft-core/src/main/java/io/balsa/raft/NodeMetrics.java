@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader records the durations {@code queue}, {@code leaderDisk}, {@code replication} and
  * {@code apply} for each command that it commits, including commands that other nodes forwarded.
- * The histograms {@code diskSync}, {@code commit} and {@code snapshot}, and those of reads, cover
- * only the operations of this node.
+ * The histograms {@code fsync}, {@code commit} and {@code snapshot}, and those of reads, cover only
+ * the operations of this node.
  */
 public interface NodeMetrics {
   /**
@@ -58,7 +58,7 @@ public interface NodeMetrics {
   LatencyHistogram leaderDisk();
 
   /** Returns the time to write and sync the entries that wait for the disk. */
-  LatencyHistogram diskSync();
+  LatencyHistogram fsync();
 
   /** Returns the time from the append of a command to the log until a quorum has it on disk. */
   LatencyHistogram replication();

@@ -8,13 +8,13 @@ import io.balsa.raft.internal.ReadRequest;
 import io.balsa.raft.internal.Tuning;
 import io.balsa.raft.internal.link.Endpoint;
 import io.balsa.raft.internal.link.NodeEndpoint;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
@@ -84,7 +84,7 @@ public final class RaftNode<M extends StateMachine>
   @Override
   public RaftNode<M> withTimeout(Duration requestTimeout) {
     return new RaftNode<>(
-        stateMachine, modules, runtime, shutdown, RequestClock.check(requestTimeout));
+        stateMachine, modules, runtime, shutdown, Deadlines.check(requestTimeout));
   }
 
   /**
@@ -316,7 +316,7 @@ public final class RaftNode<M extends StateMachine>
   }
 
   private long deadline() {
-    RequestClock clock = runtime.clock;
+    Deadlines clock = runtime.clock;
     return timeout == null ? clock.deadline() : clock.deadline(timeout);
   }
 
@@ -352,17 +352,17 @@ public final class RaftNode<M extends StateMachine>
       return CompletableFuture.failedFuture(e);
     }
     return runtime.execute(
-        new Operation.ChangeConfiguration(status.configurationIndex(), target), deadline);
+        new AdminOperation.ChangeConfiguration(status.configurationIndex(), target), deadline);
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership(String target) {
-    return runtime.execute(new Operation.TransferLeadership(new NodeId(target)), deadline());
+    return runtime.execute(new AdminOperation.TransferLeadership(new NodeId(target)), deadline());
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership() {
-    return runtime.execute(new Operation.TransferLeadership(null), deadline());
+    return runtime.execute(new AdminOperation.TransferLeadership(null), deadline());
   }
 
   /**
@@ -392,12 +392,12 @@ public final class RaftNode<M extends StateMachine>
 
   @Override
   public CompletableFuture<Void> activateVersion(int version) {
-    return runtime.execute(new Operation.SetVersion(checkVersion(version), false), deadline());
+    return runtime.execute(new AdminOperation.SetVersion(checkVersion(version), false), deadline());
   }
 
   @Override
   public CompletableFuture<Void> holdVersion() {
-    return runtime.execute(new Operation.SetVersion(0, true), deadline());
+    return runtime.execute(new AdminOperation.SetVersion(0, true), deadline());
   }
 
   private static int checkVersion(int version) {
@@ -442,12 +442,12 @@ public final class RaftNode<M extends StateMachine>
 
   /**
    * Returns whether the group of this node is idle, so that its members send no heartbeats. Only
-   * the groups of a {@link RaftHost} rest. They wake at the next request.
+   * the groups of a {@link RaftHost} quiesce. They wake at the next request.
    *
-   * @return whether this node rests now
+   * @return whether this node is quiescent now
    */
-  public boolean isResting() {
-    return runtime.loop.isResting();
+  public boolean isQuiescent() {
+    return runtime.loop.isQuiescent();
   }
 
   /**
@@ -464,7 +464,7 @@ public final class RaftNode<M extends StateMachine>
   /**
    * Returns the counters, latencies and resources of this node, even after the node has failed or
    * was closed. The values for the disk can be some election timeouts old, and ten minutes in a
-   * group at rest.
+   * quiescent group.
    *
    * @return the current values
    */
@@ -749,7 +749,7 @@ public final class RaftNode<M extends StateMachine>
      * @throws IllegalArgumentException if the timeout is out of range
      */
     public Builder<M> requestTimeout(Duration timeout) {
-      requestTimeout = RequestClock.check(timeout);
+      requestTimeout = Deadlines.check(timeout);
       return this;
     }
 
@@ -913,7 +913,7 @@ public final class RaftNode<M extends StateMachine>
                     electionTimeout,
                     requestTimeout == null ? electionTimeout.multipliedBy(10) : requestTimeout,
                     Objects.requireNonNullElse(
-                        snapshotThreshold, environment.limits().snapshotBytes()),
+                        snapshotThreshold, environment.limits().snapshotThresholdBytes()),
                     retainedLog,
                     environment.instrument(replicated),
                     replicated.digest(),

@@ -144,11 +144,11 @@ public interface StateMachine {
    * is complete and durable, for example by renaming a file. Otherwise, a crash or a failed read
    * leaves a part of the state, which counts as complete after the restart.
    *
-   * @param image the bytes that the {@link SnapshotWriter} wrote; need not be closed. If other
-   *     threads read the state, read the image to its end before you change the state.
-   * @throws IOException if {@code image} throws it or has an unknown format. The exception stops
+   * @param snapshot the bytes that the {@link SnapshotWriter} wrote; need not be closed. If other
+   *     threads read the state, read the snapshot to its end before you change the state.
+   * @throws IOException if {@code snapshot} throws it or has an unknown format. The exception stops
    *     the node, because its state is not known any more. A failed read also stops the node if
    *     this method ignores it, as {@link java.util.Scanner} does.
    */
-  void restore(InputStream image) throws IOException;
+  void restore(InputStream snapshot) throws IOException;
 }

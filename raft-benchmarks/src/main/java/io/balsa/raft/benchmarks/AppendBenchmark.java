@@ -27,7 +27,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures appending a batch of entries to the log, with and without a sync. */
+/** Measures appending a batch of entries to the log, with and without an fsync. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -71,7 +71,7 @@ public class AppendBenchmark {
     return entries;
   }
 
-  /** Writes the batch without a sync. */
+  /** Writes the batch without an fsync. */
   @Benchmark
   public void append() throws IOException {
     store.append(entries(), index - batch);

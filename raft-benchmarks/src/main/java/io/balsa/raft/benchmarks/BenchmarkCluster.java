@@ -53,8 +53,8 @@ final class BenchmarkCluster implements AutoCloseable {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      value = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      value = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
 
     private byte[] bytes() {
@@ -162,7 +162,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
   /** Returns the number of log syncs on all nodes. */
   long syncs() {
-    return nodes.stream().mapToLong(node -> node.metrics().diskSync().count()).sum();
+    return nodes.stream().mapToLong(node -> node.metrics().fsync().count()).sum();
   }
 
   @Override

@@ -18,8 +18,8 @@ import org.HdrHistogram.Recorder;
 /**
  * Measures a cluster of three nodes in this process, which communicate over loopback TCP and sync
  * to disk. One thread keeps a fixed number of commands pending at the leader, each with 256 bytes.
- * The benchmark prints throughput, latency, processor time and allocation, and the speed of the
- * disk alone.
+ * The benchmark prints throughput, latency, CPU time and allocation, and the speed of the disk
+ * alone.
  *
  * <ul>
  *   <li>{@code --reads} also measures each kind of read.

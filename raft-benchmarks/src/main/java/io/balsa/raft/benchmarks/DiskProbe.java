@@ -15,7 +15,8 @@ import java.util.concurrent.Future;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the disk alone: three writers overwrite blocks of preallocated files, each with a sync.
+ * Measures the disk alone: three writers overwrite blocks of preallocated files, each with an
+ * fsync.
  */
 final class DiskProbe {
   private static final int WRITERS = 3;

@@ -31,8 +31,8 @@ import java.util.stream.LongStream;
 
 /**
  * Measures three hosts with many groups in this process, which communicate over loopback TCP and
- * sync to disk. Prints the time until all groups have a leader, the processor time of idle groups,
- * and the time until all groups have a leader again after the connections of a host have closed.
+ * sync to disk. Prints the time until all groups have a leader, the CPU time of idle groups, and
+ * the time until all groups have a leader again after the connections of a host have closed.
  *
  * <p>With {@code --outstanding}, measures commands instead, with so many pending commands in each
  * group. Three other hosts have one group with as many pending commands as all groups together. The
@@ -44,7 +44,7 @@ import java.util.stream.LongStream;
  * <p>Arguments: {@code [--groups 1000] [--outstanding 8] [--overload 20000] [--warmup 40] [--rounds
  * 5] [--seconds 5] [--restart] [--timeout 1]}. With many groups, the just-in-time compiler needs
  * half a minute to reach the full speed. The last argument is the election timeout in seconds. On a
- * busy machine, a longer one shows how much processor time an idle machine needs.
+ * busy machine, a longer one shows how much CPU time an idle machine needs.
  */
 public final class GroupsBenchmark {
   private static final int HOSTS = 3;
@@ -69,8 +69,8 @@ public final class GroupsBenchmark {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      count = new DataInputStream(image).readLong();
+    public void restore(InputStream snapshot) throws IOException {
+      count = new DataInputStream(snapshot).readLong();
     }
   }
 
@@ -152,7 +152,7 @@ public final class GroupsBenchmark {
     awaitLeaders(hosts);
     awaitVoters();
     System.out.printf(
-        "%d %s: started after %.1f s, all have a leader and three voters after %.1f s (processor time %.1f s);"
+        "%d %s: started after %.1f s, all have a leader and three voters after %.1f s (CPU time %.1f s);"
             + " leaders of the hosts: %s%n",
         groups, what, started, seconds(start), cpuSeconds() - cpu, Arrays.toString(leaders()));
   }
@@ -219,9 +219,9 @@ public final class GroupsBenchmark {
   }
 
   private void measureIdle(int seconds) throws InterruptedException {
-    long rest = System.nanoTime();
-    awaitRest();
-    System.out.printf("%d members rest after %.1f s%n", resting(), seconds(rest));
+    long idleSince = System.nanoTime();
+    awaitQuiescence();
+    System.out.printf("%d members quiesce after %.1f s%n", quiescent(), seconds(idleSince));
     double cpu = threadSeconds();
     long start = System.nanoTime();
     TimeUnit.SECONDS.sleep(seconds);
@@ -236,27 +236,27 @@ public final class GroupsBenchmark {
             / HOSTS);
   }
 
-  private void awaitRest() throws InterruptedException {
+  private void awaitQuiescence() throws InterruptedException {
     long start = System.nanoTime();
-    while (resting() < (long) groups * HOSTS && seconds(start) < 60) {
+    while (quiescent() < (long) groups * HOSTS && seconds(start) < 60) {
       TimeUnit.MILLISECONDS.sleep(100);
     }
   }
 
-  private long resting() {
+  private long quiescent() {
     return hosts.stream()
         .flatMap(host -> host.groups().values().stream())
-        .filter(RaftNode::isResting)
+        .filter(RaftNode::isQuiescent)
         .count();
   }
 
-  /** Returns the processor time that this process has used so far. */
+  /** Returns the CPU time that this process has used so far. */
   private static double cpuSeconds() {
     var os = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return os.getProcessCpuTime() / 1e9;
   }
 
-  /** Returns the processor time of the Java threads. The compiler of the JVM works for minutes. */
+  /** Returns the CPU time of the Java threads. The compiler of the JVM works for minutes. */
   private static double threadSeconds() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     return LongStream.of(threads.getAllThreadIds()).map(threads::getThreadCpuTime).sum() / 1e9;
@@ -283,7 +283,7 @@ public final class GroupsBenchmark {
     transports.get(0).close();
     awaitLeaders(hosts.subList(1, HOSTS));
     System.out.printf(
-        "loss of a host that led %d groups: all have a leader after %.1f s (processor time %.1f s)%n",
+        "loss of a host that led %d groups: all have a leader after %.1f s (CPU time %.1f s)%n",
         lost, seconds(start), cpuSeconds() - cpu);
   }
 
@@ -346,7 +346,7 @@ public final class GroupsBenchmark {
           millis.get(millis.size() * 99 / 100),
           (load.completed.get() - before) / seconds(start));
     }
-    busy.awaitRest();
+    busy.awaitQuiescence();
   }
 
   private GroupLoad load(int outstanding) {
@@ -360,7 +360,7 @@ public final class GroupsBenchmark {
     return load;
   }
 
-  /** Returns the commands per second. Afterwards, the groups rest, and so use no processor. */
+  /** Returns the commands per second. Afterwards, the groups quiesce, and so use no CPU. */
   private double measure(int outstanding, int seconds) throws InterruptedException {
     double rate;
     try (GroupLoad load = load(outstanding)) {
@@ -372,11 +372,11 @@ public final class GroupsBenchmark {
       long commands = load.completed.get() - before;
       rate = commands / seconds(start);
       System.out.printf(
-          "%d groups with %d pending commands each: %,.0f commands/s, %.1f us of processor time for"
+          "%d groups with %d pending commands each: %,.0f commands/s, %.1f us of CPU time for"
               + " each command, %d failed%n",
           groups, outstanding, rate, (cpuSeconds() - cpu) * 1e6 / commands, load.failed.get());
     }
-    awaitRest();
+    awaitQuiescence();
     return rate;
   }
 
@@ -393,11 +393,11 @@ public final class GroupsBenchmark {
     }
     TimeUnit.MILLISECONDS.sleep(500L * seconds);
     load.close();
-    awaitRest(); // the first rest, too, makes the compiler start again
+    awaitQuiescence(); // the first quiescence, too, makes the compiler start again
     load = load(outstanding);
     TimeUnit.MILLISECONDS.sleep(300L * seconds);
     load.close();
-    awaitRest();
+    awaitQuiescence();
   }
 
   private void close() throws IOException {

@@ -104,12 +104,12 @@ public final class LockBenchmark implements AutoCloseable {
   /**
    * The speed of an operation.
    *
-   * @param cpuMicros the processor time of all nodes and callers for one operation
+   * @param cpuMicros the CPU time of all nodes and callers for one operation
    */
   private record Rate(double perSecond, double cpuMicros) {
     String comparedWith(Rate other) {
       return String.format(
-          "%,.0f a second (%.2f), %.0f us of processor time (%.2f)",
+          "%,.0f a second (%.2f), %.0f us of CPU time (%.2f)",
           perSecond, perSecond / other.perSecond, cpuMicros, cpuMicros / other.cpuMicros);
     }
   }
@@ -200,7 +200,7 @@ public final class LockBenchmark implements AutoCloseable {
     holder.close();
     next.get(1, TimeUnit.MINUTES).closeInBackground();
     print("next holder after an orderly stop: %,d ms", (System.nanoTime() - start) / 1_000_000);
-    print("longest call of the state machine: %,d ms of processor time", longestCall.millis());
+    print("longest call of the state machine: %,d ms of CPU time", longestCall.millis());
   }
 
   /** Returns the time to capture a snapshot, in microseconds. */

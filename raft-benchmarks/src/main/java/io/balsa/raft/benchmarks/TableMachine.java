@@ -45,9 +45,9 @@ final class TableMachine implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
+  public void restore(InputStream snapshot) throws IOException {
     long start = System.nanoTime();
-    table = Table.read(image);
+    table = Table.read(snapshot);
     restoreNanos = System.nanoTime() - start;
   }
 
@@ -60,7 +60,7 @@ final class TableMachine implements StateMachine {
     return captureNanos;
   }
 
-  /** Returns the time to write the latest snapshot, without the sync. */
+  /** Returns the time to write the latest snapshot, without the fsync. */
   long writeNanos() {
     return writeNanos;
   }

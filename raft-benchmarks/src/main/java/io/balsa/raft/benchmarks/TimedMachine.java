@@ -10,7 +10,7 @@ import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Measures the processor time of the longest call that changes a state machine. */
+/** Measures the CPU time of the longest call that changes a state machine. */
 record TimedMachine(StateMachine machine, Longest longest) implements StateMachine {
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -72,7 +72,7 @@ record TimedMachine(StateMachine machine, Longest longest) implements StateMachi
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    machine.restore(image);
+  public void restore(InputStream snapshot) throws IOException {
+    machine.restore(snapshot);
   }
 }

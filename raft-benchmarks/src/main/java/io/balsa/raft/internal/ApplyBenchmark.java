@@ -63,7 +63,7 @@ public class ApplyBenchmark {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   @Setup

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param save the data to write, or null
  * @param fetch a snapshot to download from the leader, or null; requested repeatedly until the node
  *     has it or no longer needs it
- * @param discardable the log entries up to this index may be deleted once the save is durable; 0 if
- *     nothing changed
+ * @param compactionIndex the log entries up to this index may be deleted once the save is durable;
+ *     0 if nothing changed
  * @param readable reads that may be executed
  * @param unreadable reads that failed
  * @param completed the outcomes of operations
@@ -33,7 +33,7 @@ public record Effects(
     List<Replication> replications,
     @Nullable Save save,
     @Nullable Fetch fetch,
-    long discardable,
+    long compactionIndex,
     List<Readable> readable,
     List<Long> unreadable,
     List<Completed> completed,

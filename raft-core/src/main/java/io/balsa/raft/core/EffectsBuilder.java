@@ -59,7 +59,7 @@ final class EffectsBuilder {
   private boolean hardStateChanged;
   private SnapshotMetadata installed;
   private Effects.Fetch fetch;
-  private long discardable;
+  private long compactionIndex;
 
   private final Deque<PendingSave> pendingSaves = new ArrayDeque<>();
   private final Deque<HeldBack> heldBack = new ArrayDeque<>();
@@ -162,8 +162,8 @@ final class EffectsBuilder {
     fetch = new Effects.Fetch(from, snapshot);
   }
 
-  void discardable(long index) {
-    discardable = index;
+  void compactionIndex(long index) {
+    compactionIndex = index;
   }
 
   /** Continues the log after a snapshot and drops the entries that were to be written. */
@@ -264,7 +264,7 @@ final class EffectsBuilder {
             replications,
             save,
             fetch,
-            discardable,
+            compactionIndex,
             readable,
             unreadable,
             completed,
@@ -278,7 +278,7 @@ final class EffectsBuilder {
   private void reset() {
     installed = null;
     fetch = null;
-    discardable = 0;
+    compactionIndex = 0;
     messages = emptyList();
     replications = emptyList();
     readable = emptyList();

@@ -1,10 +1,10 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
 import java.util.UUID;
@@ -29,7 +29,7 @@ public sealed interface Event {
    *
    * @param ticks the number of ticks that have passed
    */
-  record Rested(long ticks) implements Event {}
+  record Woke(long ticks) implements Event {}
 
   /**
    * A message arrived.
@@ -76,7 +76,7 @@ public sealed interface Event {
    * @param id the driver's id for this request, returned in {@link Effects#completed()}
    * @param operation the request
    */
-  record Execute(long id, Operation operation) implements Event {}
+  record Execute(long id, AdminOperation operation) implements Event {}
 
   /**
    * This node must stop leading, because it closes or its state machine is stuck. An earlier

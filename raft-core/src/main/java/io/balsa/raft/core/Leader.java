@@ -1,12 +1,12 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.Message.AppendEntries;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -516,9 +516,9 @@ final class Leader extends RoleState {
 
   @Override
   void onExecute(Event.Execute e) {
-    if (e.operation() instanceof Operation.ChangeConfiguration change) {
+    if (e.operation() instanceof AdminOperation.ChangeConfiguration change) {
       reconfiguration.request(e.id(), change);
-    } else if (e.operation() instanceof Operation.TransferLeadership t) {
+    } else if (e.operation() instanceof AdminOperation.TransferLeadership t) {
       transfer.request(e.id(), t.target());
     } else {
       throw new AssertionError("unhandled " + e);

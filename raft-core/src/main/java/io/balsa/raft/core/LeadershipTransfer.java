@@ -137,7 +137,7 @@ final class LeadershipTransfer {
     long last = raft.log.lastIndex();
     if (raft.log.commitIndex() == last && leader.matchOf(target) == last) {
       timeoutNowSent = true;
-      since = leader.now(); // the election needs a sync of its own
+      since = leader.now(); // the election needs an fsync of its own
       leader.endLease(); // the message may cause an election however late it arrives
       raft.output.send(target, new Message.TimeoutNow(term));
     }

@@ -79,7 +79,8 @@ final class Progress {
 
   /**
    * Returns whether the follower acknowledged a new round within a number of ticks, and after its
-   * latest disconnection. A leader at rest has no ticks, so only the disconnection shows a failure.
+   * latest disconnection. A quiescent leader has no ticks, so only the disconnection shows a
+   * failure.
    */
   boolean isActive(long now, long timeout) {
     return hasAcknowledged() && !isDisconnected && now - ackedAt < timeout;

@@ -123,7 +123,7 @@ public final class Raft implements RaftView {
         acknowledgements.onTick();
         priorityPause.pass(1);
         role.onTick();
-      } else if (event instanceof Event.Rested e) {
+      } else if (event instanceof Event.Woke e) {
         priorityPause.pass(e.ticks());
       } else if (event instanceof Event.Received e) {
         receive(e.from(), e.message());
@@ -474,10 +474,10 @@ public final class Raft implements RaftView {
     }
     snapshot = taken;
     configurations.compact(taken.index());
-    long discardable = Math.min(before, retainedAfter);
-    if (discardable > log.start().index() && before < taken.index()) {
-      log.compact(discardable);
-      output.discardable(discardable);
+    long compactionIndex = Math.min(before, retainedAfter);
+    if (compactionIndex > log.start().index() && before < taken.index()) {
+      log.compact(compactionIndex);
+      output.compactionIndex(compactionIndex);
       reporter.report(new Decision.Compacted(log.start()));
     }
   }

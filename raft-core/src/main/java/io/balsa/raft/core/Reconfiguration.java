@@ -1,10 +1,10 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ final class Reconfiguration {
 
   // ---- requests
 
-  void request(long id, Operation.ChangeConfiguration change) {
+  void request(long id, AdminOperation.ChangeConfiguration change) {
     Configuration current = raft.configuration();
     Configuration target = Configurations.completed(current, change.target());
     String objection = objection(change, target);
@@ -90,7 +90,7 @@ final class Reconfiguration {
     }
   }
 
-  private String objection(Operation.ChangeConfiguration e, Configuration target) {
+  private String objection(AdminOperation.ChangeConfiguration e, Configuration target) {
     long index = raft.configurations.currentIndex();
     if (!e.target().isSimple()) {
       return "the requested configuration must be simple, but is "
@@ -104,7 +104,7 @@ final class Reconfiguration {
       return "another configuration change is in progress";
     } else if (leader.isHandingOver()) {
       return "the leader is transferring its leadership";
-    } else if (e.expectedIndex() != Operation.ChangeConfiguration.ANY
+    } else if (e.expectedIndex() != AdminOperation.ChangeConfiguration.ANY
         && e.expectedIndex() != index) {
       return "another change was faster: the request applies to the configuration with index "
           + e.expectedIndex()

@@ -43,7 +43,7 @@ final class BackupSnapshots {
     }
   }
 
-  /** A client reads a piece of a snapshot. */
+  /** A client reads a chunk of a snapshot. */
   void read(UUID id, long nanoTime) {
     keptUntil.replace(id, nanoTime + KEPT_NANOS);
   }

@@ -9,7 +9,7 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.RequestClock;
+import io.balsa.raft.spi.Deadlines;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ record ClientRequestExecutor(
   CompletableFuture<ClientResponse> execute(String client, ClientRequest request) {
     if (request instanceof ClientRequest.Read read) {
       return read(read, () -> stateMachine.query(read.query()));
-    } else if (request instanceof ClientRequest.Report) {
+    } else if (request instanceof ClientRequest.GetNodeStatus) {
       return now(new ClientResponse.Report(runtime.status.current()));
     } else if (request instanceof ClientRequest.Events) {
       return now(new ClientResponse.Events(runtime.events.latest()));
@@ -46,7 +46,7 @@ record ClientRequestExecutor(
           .thenCompose(nothing -> runtime.takeSnapshot(true))
           .thenApply(ClientRequestExecutor::taken);
     } else if (request instanceof ClientRequest.ReadSnapshot r) {
-      return runtime.readSnapshot(client, r.piece()).thenApply(ClientResponse.SnapshotPiece::new);
+      return runtime.readSnapshot(client, r.chunk()).thenApply(ClientResponse.SnapshotChunk::new);
     } else if (request instanceof ClientRequest.LimitSnapshots r) {
       runtime.snapshotRate.limit(r.bytesPerSecond());
       return now(DONE);
@@ -100,7 +100,7 @@ record ClientRequestExecutor(
 
   private CompletableFuture<ClientResponse> await(
       ClientRequest.Awaited awaited, Supplier<byte[]> query) {
-    RequestClock clock = runtime.clock;
+    Deadlines clock = runtime.clock;
     Duration wait = Duration.ofMillis(Math.max(1, awaited.waitMillis()));
     ReadRequest.When<byte[]> request =
         new ReadRequest.When<>(

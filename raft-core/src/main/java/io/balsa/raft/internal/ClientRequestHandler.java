@@ -8,8 +8,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ClientSessions;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.ProcessSessions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -96,7 +96,7 @@ final class ClientRequestHandler {
 
   /** Returns the response if the request needs no execution, otherwise null. */
   private ClientResponse respondAtOnce(ClientRequest request) {
-    if (request instanceof ClientRequest.Status) {
+    if (request instanceof ClientRequest.GetClusterStatus) {
       return view();
     } else if (request instanceof ClientRequest.Command r && r.command().length > maxBytes) {
       return tooLarge(
@@ -126,7 +126,7 @@ final class ClientRequestHandler {
 
   private CompletableFuture<ClientResponse> execute(String client, ClientRequest request) {
     if (request instanceof ClientRequest.OpenSession open) {
-      ProcessSessions.checkTimeout(Duration.ofMillis(open.timeoutMillis()));
+      ClientSessions.checkTimeout(Duration.ofMillis(open.timeoutMillis()));
     }
     try {
       return request instanceof ClientRequest.SessionRequest r

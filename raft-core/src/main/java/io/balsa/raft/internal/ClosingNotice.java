@@ -38,14 +38,14 @@ final class ClosingNotice {
   }
 
   /** Asks the connected members, at most once in a tick. Returns whether the node may close now. */
-  boolean askMembers(LogState log, long now) {
-    if (log.leads() || now >= waitsUntil) { // a leader has found no successor
+  boolean askMembers(Driver driver, long now) {
+    if (driver.leads() || now >= waitsUntil) { // a leader has found no successor
       return true;
     }
     if (now != sentAt) {
       sentAt = now;
       awaited.clear();
-      for (Member member : log.configuration().members()) {
+      for (Member member : driver.configuration().members()) {
         NodeId id = member.id();
         boolean mayForward = !id.equals(context.settings().id()) && !confirmed.contains(id);
         if (mayForward && context.link().send(id, new Packet.Closing(false))) {

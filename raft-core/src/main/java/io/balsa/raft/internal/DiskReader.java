@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
  *
  * <ul>
  *   <li>The receiver of a snapshot verifies it when it is complete. A peer that requests the first
- *       piece again may have found it corrupt, so the snapshot is verified here. A truncated
+ *       chunk again may have found it corrupt, so the snapshot is verified here. A truncated
  *       snapshot is corrupt, too.
  *   <li>A peer may also repeat its request because of a timeout. Therefore, only the last request
  *       of each peer counts, and the result of a verification is reused for a while. Otherwise,
@@ -52,18 +52,18 @@ final class DiskReader {
       implements Task {}
 
   /**
-   * Reads a piece of a snapshot.
+   * Reads a chunk of a snapshot.
    *
    * @param log the log with the snapshots
    * @param receiver the id of a peer, or the name of a client
    * @param request its request
-   * @param result completes with the piece
+   * @param result completes with the chunk
    */
-  record Piece(
+  record Chunk(
       LogStore log,
       Object receiver,
       Packet.SnapshotRequest request,
-      CompletableFuture<Packet.SnapshotPiece> result)
+      CompletableFuture<Packet.SnapshotChunk> result)
       implements Task {
     boolean isForPeer() {
       return receiver instanceof NodeId;
@@ -83,8 +83,8 @@ final class DiskReader {
   private final Limits limits;
   private final LongSupplier nanoTime;
 
-  /** For each peer, the snapshot whose first piece it requested last. */
-  private final Map<Object, UUID> firstPieces = new HashMap<>();
+  /** For each peer, the snapshot whose first chunk it requested last. */
+  private final Map<Object, UUID> firstChunks = new HashMap<>();
 
   /** The latest snapshot that a client has read to its end, or null. */
   private UUID backedUp;
@@ -109,32 +109,32 @@ final class DiskReader {
 
   void poll() {
     List<Task> taken = tasks.take();
-    Map<Object, Piece> lastOf = new HashMap<>();
+    Map<Object, Chunk> lastOf = new HashMap<>();
     for (Task task : taken) {
-      if (task instanceof Piece piece) {
-        lastOf.put(piece.receiver, piece);
+      if (task instanceof Chunk chunk) {
+        lastOf.put(chunk.receiver, chunk);
       }
     }
     for (Task task : taken) {
       if (task instanceof Read entries) {
         disk.beginRead();
         loop.put(read(entries));
-      } else if (task instanceof Piece piece
-          && (piece == lastOf.get(piece.receiver) || !piece.isForPeer())) {
-        readPiece(piece);
+      } else if (task instanceof Chunk chunk
+          && (chunk == lastOf.get(chunk.receiver) || !chunk.isForPeer())) {
+        readChunk(chunk);
       }
       disk.endRead();
     }
   }
 
   /** A peer without a response repeats its request, or the leader offers it another snapshot. */
-  private void readPiece(Piece task) {
+  private void readChunk(Chunk task) {
     try {
-      Packet.SnapshotPiece piece = read(task);
-      if (piece != null) {
-        task.result.complete(piece);
+      Packet.SnapshotChunk chunk = read(task);
+      if (chunk != null) {
+        task.result.complete(chunk);
         if (!task.isForPeer()) {
-          verifyAfterRepeatedBackup(task.log, piece);
+          verifyAfterRepeatedBackup(task.log, chunk);
         }
       } else {
         task.result.completeExceptionally(
@@ -153,7 +153,7 @@ final class DiskReader {
   }
 
   /** Returns null if the store no longer has the snapshot. */
-  private Packet.SnapshotPiece read(Piece task) throws IOException {
+  private Packet.SnapshotChunk read(Chunk task) throws IOException {
     SnapshotStore store = task.log.snapshots();
     SnapshotMetadata latest = store.latest();
     UUID id = task.request.id();
@@ -164,11 +164,11 @@ final class DiskReader {
       if (isLatest && offset == 0 && task.isForPeer() && isRepeated(task)) {
         verify(store, latest);
       }
-      byte[] bytes = store.read(id, offset, limits.snapshotPieceBytes());
+      byte[] bytes = store.read(id, offset, limits.snapshotChunkBytes());
       disk.setReadFailure("");
       return bytes == null
           ? null
-          : new Packet.SnapshotPiece(id, offset, SnapshotDownload.checksum(bytes), bytes);
+          : new Packet.SnapshotChunk(id, offset, SnapshotDownload.checksum(bytes), bytes);
     } catch (CorruptDataException e) {
       if (isLatest) {
         loop.put(new LoopEvent.SnapshotCorrupt(task.log, latest, e));
@@ -178,26 +178,26 @@ final class DiskReader {
   }
 
   /** The first backup may have failed. A verification before the end could exceed its timeout. */
-  private void verifyAfterRepeatedBackup(LogStore log, Packet.SnapshotPiece piece)
+  private void verifyAfterRepeatedBackup(LogStore log, Packet.SnapshotChunk chunk)
       throws IOException {
     SnapshotMetadata latest = log.snapshots().latest();
     if (latest == null
-        || !latest.id().equals(piece.id())
-        || piece.offset() + piece.bytes().length < latest.bytes()) {
+        || !latest.id().equals(chunk.id())
+        || chunk.offset() + chunk.bytes().length < latest.bytes()) {
       return;
     }
     try {
-      if (piece.id().equals(backedUp)) {
+      if (chunk.id().equals(backedUp)) {
         verify(log.snapshots(), latest);
       }
-      backedUp = piece.id();
+      backedUp = chunk.id();
     } catch (CorruptDataException e) {
       loop.put(new LoopEvent.SnapshotCorrupt(log, latest, e));
     }
   }
 
-  private boolean isRepeated(Piece task) {
-    UUID before = firstPieces.put(task.receiver, task.request.id());
+  private boolean isRepeated(Chunk task) {
+    UUID before = firstChunks.put(task.receiver, task.request.id());
     return task.request.id().equals(before);
   }
 

@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Writes saves to the storage. All saves that arrive during a sync share the next one.
+ * Writes saves to the storage. All saves that arrive during an fsync share the next one.
  *
  * <ul>
  *   <li>Saves are written in order, and reported when they are durable.
- *   <li>After a long sync, many saves may wait. A poll writes at most {@link Limits#syncBytes} of
- *       them, so that each sync ends soon and the leader sees that the disk works.
+ *   <li>After a long fsync, many saves may wait. A poll writes at most {@link Limits#fsyncBytes} of
+ *       them, so that each fsync ends soon and the leader sees that the disk works.
  *   <li>After a failure, nothing is written until the storage has been opened again and contains
  *       all acknowledged writes.
  *   <li>This thread also closes the storage, so that no other thread waits for the disk.
@@ -38,7 +38,7 @@ final class LogWriter {
     record Write(Effects.Save save) implements Task {}
 
     /** Removes entries that a snapshot covers. */
-    record Discard(long index) implements Task {}
+    record Compact(long index) implements Task {}
 
     /** Records that the state on disk is wrong. */
     record MarkDiverged(String problem) implements Task {}
@@ -54,7 +54,7 @@ final class LogWriter {
   private final EventRecorder events;
   private final Measurements measurements;
   private final DiskMonitor disk;
-  private final long syncBytes;
+  private final long fsyncBytes;
   private final Mailbox<Task> tasks;
   private final Mailbox<LoopEvent> loop;
   private final Executor afterRound;
@@ -77,7 +77,7 @@ final class LogWriter {
     this.events = events;
     this.measurements = measurements;
     this.disk = disk;
-    syncBytes = settings.limits().syncBytes();
+    fsyncBytes = settings.limits().fsyncBytes();
     this.store = store;
     lostWriteDetector = new LostWriteDetector(store.recovered());
     this.tasks = tasks;
@@ -106,23 +106,23 @@ final class LogWriter {
     }
     List<Effects.Save> saves = new ArrayList<>();
     long bytes = 0;
-    long discardable = 0;
+    long compactionIndex = 0;
     String divergence = null;
     boolean inspects = false;
-    while (bytes < syncBytes && !queue.isEmpty()) {
+    while (bytes < fsyncBytes && !queue.isEmpty()) {
       Task task = queue.remove();
       if (task instanceof Task.Write write) {
         saves.add(write.save());
         bytes += Entry.size(write.save().entries());
-      } else if (task instanceof Task.Discard discard) {
-        discardable = discard.index();
+      } else if (task instanceof Task.Compact compact) {
+        compactionIndex = compact.index();
       } else if (task instanceof Task.MarkDiverged mark) {
         divergence = mark.problem();
       } else if (task instanceof Task.Inspect) {
         inspects = true;
       } else {
         saves.clear(); // they were issued before the failure
-        discardable = 0;
+        compactionIndex = 0;
         reopen();
       }
     }
@@ -134,16 +134,16 @@ final class LogWriter {
     if (divergence != null) {
       markDiverged(divergence);
     }
-    if (!failed && discardable > 0) {
-      long last = discardable;
-      attempt(() -> store.discard(last));
+    if (!failed && compactionIndex > 0) {
+      long last = compactionIndex;
+      attempt(() -> store.compact(last));
     }
     if (!failed && inspects) {
       attempt(this::inspect);
     }
     if (saves.isEmpty()) {
       sync(saves, startedAt);
-    } else { // all groups that share the log write before the sync
+    } else { // all groups that share the log write before the fsync
       afterRound.execute(() -> sync(saves, startedAt));
     }
     if (!queue.isEmpty()) {
@@ -193,7 +193,7 @@ final class LogWriter {
       failed = true;
       loop.put(new LoopEvent.StorageFailed(store, e));
     } catch (Error e) {
-      failed = true; // in a host, the sync runs after the poll
+      failed = true; // in a host, the fsync runs after the poll
       throw e;
     }
   }

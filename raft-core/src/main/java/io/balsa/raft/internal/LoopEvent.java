@@ -5,9 +5,9 @@ import io.balsa.raft.NodeStatus;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
 import java.util.List;
@@ -21,7 +21,7 @@ sealed interface LoopEvent {
   non-sealed interface Request extends LoopEvent {}
 
   /** A request for an operation of the leader. */
-  record Execute(Operation operation, Completion completion) implements LoopEvent {}
+  record Execute(AdminOperation operation, Completion completion) implements LoopEvent {}
 
   /**
    * A request for a snapshot of this node.
@@ -34,14 +34,14 @@ sealed interface LoopEvent {
       implements LoopEvent {}
 
   /**
-   * A client's request for a piece of a snapshot of this node.
+   * A client's request for a chunk of a snapshot of this node.
    *
    * @param client the client, which shares the rate with other clients and nodes
-   * @param piece the snapshot and the offset
-   * @param future completes with the piece
+   * @param chunk the snapshot and the offset
+   * @param future completes with the chunk
    */
   record ReadSnapshot(
-      String client, Packet.SnapshotRequest piece, CompletableFuture<Packet.SnapshotPiece> future)
+      String client, Packet.SnapshotRequest chunk, CompletableFuture<Packet.SnapshotChunk> future)
       implements LoopEvent {}
 
   /** A packet of a peer was received. */
@@ -87,8 +87,8 @@ sealed interface LoopEvent {
   record SnapshotCorrupt(LogStore log, SnapshotMetadata snapshot, CorruptDataException cause)
       implements SnapshotEvent {}
 
-  /** A snapshot was received up to an offset, and the next piece is needed. */
-  record PieceWanted(LogStore log, SnapshotMetadata snapshot, long offset)
+  /** A snapshot was received up to an offset, and the next chunk is needed. */
+  record ChunkWanted(LogStore log, SnapshotMetadata snapshot, long offset)
       implements SnapshotEvent {}
 
   /** A snapshot was received completely. */
@@ -127,7 +127,7 @@ sealed interface LoopEvent {
   /** A timer entry has left due timers, so the next one should not wait for a tick. */
   record TimersLeft() implements LoopEvent {}
 
-  /** Ends the rest of the node, and has no other effect. */
+  /** Wakes the node, and has no other effect. */
   record Wake() implements LoopEvent {}
 
   /** The service closes the node. */

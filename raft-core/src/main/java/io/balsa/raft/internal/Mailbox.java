@@ -92,12 +92,12 @@ public final class Mailbox<T> {
     reader.wake();
   }
 
-  /** Suspends the periodic polls of the reader until the next item; see {@link Runner#rest}. */
-  void rest(long nanos) {
-    reader.rest(nanos);
+  /** Suspends the periodic polls of the reader until the next item; see {@link Runner#quiesce}. */
+  void quiesce(long nanos) {
+    reader.quiesce(nanos);
   }
 
-  /** Returns for how long the thread of a resting reader has been silent. */
+  /** Returns for how long the thread of a quiescent reader has been silent. */
   long silentNanos() {
     return reader.silentNanos();
   }

@@ -5,7 +5,7 @@ import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.spi.CallbackExecutor;
-import io.balsa.raft.spi.ProcessSessions;
+import io.balsa.raft.spi.ClientSessions;
 
 /**
  * The parts of a node that its event loop uses.
@@ -17,7 +17,7 @@ import io.balsa.raft.spi.ProcessSessions;
  * @param link the connections to the peers
  * @param writer writes saves
  * @param reader reads entries from disk
- * @param snapshotRate reads pieces of snapshots for other nodes and clients
+ * @param snapshotRate reads chunks of snapshots for other nodes and clients
  * @param snapshots writes and receives snapshots
  * @param applier applies committed entries and runs queries
  * @param outcomes sends the outcomes of forwarded requests
@@ -38,5 +38,5 @@ record NodeContext(
     Applier applier,
     OutcomeBatcher outcomes,
     ByteBudget budget,
-    ProcessSessions sessions,
+    ClientSessions sessions,
     CallbackExecutor callbacks) {}

@@ -19,9 +19,9 @@ import io.balsa.raft.internal.monitor.LeaderTracker;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Packet;
@@ -38,10 +38,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <ul>
  *   <li>One {@link #poll} handles all waiting events. Therefore, many proposals share a step, a
- *       message and a sync under load.
+ *       message and an fsync under load.
  *   <li>In a host, a poll that only replicates entries leaves the status, the members and the
  *       snapshots to the next tick. Their data for all groups exceeds the caches of a processor.
- *   <li>{@code log} is a {@link ClosedLog} while the storage is not open.
+ *   <li>{@code driver} is a {@link StoppedDriver} while the storage is not open.
  * </ul>
  */
 public final class NodeLoop {
@@ -75,7 +75,7 @@ public final class NodeLoop {
   private final HealthMonitor health;
   private final LeaderTracker leader;
   final StatusPublisher status;
-  private final GroupRest rest;
+  private final Quiescence quiescence;
   private final ClosingNotice closing;
   private final long tickNanos;
 
@@ -85,13 +85,13 @@ public final class NodeLoop {
   /** The duration of a call of user code from which on the call counts as blocked. */
   private final long blockedTicks;
 
-  private LogState log;
+  private Driver driver;
   private long lastTickAt;
 
   /** Whether this node has only served requests and replicated entries since the latest status. */
   private boolean isRoutine;
 
-  /** The time of the event loop, in ticks. It stands still while the group rests. */
+  /** The time of the event loop, in ticks. It stands still while the group is quiescent. */
   private long now;
 
   private long reopenAt = Long.MAX_VALUE;
@@ -123,7 +123,7 @@ public final class NodeLoop {
         new LogClock(
             context.applier().state::logTime,
             environment::nanoTime,
-            () -> environment.timeOfDay().toEpochMilli(),
+            () -> environment.wallClock().toEpochMilli(),
             settings.electionTimeout().toNanos());
     stalenessTracker = new StalenessTracker(environment);
     reads = new ReadDispatcher(context.applier(), stalenessTracker);
@@ -141,9 +141,9 @@ public final class NodeLoop {
             context.disk(),
             context.link()::problems,
             options.electionTicks());
-    rest = new GroupRest(context, clock, requests.openRequests, health, membership);
+    quiescence = new Quiescence(context, clock, requests.openRequests, health, membership);
     leader = new LeaderTracker(events, measurements);
-    status = new StatusPublisher(context, listeners, rest, mailbox);
+    status = new StatusPublisher(context, listeners, quiescence, mailbox);
     closing = new ClosingNotice(context);
     ticksAtOnce = settings.tuning().batchesTicks() ? options.heartbeatTicks() - 1 : 1;
     lastTickAt = environment.nanoTime();
@@ -154,7 +154,7 @@ public final class NodeLoop {
       context.applier().suspend(diverged);
       health.onSuspended(diverged);
     }
-    status.publish(log, currentHealth());
+    status.publish(driver, currentHealth());
   }
 
   /** The mark belongs to a state on disk, and ends when the operator has deleted that state. */
@@ -170,11 +170,11 @@ public final class NodeLoop {
   /** Runs one round. Events, requests and ticks step the algorithm, which collects its effects. */
   void poll() {
     takeEvents();
-    requests.route(log);
+    requests.route(driver);
     tick();
     performEffects();
     context.outcomes().send();
-    mailbox.setGathering(log.gathers());
+    mailbox.setGathering(driver.gathers());
     if (!isRoutine) {
       publish();
       planNextPoll();
@@ -184,8 +184,8 @@ public final class NodeLoop {
   // ---- events
 
   private void takeEvents() {
-    if (!isRoutine && rest.isResting()) {
-      status.markActive(); // the rest, which may end now, was no silence
+    if (!isRoutine && quiescence.isQuiescent()) {
+      status.markActive(); // quiescence, which may end now, was no silence
     }
     if (!isErrorHandled && status.failure() != null) { // first: the algorithm may be inconsistent
       handle(status.failure());
@@ -196,20 +196,20 @@ public final class NodeLoop {
 
   private void handle(LoopEvent event) {
     isRoutine &= isRoutine(event);
-    if (!isRoutine && rest.endsBy(event, log)) {
-      lastTickAt = environment.nanoTime(); // the group was at rest, so it missed no ticks
+    if (!isRoutine && quiescence.endsBy(event, driver)) {
+      lastTickAt = environment.nanoTime(); // the group was quiescent, so it missed no ticks
     }
     if (event instanceof Proposal proposal) {
       requests.add(proposal);
     } else if (event instanceof ReadRequest<?> read) {
-      requests.add(read, log);
+      requests.add(read, driver);
     } else if (event instanceof LoopEvent.Execute request) {
-      requests.execute(request, log);
+      requests.execute(request, driver);
     } else if (event instanceof LoopEvent.PacketReceived m) {
       onPacket(m.from(), m.packet());
     } else if (event instanceof LoopEvent.PeerIdentified m) {
       if (membership.onPeerIdentified(m.node(), m.incarnation(), m.hasLog())) {
-        log.step(new Event.PeerIdentified(m.node(), m.incarnation()));
+        driver.step(new Event.PeerIdentified(m.node(), m.incarnation()));
         bootstrapIfReady();
       }
     } else if (event instanceof LoopEvent.Disconnected m) {
@@ -244,10 +244,10 @@ public final class NodeLoop {
     } else if (event instanceof LoopEvent.Close) {
       close();
     } else if (event instanceof LoopEvent.Captured m
-        && (log instanceof ClosedLog || m.log() != openStore)) {
+        && (driver instanceof StoppedDriver || m.log() != openStore)) {
       SnapshotWorker.release(m, context);
     } else {
-      Throwable failure = log.handle(event, now);
+      Throwable failure = driver.handle(event, now);
       if (failure != null) {
         onStorageFailed(failure);
       }
@@ -263,25 +263,25 @@ public final class NodeLoop {
 
   private void onPacket(NodeId from, Packet packet) {
     if (packet instanceof Packet.Proposals m) {
-      m.proposals().forEach(proposal -> requests.onForwarded(from, proposal, log));
+      m.proposals().forEach(proposal -> requests.onForwarded(from, proposal, driver));
     } else if (packet instanceof Packet.Outcomes m) {
       requests.onOutcomes(m.outcomes());
     } else if (packet instanceof Packet.Execute m) {
-      requests.onForwarded(from, m.id(), m.operation(), log);
+      requests.onForwarded(from, m.id(), m.operation(), driver);
     } else if (packet instanceof Packet.ReplicaReport m) {
       replicas.onReport(from, m);
-      log.step(new Event.LagReported(from, m.lags()));
+      driver.step(new Event.LagReported(from, m.lags()));
       if (m.downloadFails()) {
-        log.step(new Event.DownloadFailed(from));
+        driver.step(new Event.DownloadFailed(from));
       }
-    } else if (packet instanceof Packet.Rest m) {
-      rest.receive(from, m, log);
+    } else if (packet instanceof Packet.Quiesce m) {
+      quiescence.receive(from, m, driver);
     } else if (packet instanceof Packet.Closing m && m.isConfirmation()) {
       closing.onConfirmed(from);
     } else if (packet instanceof Packet.Closing) {
-      requests.onClosing(from, log);
+      requests.onClosing(from, driver);
     } else {
-      log.receive(from, packet, now);
+      driver.receive(from, packet, now);
     }
   }
 
@@ -290,7 +290,7 @@ public final class NodeLoop {
     membership.disconnected(peer);
     replicas.onDisconnected(peer);
     requests.onDisconnected(peer);
-    log.onDisconnected(peer, now);
+    driver.onDisconnected(peer, now);
   }
 
   // ---- time
@@ -305,10 +305,10 @@ public final class NodeLoop {
       return;
     }
     isRoutine = false;
-    if (rest.endsByTime(nanoTime, log)) {
+    if (quiescence.endsByTime(nanoTime, driver)) {
       lastTickAt = nanoTime;
-    } else if (rest.isResting()) {
-      log.tick(now); // the last packets before the rest can change the status
+    } else if (quiescence.isQuiescent()) {
+      driver.tick(now); // the last packets before quiescence can change the status
       return;
     }
     long passed = nanoTime - lastTickAt;
@@ -319,7 +319,7 @@ public final class NodeLoop {
     lastTickAt += behind * tickNanos;
     long ticks = Math.min(behind, options.heartbeatTicks());
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
-    if (log.hasEnded()) {
+    if (driver.hasEnded()) {
       requests.openRequests.expire(nanoTime); // the state machine may block some
       context.sessions().tick();
       return;
@@ -332,11 +332,12 @@ public final class NodeLoop {
     checkHealth(ticks);
     checkDeadlines(nanoTime);
     settings.endpoint().tick(nanoTime);
-    requests.retry(log);
-    rest.tick(log, now); // after everything that can append entries, and before the next heartbeat
-    for (long i = 0; i < ticks && !rest.isResting(); i++) {
+    requests.retry(driver);
+    quiescence.tick(
+        driver, now); // after everything that can append entries, and before the next heartbeat
+    for (long i = 0; i < ticks && !quiescence.isQuiescent(); i++) {
       now++;
-      log.step(TICK);
+      driver.step(TICK);
     }
   }
 
@@ -350,9 +351,9 @@ public final class NodeLoop {
     }
     health.set(Condition.TASK_FAILED, listeners.tick(ticks, blockedTicks));
     health.set(Condition.SESSIONS_FULL, state.sessions().problem());
-    health.set(Condition.SNAPSHOT_FAILED, log.snapshotProblem());
+    health.set(Condition.SNAPSHOT_FAILED, driver.snapshotProblem());
     health.set(Condition.RESULTS_DIFFER, replicas.comparison.warning());
-    if (log instanceof OpenLog) { // a failed disk is neither slow nor normal
+    if (driver instanceof RunningDriver) { // a failed disk is neither slow nor normal
       context.disk().tick(ticks, openStore.hasFailed());
     }
     String reported = state.takeProblem();
@@ -360,14 +361,14 @@ public final class NodeLoop {
       health.report(reported);
     }
     health.checkProgress(
-        ticks, status.published(), state.timerDelay(), requests.cutOffReason(log, now));
+        ticks, status.published(), state.timerDelay(), requests.cutOffReason(driver, now));
   }
 
   private void checkDeadlines(long nanoTime) {
     jfr.tick(nanoTime, status.published());
-    log.tick(now);
+    driver.tick(now);
     leaveLeadershipIfStuck();
-    int expired = requests.expire(nanoTime, now, log);
+    int expired = requests.expire(nanoTime, now, driver);
     measurements.timedOut(expired, status.published());
     context.sessions().tick(); // afterwards, because an expired request has the better reason
     if (now >= reopenAt) {
@@ -380,11 +381,11 @@ public final class NodeLoop {
    * Transfers the leadership if the state machine of this node does not respond or is far behind.
    */
   private void leaveLeadershipIfStuck() {
-    if (!(log instanceof OpenLog open) || !open.leads() || now < leaveLeadershipAt) {
+    if (!(driver instanceof RunningDriver running) || !running.leads() || now < leaveLeadershipAt) {
       return;
     }
-    boolean isStuck = !health.canApply() || replicas.isCatchingUp(open);
-    NodeId next = isStuck ? replicas.successor(open.raft) : null;
+    boolean isStuck = !health.canApply() || replicas.isCatchingUp(running);
+    NodeId next = isStuck ? replicas.successor(running.raft) : null;
     if (next != null) {
       leaveLeadershipAt = now + options.electionTicks();
       leaveLeadership(next, Completion.NONE);
@@ -392,45 +393,45 @@ public final class NodeLoop {
   }
 
   private void leaveLeadership(NodeId next, Completion completion) {
-    log.step(new Event.MustLeave());
-    log.execute(new LoopEvent.Execute(new Operation.TransferLeadership(next), completion));
+    driver.step(new Event.MustLeave());
+    driver.execute(new LoopEvent.Execute(new AdminOperation.TransferLeadership(next), completion));
   }
 
   // ---- effects
 
   private void performEffects() {
-    if (!(log instanceof OpenLog open)) {
+    if (!(driver instanceof RunningDriver running)) {
       return;
     }
-    Effects effects = open.perform(now);
+    Effects effects = running.perform(now);
     isRoutine &=
         effects.isRoutine()
-            && open.configuration() == lastConfiguration
-            && leader.is(open.leader());
+            && running.configuration() == lastConfiguration
+            && leader.is(running.leader());
     if (isRoutine) {
       return;
     }
     if (effects.failure() == null) {
-      open.advanceSnapshots(now);
+      running.advanceSnapshots(now);
     }
-    membership.update(open.raft, now);
-    lastConfiguration = open.configuration();
-    effects.notable().forEach(d -> decisions.write(d, open.leader()));
-    events.setTerm(open.raft.term(), open.leader());
+    membership.update(running.raft, now);
+    lastConfiguration = running.configuration();
+    effects.notable().forEach(d -> decisions.write(d, running.leader()));
+    events.setTerm(running.raft.term(), running.leader());
     if (effects.failure() != null) {
       fail(effects.failure(), null);
-    } else if (leader.update(open.leader(), open.leads(), now)) {
+    } else if (leader.update(running.leader(), running.leads(), now)) {
       onLeaderChanged();
     }
   }
 
   private void onLeaderChanged() {
-    if (log.leader() == null) {
+    if (driver.leader() == null) {
       requests.onLeaderLost(now);
     } else {
       decisions.onLeaderFound();
-      log.read(List.of(), false); // asks for the commit index
-      requests.onNewLeader(log);
+      driver.read(List.of(), false); // asks for the commit index
+      requests.onNewLeader(driver);
       performEffects();
     }
   }
@@ -438,11 +439,11 @@ public final class NodeLoop {
   // ---- status
 
   private void publish() {
-    status.publish(log, currentHealth());
+    status.publish(driver, currentHealth());
     if (!status.ready.isDone()) {
       status.completeReady(now - leader.foundAt() >= options.electionTicks());
     }
-    if (log.leads()) {
+    if (driver.leads()) {
       closing.onLeading(now);
     }
     if (drained != null && isDrained()) {
@@ -455,9 +456,9 @@ public final class NodeLoop {
     if (!waitingFor.isEmpty()) {
       NodeStatus.Health own = health.current(); // for example, a new node cannot store a snapshot
       String next =
-          log.leader() == null || log.configuration().isFounding()
+          driver.leader() == null || driver.configuration().isFounding()
               ? waitingFor
-              : "waiting for the data of leader " + log.leader();
+              : "waiting for the data of leader " + driver.leader();
       String reason = HealthMonitor.both(own.reason(), next + requests.missingConnections());
       return new NodeStatus.Health(NodeStatus.State.WAITING, reason, own.problems());
     }
@@ -468,21 +469,21 @@ public final class NodeLoop {
   }
 
   private void planNextPoll() {
-    if (rest.isResting()) {
-      mailbox.rest(rest.nanos());
+    if (quiescence.isQuiescent()) {
+      mailbox.quiesce(quiescence.nanos());
     } else {
       isRoutine =
           settings.tuning().batchesTicks()
               && drained == null
-              && log instanceof OpenLog open
-              && isStable(open);
+              && driver instanceof RunningDriver running
+              && isStable(running);
     }
   }
 
   /** Returns whether a commit changes neither the members nor the leadership. */
-  private static boolean isStable(OpenLog open) {
-    return open.raft.commitIndex() >= open.raft.configurationIndex()
-        && (!open.leads() || open.leadershipTerm() > 0);
+  private static boolean isStable(RunningDriver running) {
+    return running.raft.commitIndex() >= running.raft.configurationIndex()
+        && (!running.leads() || running.leadershipTerm() > 0);
   }
 
   // ---- opening and closing the log
@@ -500,10 +501,10 @@ public final class NodeLoop {
             recovered.withCommitIndex(context.applier().committed(recovered)),
             electionTimeouts,
             environment.observer(settings.group()));
-    log = new OpenLog(raft, store, context, reads, replicas, clock);
+    driver = new RunningDriver(raft, store, context, reads, replicas, clock);
     membership
         .knownIncarnations()
-        .forEach((peer, known) -> log.step(new Event.PeerIdentified(peer, known)));
+        .forEach((peer, known) -> driver.step(new Event.PeerIdentified(peer, known)));
     events.setTerm(raft.term(), null);
     events.info(
         Kind.START, "started in term " + raft.term() + "; the last log entry is " + raft.last());
@@ -513,7 +514,7 @@ public final class NodeLoop {
   private void bootstrapIfReady() {
     Event.Bootstrap bootstrap = membership.due();
     if (bootstrap != null) {
-      log.step(bootstrap);
+      driver.step(bootstrap);
     }
   }
 
@@ -532,7 +533,7 @@ public final class NodeLoop {
   }
 
   private void onReopenFailed(Throwable cause) {
-    if (log.hasEnded()) {
+    if (driver.hasEnded()) {
       return;
     }
     if (cause instanceof CorruptDataException) {
@@ -540,15 +541,16 @@ public final class NodeLoop {
       return;
     }
     String problem = "the storage failed: " + Throwables.message(cause);
-    ClosedLog closed =
-        ClosedLog.forNow(context, new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
-    log.end(closed.refusal);
-    log = closed;
+    StoppedDriver closed =
+        StoppedDriver.forNow(
+            context, new NodeStatus.Health(NodeStatus.State.STORAGE_FAILED, problem));
+    driver.end(closed.refusal);
+    driver = closed;
     reopenAt = now + options.electionTicks();
   }
 
   private void onStorageOpened(LoopEvent.StorageOpened m) {
-    if (!log.hasEnded()) {
+    if (!driver.hasEnded()) {
       reopenAt = Long.MAX_VALUE;
       open(m.log());
       events.info(Kind.STORAGE, "the storage is open again");
@@ -559,23 +561,23 @@ public final class NodeLoop {
 
   private void drain(CompletableFuture<Void> done) {
     drained = done;
-    rest.forbid();
-    if (log.leads()) {
+    quiescence.forbid();
+    if (driver.leads()) {
       handover = new RequestFuture.OfOperation(ServiceFuture.IN_PLACE, 0);
       leaveLeadership(null, handover);
     }
   }
 
   private boolean isDrained() {
-    return log instanceof ClosedLog
+    return driver instanceof StoppedDriver
         || context.budget().taken() == 0
             && (handover == null || handover.isDone())
-            && closing.askMembers(log, now);
+            && closing.askMembers(driver, now);
   }
 
   private void fail(String problem, Throwable cause) {
-    if (log.hasEnded()) {
-      context.link().close(problem); // followers at rest wait for this, so no error may skip it
+    if (driver.hasEnded()) {
+      context.link().close(problem); // quiescent followers wait for this, so no error may skip it
       events.warn(Kind.NODE, "another failure after the node had stopped: " + problem, cause);
       return;
     }
@@ -587,8 +589,8 @@ public final class NodeLoop {
   }
 
   private void close() {
-    log.transferLeadership(now);
-    if (!log.hasEnded()) {
+    driver.transferLeadership(now);
+    if (!driver.hasEnded()) {
       end(
           NodeStatus.State.CLOSED,
           "closed",
@@ -598,8 +600,8 @@ public final class NodeLoop {
   }
 
   private void end(NodeStatus.State state, String problem, ClosedException why) {
-    LogState ended = log;
-    log = new ClosedLog(context, new NodeStatus.Health(state, problem), why);
+    Driver ended = driver;
+    driver = new StoppedDriver(context, new NodeStatus.Health(state, problem), why);
     ended.end(why);
     requests.close(why);
     status.ready.completeExceptionally(why);
@@ -610,10 +612,10 @@ public final class NodeLoop {
 
   // ---- calls of other threads
 
-  /** Watches an event loop that is silent or at rest. Called periodically. */
+  /** Watches an event loop that is silent or quiescent. Called periodically. */
   public void watch() {
     status.watch();
-    if (rest.isResting()) {
+    if (quiescence.isQuiescent()) {
       clock.tick();
       if (openStore.hasFailed()) {
         context.writer().put(new LogWriter.Task.Inspect()); // reports the failure
@@ -630,15 +632,15 @@ public final class NodeLoop {
         || status.published().health().problem().isEmpty() && !openStore.warning().isEmpty();
   }
 
-  /** Adds a listener, and ends the rest, because its first calls may block. */
+  /** Adds a listener, and wakes the group, because its first calls may block. */
   public void addListener(RaftListener listener) {
     listeners.add(listener);
     mailbox.put(WAKE);
   }
 
   /** Returns whether this node needs no ticks until the next event. */
-  public boolean isResting() {
-    return rest.isResting();
+  public boolean isQuiescent() {
+    return quiescence.isQuiescent();
   }
 
   public UUID clusterId() {

@@ -17,19 +17,19 @@ import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.value.GroupSummaryRecord;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.CallbackExecutor;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ClientSessions;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessSessions;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.ServiceFuture;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class NodeRuntime {
   private final Measurements measurements;
   private final ByteBudget budget;
   public final LongAccumulator readTokenIndex = new LongAccumulator(Math::max, 0);
-  public final RequestClock clock;
+  public final Deadlines clock;
 
   /** For requests whose futures the service gets. */
   public final RequestContext serviceRequests;
@@ -82,7 +82,7 @@ public final class NodeRuntime {
   final SnapshotRateLimiter snapshotRate;
   private final Applier applier;
   private final SessionService sessionRequests;
-  public final ProcessSessions sessions;
+  public final ClientSessions sessions;
   public final NodeLoop loop;
   public final StatusPublisher status;
   private volatile ClientRequestHandler clientRequestHandler;
@@ -103,7 +103,7 @@ public final class NodeRuntime {
     Environment environment = settings.environment();
     limits = settings.limits();
     events =
-        new EventRecorder(settings.node(), environment::timeOfDay, environment::permitsLogLine);
+        new EventRecorder(settings.node(), environment::wallClock, environment::permitsLogLine);
     budget = new ByteBudget(limits.proposedBytes());
     measurements = new Measurements(events, settings.electionTimeout(), environment::nanoTime);
     Duration tick = Duration.ofNanos(settings.tickNanos());
@@ -122,7 +122,7 @@ public final class NodeRuntime {
     link = join(store);
     callbacks =
         new CallbackExecutor(this::callbackRunner, settings.callbackExecutor(), this::runAsOwn);
-    clock = new RequestClock(environment::nanoTime, settings.requestTimeout());
+    clock = new Deadlines(environment::nanoTime, settings.requestTimeout());
     serviceRequests = new RequestContext(budget, readTokenIndex, callbacks, measurements);
     ownRequests = new RequestContext(budget, readTokenIndex, ServiceFuture.IN_PLACE, measurements);
     OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
@@ -147,7 +147,7 @@ public final class NodeRuntime {
     DiskReader reader =
         new DiskReader(events, disk, readerTasks, mailbox, limits, environment::nanoTime);
     snapshotRate =
-        new SnapshotRateLimiter(readerTasks, limits.snapshotPieceBytes(), environment::nanoTime);
+        new SnapshotRateLimiter(readerTasks, limits.snapshotChunkBytes(), environment::nanoTime);
     checkApplied(store);
     snapshots = new SnapshotWorker(events, measurements, snapshotTasks, mailbox);
     sessionRequests =
@@ -158,7 +158,7 @@ public final class NodeRuntime {
             settings.tuning().sessionCommands().share(),
             this::onSessionRequestFailed);
     sessions =
-        new ProcessSessions(
+        new ClientSessions(
             sessionRequests,
             clock,
             callbacks,
@@ -411,18 +411,19 @@ public final class NodeRuntime {
   }
 
   /** Executes an operation of a remote client on the leader. */
-  CompletableFuture<Void> execute(Operation operation) {
-    boolean isChange = operation instanceof Operation.ChangeConfiguration;
+  CompletableFuture<Void> execute(AdminOperation operation) {
+    boolean isChange = operation instanceof AdminOperation.ChangeConfiguration;
     long deadline = isChange ? clock.changeDeadline() : clock.deadline();
     return execute(operation, ServiceFuture.IN_PLACE, deadline);
   }
 
   /** Executes an operation of the service on the leader. */
-  public CompletableFuture<Void> execute(Operation operation, long deadline) {
+  public CompletableFuture<Void> execute(AdminOperation operation, long deadline) {
     return execute(operation, callbacks, deadline);
   }
 
-  private CompletableFuture<Void> execute(Operation operation, Executor completer, long deadline) {
+  private CompletableFuture<Void> execute(
+      AdminOperation operation, Executor completer, long deadline) {
     RequestFuture.OfOperation future = new RequestFuture.OfOperation(completer, deadline);
     if (isClosing || !mailbox.put(new LoopEvent.Execute(operation, future))) {
       future.fail(closedException());
@@ -445,11 +446,11 @@ public final class NodeRuntime {
     return future;
   }
 
-  /** Reads a piece of the latest snapshot of this node. */
-  CompletableFuture<Packet.SnapshotPiece> readSnapshot(
-      String client, Packet.SnapshotRequest piece) {
-    CompletableFuture<Packet.SnapshotPiece> future = new CompletableFuture<>();
-    if (!mailbox.put(new LoopEvent.ReadSnapshot(client, piece, future))) {
+  /** Reads a chunk of the latest snapshot of this node. */
+  CompletableFuture<Packet.SnapshotChunk> readSnapshot(
+      String client, Packet.SnapshotRequest chunk) {
+    CompletableFuture<Packet.SnapshotChunk> future = new CompletableFuture<>();
+    if (!mailbox.put(new LoopEvent.ReadSnapshot(client, chunk, future))) {
       future.completeExceptionally(closedException());
     }
     return future;
@@ -475,7 +476,7 @@ public final class NodeRuntime {
   }
 
   GroupSummary summary() {
-    return new GroupSummaryRecord(settings.group(), status.current(), loop.isResting());
+    return new GroupSummaryRecord(settings.group(), status.current(), loop.isQuiescent());
   }
 
   public NodeId id() {

@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
  * @param address the address for connections of other nodes, or null if only the members name it
  * @param electionTimeout the shortest election timeout
  * @param requestTimeout the timeout of requests without an individual timeout
- * @param snapshotBytes the growth of the log after which a snapshot is due
+ * @param snapshotThresholdBytes the growth of the log after which a snapshot is due
  * @param retainedBytes the log that stays although a snapshot covers it, or null for the default
  * @param stateMachine the state machine of the service
  * @param initialDigest the digest of the state machine before the node has used it
@@ -44,7 +44,7 @@ public record NodeSettings(
     String address,
     Duration electionTimeout,
     Duration requestTimeout,
-    long snapshotBytes,
+    long snapshotThresholdBytes,
     Long retainedBytes,
     StateMachine stateMachine,
     long initialDigest,

@@ -50,20 +50,20 @@ final class ReadDispatcher {
   }
 
   /** Sends the reads that wait for a leader, if there is one, and those that need none. */
-  void route(LogState log, boolean isMember) {
-    if (!forLeader.isEmpty() && isMember && log.leader() != null) {
-      confirm(log, false);
-      confirm(log, true);
+  void route(Driver driver, boolean isMember) {
+    if (!forLeader.isEmpty() && isMember && driver.leader() != null) {
+      confirm(driver, false);
+      confirm(driver, true);
     }
     submitReady();
   }
 
-  private void confirm(LogState log, boolean byLease) {
+  private void confirm(Driver driver, boolean byLease) {
     List<ReadRequest<?>> reads = new ArrayList<>();
     forLeader.removeIf(
         r -> byLease == (r instanceof ReadRequest.ByLease && !r.needsQuorum) && reads.add(r));
     if (!reads.isEmpty()) {
-      log.read(reads, byLease);
+      driver.read(reads, byLease);
     }
   }
 

@@ -5,11 +5,11 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.spi.Packet.Checkpoint;
@@ -117,20 +117,20 @@ final class ReplicaCoordinator {
   }
 
   /** Appends a timer entry when a session expires or a timer of the state machine is due. */
-  void appendTimer(OpenLog log) {
-    if (log.leads()
-        && log.raft.term() == term
+  void appendTimer(RunningDriver driver) {
+    if (driver.leads()
+        && driver.raft.term() == term
         && hasApplied()
         && context.applier().appliedIndex() >= timerIndex
-        && log.millisToTimer() <= 0) {
-      append(log, EntryType.TIMER, NOTHING, Completion.NONE);
+        && driver.millisToTimer() <= 0) {
+      append(driver, EntryType.TIMER, NOTHING, Completion.NONE);
     }
   }
 
   /** Stores the log time of an idle leader, so that a transfer does not delay the timers. */
-  void beforeTransfer(OpenLog log) {
-    if (log.leads() && log.logTime() - state.logTime() >= IDLE_MILLIS) {
-      append(log, EntryType.TIMER, NOTHING, Completion.NONE);
+  void beforeTransfer(RunningDriver driver) {
+    if (driver.leads() && driver.logTime() - state.logTime() >= IDLE_MILLIS) {
+      append(driver, EntryType.TIMER, NOTHING, Completion.NONE);
     }
   }
 
@@ -139,10 +139,10 @@ final class ReplicaCoordinator {
   }
 
   /** Called at each tick. */
-  void tick(OpenLog log, long time) {
+  void tick(RunningDriver driver, long time) {
     now = time;
-    appendTimer(log);
-    Raft raft = log.raft;
+    appendTimer(driver);
+    Raft raft = driver.raft;
     if (raft.leader() == null) {
       reports.clear();
       comparison.clear();
@@ -160,32 +160,32 @@ final class ReplicaCoordinator {
     }
     nextAt = now + period;
     logVersion();
-    if (log.leads()) {
+    if (driver.leads()) {
       reports.keySet().removeIf(id -> raft.configuration().member(id) == null);
-      reports.put(context.settings().id(), report(log, List.of()));
+      reports.put(context.settings().id(), report(driver, List.of()));
       snapshotSources.update(raft);
       comparison.compare(state.checkpoints.latest(), reports);
       if (hasApplied()) {
-        activateVersion(log);
-        appendCheckpoint(log);
+        activateVersion(driver);
+        appendCheckpoint(driver);
       }
     } else {
       reports.clear();
       comparison.clear();
       snapshotSources.clear();
-      context.link().send(leader, report(log, log.servableSnapshots()));
+      context.link().send(leader, report(driver, driver.servableSnapshots()));
     }
   }
 
-  private Packet.ReplicaReport report(OpenLog log, List<SnapshotMetadata> snapshots) {
+  private Packet.ReplicaReport report(RunningDriver driver, List<SnapshotMetadata> snapshots) {
     return new Packet.ReplicaReport(
         context.settings().version(),
         state.checkpoints.latest(),
         context.applier().isDiverged(),
         snapshots,
-        log.mayLag(),
+        driver.mayLag(),
         context.disk().hangs(),
-        log.takeDownloadFailures());
+        driver.takeDownloadFailures());
   }
 
   /** Returns the members that have reported a divergence to this leader. */
@@ -201,8 +201,8 @@ final class ReplicaCoordinator {
    * Returns whether this leader needs long to apply the entries of earlier leaders. A later lag
    * does not count: it comes from the requests, which would follow the leadership.
    */
-  boolean isCatchingUp(OpenLog log) {
-    return log.lags(2) && context.applier().appliedIndex() < inheritedIndex;
+  boolean isCatchingUp(RunningDriver driver) {
+    return driver.lags(2) && context.applier().appliedIndex() < inheritedIndex;
   }
 
   /** Returns the voter with the longest log among those that respond and do not lag, or null. */
@@ -234,10 +234,10 @@ final class ReplicaCoordinator {
     }
   }
 
-  private void activateVersion(OpenLog log) {
+  private void activateVersion(RunningDriver driver) {
     int supported = context.settings().version();
     String obstacle = "";
-    for (Member member : log.raft.configuration().members()) {
+    for (Member member : driver.raft.configuration().members()) {
       Packet.ReplicaReport report = reports.get(member.id());
       int version = report == null ? 0 : report.version();
       if (version < context.settings().version()) {
@@ -247,7 +247,7 @@ final class ReplicaCoordinator {
     }
     if (supported > state.version() && !state.isVersionHeld()) {
       byte[] version = ReplicatedStateMachine.version(supported, false);
-      append(log, EntryType.VERSION, version, Completion.NONE);
+      append(driver, EntryType.VERSION, version, Completion.NONE);
     }
     if (obstacle.isEmpty() && state.isVersionHeld()) {
       obstacle = "an operator has prevented the activation of versions after " + state.version();
@@ -271,8 +271,8 @@ final class ReplicaCoordinator {
    * Activates a version, or prevents the activation of later versions, at the request of an
    * operator.
    */
-  void setVersion(OpenLog log, Operation.SetVersion operation, Completion request) {
-    boolean knowsMembers = log.raft.term() == term && now >= completeAt;
+  void setVersion(RunningDriver driver, AdminOperation.SetVersion operation, Completion request) {
+    boolean knowsMembers = driver.raft.term() == term && now >= completeAt;
     if (operation.version() > 0 && !knowsMembers) {
       request.failed(
           new NotExecutedException(
@@ -289,7 +289,7 @@ final class ReplicaCoordinator {
       }
     }
     int supported =
-        log.raft.configuration().members().stream()
+        driver.raft.configuration().members().stream()
             .map(member -> reports.get(member.id()))
             .mapToInt(report -> report == null ? 0 : report.version())
             .min()
@@ -307,13 +307,13 @@ final class ReplicaCoordinator {
     }
     int version = Math.max(operation.version(), state.version());
     byte[] data = ReplicatedStateMachine.version(version, operation.held());
-    append(log, EntryType.VERSION, data, request);
+    append(driver, EntryType.VERSION, data, request);
   }
 
   // ---- checkpoints
 
   /** Appends a checkpoint if there are new commands, or values of the majority to publish. */
-  private void appendCheckpoint(OpenLog log) {
+  private void appendCheckpoint(RunningDriver driver) {
     if (!hasApplied()) {
       return; // because this node has just appended a version
     }
@@ -321,7 +321,7 @@ final class ReplicaCoordinator {
     if (state.lastCall() <= latest.after()) {
       return; // there were no commands
     }
-    Configuration voters = log.raft.configuration();
+    Configuration voters = driver.raft.configuration();
     Map<NodeId, Long> rejections = votes(voters, latest, Checkpoint::rejections);
     Long agreedRejections = majority(voters, rejections);
     Long agreedDigest = majority(voters, votes(voters, latest, Checkpoint::digest));
@@ -339,7 +339,7 @@ final class ReplicaCoordinator {
             latest.index(),
             digest,
             Objects.requireNonNullElse(agreedRejections, Checkpoint.UNKNOWN));
-    if (append(log, EntryType.CHECKPOINT, data, Completion.NONE)) {
+    if (append(driver, EntryType.CHECKPOINT, data, Completion.NONE)) {
       periodsWaited = 0;
     }
   }
@@ -373,21 +373,21 @@ final class ReplicaCoordinator {
    * Appends an entry, and returns whether the log contains it. The request fails if the node is
    * overloaded or transfers its leadership.
    */
-  private boolean append(OpenLog log, EntryType type, byte[] data, Completion request) {
+  private boolean append(RunningDriver driver, EntryType type, byte[] data, Completion request) {
     if (!Proposal.fits(type, data, context.budget())) {
       request.failed(new NotExecutedException("the leader is overloaded"));
       return false;
     }
     Proposal proposal =
         new Proposal(type, data, request, context.budget(), context.measurements().now());
-    if (!log.append(List.of(proposal))) {
+    if (!driver.append(List.of(proposal))) {
       proposal.failed(new NotExecutedException("the leader is transferring its leadership"));
       return false;
     }
     if (type == EntryType.TIMER) {
-      timerIndex = log.raft.lastIndex();
+      timerIndex = driver.raft.lastIndex();
     } else {
-      appendedIndex = log.raft.lastIndex();
+      appendedIndex = driver.raft.lastIndex();
     }
     return true;
   }

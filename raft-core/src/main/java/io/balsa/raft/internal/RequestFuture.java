@@ -25,7 +25,7 @@ class RequestFuture<T> extends ServiceFuture<T> {
    */
   private boolean hasReason;
 
-  /** Whether {@link OpenRequests} knows this future. */
+  /** Whether {@link RequestTimeouts} knows this future. */
   boolean isRegistered;
 
   /**

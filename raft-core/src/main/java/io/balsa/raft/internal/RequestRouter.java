@@ -2,12 +2,12 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.RequestClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>Each request is in exactly one place until it is complete: here, in {@link
- *       ForwardedRequests}, or in the {@link OpenLog} and the applier.
+ *       ForwardedRequests}, or in the {@link RunningDriver} and the applier.
  *   <li>Requests that no node can execute now wait here until their deadline. Usually, there is no
  *       leader.
  * </ul>
@@ -35,7 +35,7 @@ final class RequestRouter {
   private final Membership membership;
   private final ForwardedRequests forwarded;
   private final ReadDispatcher reads;
-  final OpenRequests openRequests = new OpenRequests();
+  final RequestTimeouts openRequests = new RequestTimeouts();
 
   /** The proposals that are in no log, and not on their way to the leader. */
   private List<Proposal> proposals = new ArrayList<>();
@@ -70,10 +70,10 @@ final class RequestRouter {
     proposals.add(isKeepAlive ? 0 : proposals.size(), proposal);
   }
 
-  void add(ReadRequest<?> read, LogState log) {
+  void add(ReadRequest<?> read, Driver driver) {
     openRequests.add(read.future);
-    if (log.hasEnded()) {
-      log.read(List.of(read), false);
+    if (driver.hasEnded()) {
+      driver.read(List.of(read), false);
     } else {
       reads.add(read, membership.clusterId() != null);
     }
@@ -83,8 +83,8 @@ final class RequestRouter {
    * A forwarded proposal is never forwarded again. Otherwise, two nodes with old information could
    * send it back and forth.
    */
-  void onForwarded(NodeId from, Packet.Proposal proposal, LogState log) {
-    if (!log.leads() || isRefused || log.configuration().isFounding()) {
+  void onForwarded(NodeId from, Packet.Proposal proposal, Driver driver) {
+    if (!driver.leads() || isRefused || driver.configuration().isFounding()) {
       refuse(from, proposal.id(), Failure.NOT_EXECUTED, "");
     } else if (proposal.command().length > settings.limits().commandBytes()) {
       String reason = tooLarge(proposal);
@@ -121,24 +121,24 @@ final class RequestRouter {
         .formatted(settings.id(), settings.limits().commandBytes(), proposal.command().length);
   }
 
-  void onForwarded(NodeId from, long id, Operation operation, LogState log) {
-    if (!log.leads()) {
+  void onForwarded(NodeId from, long id, AdminOperation operation, Driver driver) {
+    if (!driver.leads()) {
       refuse(from, id, Failure.NOT_EXECUTED, "");
     } else if (operation == null) {
       String reason = "leader " + settings.id() + " has an earlier release without this operation";
       refuse(from, id, Failure.NOT_EXECUTED, reason);
     } else {
-      log.execute(
+      driver.execute(
           new LoopEvent.Execute(operation, new Completion.Remote(from, id, context.outcomes())));
     }
   }
 
   /** Executes a request on this node if it leads, or forwards it to the leader. */
-  void execute(LoopEvent.Execute request, LogState log) {
+  void execute(LoopEvent.Execute request, Driver driver) {
     openRequests.add((RequestFuture.OfOperation) request.completion());
-    NodeId leader = log.leader();
-    if (leader == null || log.leads()) {
-      log.execute(request);
+    NodeId leader = driver.leader();
+    if (leader == null || driver.leads()) {
+      driver.execute(request);
     } else {
       forwarded.send(leader, request, operationDeadline(nanoTime()));
     }
@@ -149,8 +149,8 @@ final class RequestRouter {
   }
 
   /** Confirms to a former leader that no request of this node depends on it, if that is true. */
-  void onClosing(NodeId peer, LogState log) {
-    if (!peer.equals(log.leader()) && !forwarded.waitsFor(peer)) {
+  void onClosing(NodeId peer, Driver driver) {
+    if (!peer.equals(driver.leader()) && !forwarded.waitsFor(peer)) {
       context.link().send(peer, new Packet.Closing(true));
     }
   }
@@ -163,10 +163,10 @@ final class RequestRouter {
     leaderLostAt = now;
   }
 
-  void onNewLeader(LogState log) {
+  void onNewLeader(Driver driver) {
     long deadline = nanoTime() + settings.electionTimeout().toNanos() / 4;
-    forwarded.onLeaderChanged(log.leader(), deadline);
-    retry(log);
+    forwarded.onLeaderChanged(driver.leader(), deadline);
+    retry(driver);
   }
 
   private long nanoTime() {
@@ -174,27 +174,27 @@ final class RequestRouter {
   }
 
   /** Sends each request to the node that can execute it, or lets it wait for a leader. */
-  void route(LogState log) {
-    if (log.configuration().isFounding()) {
+  void route(Driver driver) {
+    if (driver.configuration().isFounding()) {
       return; // another cluster with this name may exist
     }
-    boolean canPropose = log.leads() || log.hasEnded();
-    if (!proposals.isEmpty() && !isRefused && !(canPropose && log.propose(proposals))) {
+    boolean canPropose = driver.leads() || driver.hasEnded();
+    if (!proposals.isEmpty() && !isRefused && !(canPropose && driver.propose(proposals))) {
       proposals = Proposal.ofThisNode(proposals);
-      if (!canPropose && log.leader() != null) {
-        proposals.subList(0, forwarded.send(log.leader(), proposals)).clear();
+      if (!canPropose && driver.leader() != null) {
+        proposals.subList(0, forwarded.send(driver.leader(), proposals)).clear();
       }
       isRefused = !proposals.isEmpty();
     }
     if (!reads.isEmpty()) {
-      reads.route(log, membership.clusterId() != null);
+      reads.route(driver, membership.clusterId() != null);
     }
   }
 
   /** Routes the waiting requests again, for a new leader and at each tick. */
-  void retry(LogState log) {
+  void retry(Driver driver) {
     isRefused = false;
-    route(log);
+    route(driver);
   }
 
   /**
@@ -202,19 +202,19 @@ final class RequestRouter {
    * dropped first, because they are surely not executed. They end at once if this node will find no
    * leader.
    */
-  int expire(long nanoTime, long now, LogState log) {
-    String cutOffReason = cutOffReason(log, now);
+  int expire(long nanoTime, long now, Driver driver) {
+    String cutOffReason = cutOffReason(driver, now);
     boolean isInVain = !cutOffReason.isEmpty() || membership.isRemoved();
     if (!proposals.isEmpty() || !reads.isEmpty()) {
-      long time = isInVain ? nanoTime + RequestClock.LONGEST.toNanos() : nanoTime;
-      String reason = cutOffReason.isEmpty() ? reasonToWait(log) : cutOffReason;
+      long time = isInVain ? nanoTime + Deadlines.LONGEST.toNanos() : nanoTime;
+      String reason = cutOffReason.isEmpty() ? reasonToWait(driver) : cutOffReason;
       int before = proposals.size();
       proposals.removeIf(p -> p.expire(time, reason));
       int expired = before - proposals.size() + reads.expire(time, reason);
-      context.measurements().foundNoLeader(log.leads() ? 0 : expired);
+      context.measurements().foundNoLeader(driver.leads() ? 0 : expired);
     }
-    if (!log.configuration().isSimple()) {
-      forwarded.extendOperations(log.leader(), operationDeadline(nanoTime));
+    if (!driver.configuration().isSimple()) {
+      forwarded.extendOperations(driver.leader(), operationDeadline(nanoTime));
     }
     forwarded.expire(nanoTime);
     if (!openRequests.mustCheck()) {
@@ -233,10 +233,10 @@ final class RequestRouter {
    * Returns a sentence if other nodes have had a leader for some time that this node cannot reach,
    * otherwise an empty string.
    */
-  String cutOffReason(LogState log, long now) {
+  String cutOffReason(Driver driver, long now) {
     boolean isCutOff =
-        log.leader() == null
-            && log.othersHaveLeader()
+        driver.leader() == null
+            && driver.othersHaveLeader()
             && now - leaderLostAt >= (long) ELECTIONS * settings.raftOptions().electionTicks();
     return isCutOff
         ? ("node %s does not reach the leader, but other nodes do: send requests to another node."
@@ -253,18 +253,18 @@ final class RequestRouter {
         .collect(Collectors.joining());
   }
 
-  private String reasonToWait(LogState log) {
-    if (log instanceof ClosedLog closed) {
+  private String reasonToWait(Driver driver) {
+    if (driver instanceof StoppedDriver closed) {
       return closed.refusal.getMessage();
     }
     if (membership.isRemoved()) {
       return Membership.REMOVED;
     }
     String waitingFor = membership.waitingFor();
-    NodeId leader = log.leader();
-    if (log.configuration().isFounding()) {
+    NodeId leader = driver.leader();
+    if (driver.configuration().isFounding()) {
       return waitingFor + missingConnections();
-    } else if (log.leads()) {
+    } else if (driver.leads()) {
       return isRefused
           ? "node " + settings.id() + " is transferring its leadership"
           : "the leader or its followers store earlier commands too slowly";

@@ -6,15 +6,15 @@ import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ClientSessions;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.ProcessSessions;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Executes session requests of this node's service and of remote clients. */
-public final class SessionService implements ProcessSessions.Access {
+public final class SessionService implements ClientSessions.Access {
   /** Proposes the data of an entry of type SESSION. */
   interface Proposer {
     RequestFuture.OfCommand propose(byte[] data, long deadline);
@@ -22,7 +22,7 @@ public final class SessionService implements ProcessSessions.Access {
 
   private final String node;
   private final Proposer proposer;
-  private final RequestClock clock;
+  private final Deadlines clock;
   private final Consumer<Throwable> failures;
 
   /** Limits the commands of this node's service. */
@@ -40,7 +40,7 @@ public final class SessionService implements ProcessSessions.Access {
   SessionService(
       String node,
       Proposer proposer,
-      RequestClock clock,
+      Deadlines clock,
       RequestLimits ownCommands,
       Consumer<Throwable> failures) {
     this.failures = failures;

@@ -12,10 +12,10 @@ import io.balsa.raft.spi.Packet;
 import java.util.zip.CRC32C;
 
 /**
- * Receives a snapshot in pieces, from the leader or from another follower.
+ * Receives a snapshot in chunks, from the leader or from another follower.
  *
  * <ul>
- *   <li>The next piece is requested when the previous one is on its way to the disk. This limits
+ *   <li>The next chunk is requested when the previous one is on its way to the disk. This limits
  *       the memory, and a slow disk slows the sender down.
  *   <li>The algorithm requests the snapshot repeatedly. Therefore, the download resumes after a
  *       lost packet or a restart.
@@ -32,7 +32,7 @@ final class SnapshotDownload {
   private static final int ATTEMPTS = 3;
 
   /**
-   * The maximum timeout for a piece, in election timeouts. The leader keeps the snapshot for
+   * The maximum timeout for a chunk, in election timeouts. The leader keeps the snapshot for
    * longer.
    */
   private static final long MAX_TIMEOUT = 8;
@@ -49,12 +49,12 @@ final class SnapshotDownload {
   /** The present leader, which passes the requests on to the node that has the snapshot. */
   private NodeId leader;
 
-  /** The node that has sent the last piece. */
+  /** The node that has sent the last chunk. */
   private NodeId sender;
 
   private boolean complete;
 
-  /** The offset of the next piece. It is unknown while the disk is busy. */
+  /** The offset of the next chunk. It is unknown while the disk is busy. */
   private long nextOffset = UNKNOWN;
 
   private long received;
@@ -70,7 +70,7 @@ final class SnapshotDownload {
 
   private String problem = "";
 
-  /** The latest tick at which a piece was stored, or none was needed. */
+  /** The latest tick at which a chunk was stored, or none was needed. */
   private long grewAt;
 
   private String stall = "";
@@ -79,8 +79,8 @@ final class SnapshotDownload {
   private long neededIndex;
 
   /**
-   * A piece is requested again after {@code minTimeout} ticks, or after twice the time of the
-   * previous piece. The time doubles with each repetition, because the link may be slow.
+   * A chunk is requested again after {@code minTimeout} ticks, or after twice the time of the
+   * previous chunk. The time doubles with each repetition, because the link may be slow.
    */
   SnapshotDownload(LogStore log, NodeContext context, int minTimeout) {
     this.log = log;
@@ -126,7 +126,7 @@ final class SnapshotDownload {
         && now - progressedAt < MAX_TIMEOUT * minTimeout;
   }
 
-  /** The request or its piece may be lost, so the leader's next offer repeats the request. */
+  /** The request or its chunk may be lost, so the leader's next offer repeats the request. */
   void onDisconnected(NodeId peer) {
     if (peer.equals(leader) || peer.equals(sender)) {
       isUnsent = true;
@@ -138,7 +138,7 @@ final class SnapshotDownload {
     if (nextOffset != UNKNOWN && isUnsent) {
       request(now);
     } else if (nextOffset != UNKNOWN && now - requestedAt >= timeout) {
-      // The piece may be delayed, and a repeated one queues behind it.
+      // The chunk may be delayed, and a repeated one queues behind it.
       setTimeout(2 * timeout);
       request(now);
     }
@@ -172,10 +172,10 @@ final class SnapshotDownload {
     timeout = Math.max(minTimeout, Math.min(ticks, MAX_TIMEOUT * minTimeout));
   }
 
-  void onPieceWanted(LoopEvent.PieceWanted event, long now) {
+  void onChunkWanted(LoopEvent.ChunkWanted event, long now) {
     if (isCurrent(event.snapshot())) {
       if (received > 0) {
-        setTimeout(2 * (now - progressedAt)); // since the first request for the piece
+        setTimeout(2 * (now - progressedAt)); // since the first request for the chunk
       }
       grewAt = event.offset() > received ? now : grewAt;
       nextOffset = event.offset();
@@ -193,29 +193,29 @@ final class SnapshotDownload {
     requestedAt = now;
     SnapshotMetadata snapshot = current.snapshot();
     long bytes =
-        Math.min(snapshot.bytes() - nextOffset, context.settings().limits().snapshotPieceBytes());
+        Math.min(snapshot.bytes() - nextOffset, context.settings().limits().snapshotChunkBytes());
     Packet.SnapshotRequest request = new Packet.SnapshotRequest(snapshot.id(), nextOffset);
-    isUnsent = !context.link().requestPiece(leader, request, bytes);
+    isUnsent = !context.link().requestChunk(leader, request, bytes);
   }
 
-  void onPiece(NodeId from, Packet.SnapshotPiece piece) {
+  void onChunk(NodeId from, Packet.SnapshotChunk chunk) {
     if (current == null
-        || !piece.id().equals(current.snapshot().id())
-        || piece.offset() != nextOffset
-        || piece.bytes().length == 0) {
+        || !chunk.id().equals(current.snapshot().id())
+        || chunk.offset() != nextOffset
+        || chunk.bytes().length == 0) {
       return; // late, or a duplicate
     }
     sender = from;
-    if (checksum(piece.bytes()) != piece.checksum()) {
+    if (checksum(chunk.bytes()) != chunk.checksum()) {
       events.warn(
           Kind.SNAPSHOT,
-          "received a corrupt piece of snapshot %s from node %s"
+          "received a corrupt chunk of snapshot %s from node %s"
               .formatted(current.snapshot().last(), from));
       return;
     }
     context
         .snapshots()
-        .put(new SnapshotWorker.Task.Piece(log, current.snapshot(), nextOffset, piece.bytes()));
+        .put(new SnapshotWorker.Task.Chunk(log, current.snapshot(), nextOffset, chunk.bytes()));
     nextOffset = UNKNOWN;
   }
 
@@ -286,7 +286,7 @@ final class SnapshotDownload {
                 + " Check its disk, and whether its SnapshotWriter blocks"
             : isUnsent
                 ? "the leader is not reached, or other groups of a host download first"
-                : "node " + sender + " sends no piece. See its status, and check the network")
+                : "node " + sender + " sends no chunk. See its status, and check the network")
         + (isJoining ? ". If the change that adds this node has failed, repeat it" : "");
   }
 

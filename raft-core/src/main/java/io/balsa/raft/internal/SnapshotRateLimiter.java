@@ -10,36 +10,36 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the rate at which this node sends snapshots, so that commands keep a part of the network.
- * Followers and clients share the limit. A piece that exceeds it waits for a later tick. The
- * receivers take turns, so that a client with many requests delays the others by one piece only.
+ * Followers and clients share the limit. A chunk that exceeds it waits for a later tick. The
+ * receivers take turns, so that a client with many requests delays the others by one chunk only.
  */
 final class SnapshotRateLimiter {
   /** About half of a network with 1 Gbit/s. */
   private static final long DEFAULT_RATE = 64 << 20;
 
-  /** With a lower rate, a piece would take longer than its receiver waits. */
+  /** With a lower rate, a chunk would take longer than its receiver waits. */
   private static final long MIN_RATE = 1 << 20;
 
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  /** Pieces are read ahead of the rate for this time, because a tick is long. */
+  /** Chunks are read ahead of the rate for this time, because a tick is long. */
   private static final long AHEAD = SECOND / 10;
 
   private final Mailbox<DiskReader.Task> reader;
-  private final long pieceBytes;
+  private final long chunkBytes;
   private final LongSupplier nanoTime;
 
-  /** By receiver, the pieces that it has requested. The next receiver is the first one. */
-  private final Map<Object, Queue<DiskReader.Piece>> waiting = new LinkedHashMap<>();
+  /** By receiver, the chunks that it has requested. The next receiver is the first one. */
+  private final Map<Object, Queue<DiskReader.Chunk>> waiting = new LinkedHashMap<>();
 
   private volatile long bytesPerSecond = DEFAULT_RATE;
 
-  /** The time at which the rate permits the next piece. */
+  /** The time at which the rate permits the next chunk. */
   private long nextAt;
 
-  SnapshotRateLimiter(Mailbox<DiskReader.Task> reader, long pieceBytes, LongSupplier nanoTime) {
+  SnapshotRateLimiter(Mailbox<DiskReader.Task> reader, long chunkBytes, LongSupplier nanoTime) {
     this.reader = reader;
-    this.pieceBytes = pieceBytes;
+    this.chunkBytes = chunkBytes;
     this.nanoTime = nanoTime;
     nextAt = nanoTime.getAsLong();
   }
@@ -54,19 +54,19 @@ final class SnapshotRateLimiter {
     bytesPerSecond = rate;
   }
 
-  /** Reads a piece as soon as the rate permits. */
-  void read(DiskReader.Piece piece) {
-    waiting.computeIfAbsent(piece.receiver(), r -> new ArrayDeque<>()).add(piece);
+  /** Reads a chunk as soon as the rate permits. */
+  void read(DiskReader.Chunk chunk) {
+    waiting.computeIfAbsent(chunk.receiver(), r -> new ArrayDeque<>()).add(chunk);
     tick();
   }
 
   /** Like {@link #read}. Replaces the last request of the receiver, which keeps its turn. */
-  void readLatest(DiskReader.Piece piece) {
-    waiting.computeIfPresent(piece.receiver(), (receiver, former) -> new ArrayDeque<>());
-    read(piece);
+  void readLatest(DiskReader.Chunk chunk) {
+    waiting.computeIfPresent(chunk.receiver(), (receiver, former) -> new ArrayDeque<>());
+    read(chunk);
   }
 
-  /** Returns whether no piece waits for a tick. */
+  /** Returns whether no chunk waits for a tick. */
   boolean isIdle() {
     return waiting.isEmpty();
   }
@@ -81,12 +81,12 @@ final class SnapshotRateLimiter {
     long now = nanoTime.getAsLong();
     while (!waiting.isEmpty() && nextAt - now <= AHEAD) {
       Object receiver = waiting.keySet().iterator().next();
-      Queue<DiskReader.Piece> pieces = waiting.remove(receiver);
-      reader.put(pieces.remove());
-      if (!pieces.isEmpty()) {
-        waiting.put(receiver, pieces);
+      Queue<DiskReader.Chunk> chunks = waiting.remove(receiver);
+      reader.put(chunks.remove());
+      if (!chunks.isEmpty()) {
+        waiting.put(receiver, chunks);
       }
-      nextAt = (nextAt - now < 0 ? now : nextAt) + pieceBytes * SECOND / bytesPerSecond;
+      nextAt = (nextAt - now < 0 ? now : nextAt) + chunkBytes * SECOND / bytesPerSecond;
     }
   }
 }

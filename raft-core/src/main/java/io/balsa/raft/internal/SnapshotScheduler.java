@@ -48,7 +48,7 @@ import java.util.random.RandomGenerator;
 final class SnapshotScheduler {
 
   /**
-   * The pause after a failure, and the time that a follower gets for its next piece, in election
+   * The pause after a failure, and the time that a follower gets for its next chunk, in election
    * timeouts.
    */
   private static final int PAUSE = 10;
@@ -105,7 +105,7 @@ final class SnapshotScheduler {
   /** The requests that the current capture satisfies, because it began after them. */
   private final List<LoopEvent.TakeSnapshot> currentRequests = new ArrayList<>();
 
-  /** For each follower, the furthest piece of the latest snapshot that it requested. */
+  /** For each follower, the furthest chunk of the latest snapshot that it requested. */
   private final Map<NodeId, Packet.SnapshotRequest> furthest = new HashMap<>();
 
   /** The corrupt snapshot that must be replaced, or null. */
@@ -157,7 +157,7 @@ final class SnapshotScheduler {
     state = applier.state;
     backups = new BackupSnapshots(log, context.snapshots());
     NodeSettings settings = context.settings();
-    dueBytes = settings.snapshotBytes();
+    dueBytes = settings.snapshotThresholdBytes();
     retainedBytes =
         Objects.requireNonNullElse(
             settings.retainedBytes(), state.isOnDisk() ? settings.tuning().retainedOnDisk() : 0);
@@ -180,18 +180,18 @@ final class SnapshotScheduler {
     applier.bytesSinceSnapshot = 0;
   }
 
-  /** Reads a piece of the latest snapshot for a follower. */
+  /** Reads a chunk of the latest snapshot for a follower. */
   void serve(NodeId to, Packet.SnapshotRequest request) {
     if (canServe(request.id())) { // otherwise, the follower repeats its request, or gets another
-      CompletableFuture<Packet.SnapshotPiece> piece = new CompletableFuture<>();
-      piece.thenAccept(result -> context.link().send(to, result));
-      context.snapshotRate().readLatest(new DiskReader.Piece(log, to, request, piece));
+      CompletableFuture<Packet.SnapshotChunk> chunk = new CompletableFuture<>();
+      chunk.thenAccept(result -> context.link().send(to, result));
+      context.snapshotRate().readLatest(new DiskReader.Chunk(log, to, request, chunk));
     }
   }
 
   /**
    * A follower loads a snapshot of this node or, if this node leads, of another one. Returns
-   * whether it requests the next piece. This delays the next snapshot of this node, which would
+   * whether it requests the next chunk. This delays the next snapshot of this node, which would
    * force the follower to start the download again, and remove the log after the snapshot. A
    * follower that repeats its request makes no progress, for example because its disk is full.
    */
@@ -207,12 +207,12 @@ final class SnapshotScheduler {
     return isNext;
   }
 
-  /** Reads a piece of a snapshot for a client that downloads a backup. */
+  /** Reads a chunk of a snapshot for a client that downloads a backup. */
   void serve(LoopEvent.ReadSnapshot request) {
-    backups.read(request.piece().id(), nanoTime());
+    backups.read(request.chunk().id(), nanoTime());
     context
         .snapshotRate()
-        .read(new DiskReader.Piece(log, request.client(), request.piece(), request.future()));
+        .read(new DiskReader.Chunk(log, request.client(), request.chunk(), request.future()));
   }
 
   private long nanoTime() {
@@ -481,7 +481,7 @@ final class SnapshotScheduler {
         new NotExecutedException("could not take the snapshot: " + Throwables.message(cause)));
   }
 
-  /** Drops a capture that waits, and fails all requests for a snapshot or for a piece of one. */
+  /** Drops a capture that waits, and fails all requests for a snapshot or for a chunk of one. */
   void fail(RaftException why) {
     if (captured != null) {
       SnapshotWorker.release(captured, context);

@@ -17,7 +17,7 @@ import java.util.UUID;
  *
  * <ul>
  *   <li>Members report their latest snapshot. The leader offers it to a follower that needs one,
- *       and passes the requests for its pieces on to the member that has it.
+ *       and passes the requests for its chunks on to the member that has it.
  *   <li>The leader offers only a snapshot of a committed position after which its own log
  *       continues. The leader must also know of no difference between itself and the member.
  *   <li>If no member has such a snapshot, or the follower makes no progress, the leader sends its
@@ -25,10 +25,10 @@ import java.util.UUID;
  * </ul>
  */
 final class SnapshotSources {
-  /** The time for the next piece, in election timeouts. Then the leader sends its own snapshot. */
+  /** The time for the next chunk, in election timeouts. Then the leader sends its own snapshot. */
   private static final int PATIENCE = 10;
 
-  /** A follower loads a snapshot, and got its last piece at a certain time. */
+  /** A follower loads a snapshot, and got its last chunk at a certain time. */
   private record Transfer(UUID snapshot, boolean isSentByLeader, long progressedAt) {}
 
   /** By member that responds, the snapshot that it can send. */
@@ -124,7 +124,7 @@ final class SnapshotSources {
   }
 
   /**
-   * A follower requests a piece, the next one or an earlier one again. Returns the member that
+   * A follower requests a chunk, the next one or an earlier one again. Returns the member that
    * sends it, or null if only this node may have it.
    */
   NodeId sender(NodeId follower, UUID snapshot, boolean isNext, Raft raft, long now) {

@@ -43,8 +43,8 @@ final class SnapshotWorker {
     /** Begins to receive a snapshot, or resumes it. */
     record Receive(LogStore log, SnapshotMetadata snapshot) implements Task {}
 
-    /** Writes the next piece of the snapshot that is being received. */
-    record Piece(LogStore log, SnapshotMetadata snapshot, long offset, byte[] bytes)
+    /** Writes the next chunk of the snapshot that is being received. */
+    record Chunk(LogStore log, SnapshotMetadata snapshot, long offset, byte[] bytes)
         implements Task {}
 
     /** Keeps the snapshots that clients still read, and removes the others. */
@@ -128,11 +128,11 @@ final class SnapshotWorker {
         receiving = receive.snapshot.id();
         return progress(task.log(), receive.snapshot);
       }
-      Task.Piece piece = (Task.Piece) task;
-      if (piece.snapshot.id().equals(receiving) && piece.offset == receiver.received()) {
-        receiver.write(piece.bytes);
+      Task.Chunk chunk = (Task.Chunk) task;
+      if (chunk.snapshot.id().equals(receiving) && chunk.offset == receiver.received()) {
+        receiver.write(chunk.bytes);
       }
-      return progress(task.log(), piece.snapshot);
+      return progress(task.log(), chunk.snapshot);
     } catch (Exception e) {
       closeReceiver();
       return task instanceof Task.Take
@@ -170,7 +170,7 @@ final class SnapshotWorker {
     }
     long received = receiver.received();
     if (received < snapshot.bytes()) {
-      return new LoopEvent.PieceWanted(log, snapshot, received);
+      return new LoopEvent.ChunkWanted(log, snapshot, received);
     }
     receiver.verify();
     closeReceiver();

@@ -32,7 +32,7 @@ public final class StatusPublisher {
 
   private final NodeContext context;
   private final ListenerNotifier listeners;
-  private final GroupRest rest;
+  private final Quiescence quiescence;
   private final Mailbox<LoopEvent> loop;
   private final long timeoutNanos;
   private volatile NodeStatus published;
@@ -47,20 +47,23 @@ public final class StatusPublisher {
   private boolean isSilenceLogged;
 
   StatusPublisher(
-      NodeContext context, ListenerNotifier listeners, GroupRest rest, Mailbox<LoopEvent> loop) {
+      NodeContext context,
+      ListenerNotifier listeners,
+      Quiescence quiescence,
+      Mailbox<LoopEvent> loop) {
     this.context = context;
     this.listeners = listeners;
-    this.rest = rest;
+    this.quiescence = quiescence;
     this.loop = loop;
     timeoutNanos = context.settings().electionTimeout().toNanos();
   }
 
   // ---- the event loop
 
-  void publish(LogState log, Health health) {
-    published = log.status(published, health);
+  void publish(Driver driver, Health health) {
+    published = driver.status(published, health);
     markActive();
-    listeners.update(log.leadershipTerm(), published);
+    listeners.update(driver.leadershipTerm(), published);
   }
 
   void markActive() {
@@ -115,7 +118,7 @@ public final class StatusPublisher {
   }
 
   private NodeStatus statusWith(Health health) {
-    return ClosedLog.forNow(context, health).status(published, health);
+    return StoppedDriver.forNow(context, health).status(published, health);
   }
 
   private Health unpublishedHealth() {
@@ -124,7 +127,7 @@ public final class StatusPublisher {
     } else if (error != null) {
       return new Health(State.FAILED, failure().problem());
     }
-    long silence = rest.isResting() ? loop.silentNanos() : nanoTime() - activeAt;
+    long silence = quiescence.isQuiescent() ? loop.silentNanos() : nanoTime() - activeAt;
     if (silence <= SILENT * timeoutNanos) {
       return null;
     }
@@ -142,7 +145,7 @@ public final class StatusPublisher {
     if (health != null) {
       listeners.update(0, statusWith(health));
       context.sessions().endUnconfirmed();
-      loop.wakeReader(); // a node at rest has no ticks
+      loop.wakeReader(); // a quiescent node has no ticks
     }
     logLastingSilence(health);
   }

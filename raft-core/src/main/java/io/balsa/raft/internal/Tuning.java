@@ -37,7 +37,7 @@ public record Tuning(
         false,
         false,
         1 << 16,
-        4 * limits.snapshotBytes(),
+        4 * limits.snapshotThresholdBytes(),
         SessionService.limits(limits));
   }
 

@@ -6,7 +6,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.UnreachablePeer;
 import java.util.HashMap;
 import java.util.List;
@@ -78,9 +78,9 @@ final class UndecidedRequests {
   }
 
   /** Tells why this leader cannot reach the new members of a refused change. */
-  private String missingConnections(Operation operation) {
+  private String missingConnections(AdminOperation operation) {
     StringBuilder missing = new StringBuilder();
-    if (operation instanceof Operation.ChangeConfiguration change) {
+    if (operation instanceof AdminOperation.ChangeConfiguration change) {
       for (UnreachablePeer peer : context.link().unreachablePeers()) {
         if (change.target().member(peer.id()) != null
             && raft.configuration().member(peer.id()) == null) {

@@ -1,7 +1,7 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.SessionKey;
 import java.time.Duration;
 import java.util.Arrays;
@@ -172,10 +172,10 @@ public sealed interface ClientRequest {
   record Leased() implements Consistency {}
 
   /** Returns the leader and the members. The node responds at once. */
-  record Status() implements ClientRequest {}
+  record GetClusterStatus() implements ClientRequest {}
 
   /** Returns the complete status of the node. */
-  record Report() implements ClientRequest, Administrative {}
+  record GetNodeStatus() implements ClientRequest, Administrative {}
 
   /** Returns the latest events of the node. */
   record Events() implements ClientRequest, Administrative {}
@@ -185,17 +185,17 @@ public sealed interface ClientRequest {
    *
    * @param operation the operation, or null if only later releases know it
    */
-  record Execute(@Nullable Operation operation) implements ClientRequest, Administrative {}
+  record Execute(@Nullable AdminOperation operation) implements ClientRequest, Administrative {}
 
   /** Takes a snapshot on the node that receives the request. */
   record TakeSnapshot() implements ClientRequest, Administrative {}
 
   /**
-   * Reads a piece of the latest snapshot of the node that receives the request.
+   * Reads a chunk of the latest snapshot of the node that receives the request.
    *
-   * @param piece the id of the snapshot and the offset of the piece
+   * @param chunk the id of the snapshot and the offset of the chunk
    */
-  record ReadSnapshot(Packet.SnapshotRequest piece) implements ClientRequest, Administrative {}
+  record ReadSnapshot(Packet.SnapshotRequest chunk) implements ClientRequest, Administrative {}
 
   /**
    * Limits the rate at which the node that receives the request sends snapshots, until its process

@@ -123,11 +123,11 @@ public sealed interface ClientResponse {
   record SnapshotTaken(SnapshotMetadata snapshot) implements ClientResponse {}
 
   /**
-   * A piece of a snapshot.
+   * A chunk of a snapshot.
    *
-   * @param piece the piece with its checksum
+   * @param chunk the chunk with its checksum
    */
-  record SnapshotPiece(Packet.SnapshotPiece piece) implements ClientResponse {}
+  record SnapshotChunk(Packet.SnapshotChunk chunk) implements ClientResponse {}
 
   /**
    * The request failed.

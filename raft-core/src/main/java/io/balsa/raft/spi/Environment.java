@@ -62,7 +62,7 @@ public interface Environment {
   }
 
   /**
-   * Returns the time of a monotonic clock, which has no relation to the time of day.
+   * Returns the time of a monotonic clock, which has no relation to the wall clock.
    *
    * @return nanoseconds since an arbitrary moment
    */
@@ -86,11 +86,11 @@ public interface Environment {
   }
 
   /**
-   * Returns the time of day, for the events that {@link io.balsa.raft.RaftNode#events} returns.
+   * Returns the wall clock, for the events that {@link io.balsa.raft.RaftNode#events} returns.
    *
    * @return the time of this machine, unless overridden
    */
-  default Instant timeOfDay() {
+  default Instant wallClock() {
     return Instant.now();
   }
 

@@ -14,10 +14,11 @@ package io.balsa.raft.spi;
  *     follower
  * @param commandBytes the maximum size of a command in one entry, and of a result that is sent to
  *     another node. Larger commands are stored in parts
- * @param snapshotBytes the default of {@link io.balsa.raft.RaftNode.Builder#snapshotThreshold}
- * @param syncBytes the maximum size of the entries that share a sync of the disk. Writing this many
- *     bytes must take far less than an election timeout. Entries that are saved together always
- *     share a sync
+ * @param snapshotThresholdBytes the default of {@link
+ *     io.balsa.raft.RaftNode.Builder#snapshotThreshold}
+ * @param fsyncBytes the maximum size of the entries that share an fsync. Writing this many bytes
+ *     must take far less than an election timeout. Entries that are saved together always share an
+ *     fsync
  * @param segmentBytes the size of a log file
  */
 public record Limits(
@@ -27,8 +28,8 @@ public record Limits(
     long batchBytes,
     int messagesInFlight,
     int commandBytes,
-    long snapshotBytes,
-    long syncBytes,
+    long snapshotThresholdBytes,
+    long fsyncBytes,
     long segmentBytes) {
   private static final long MIB = 1 << 20;
 
@@ -46,12 +47,12 @@ public record Limits(
   }
 
   /**
-   * Returns the size of the pieces in which this node sends a snapshot.
+   * Returns the size of the chunks in which this node sends a snapshot.
    *
    * @return the number of bytes
    */
-  public int snapshotPieceBytes() {
-    return (int) Math.max(64, batchBytes); // smaller pieces are not worth a round trip
+  public int snapshotChunkBytes() {
+    return (int) Math.max(64, batchBytes); // smaller chunks are not worth a round trip
   }
 
   /**

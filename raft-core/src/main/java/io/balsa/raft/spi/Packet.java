@@ -1,11 +1,11 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between two nodes: a message of the Raft algorithm, a forwarded request, its outcome,
- * or a piece of a snapshot.
+ * or a chunk of a snapshot.
  */
 public sealed interface Packet {
 
@@ -56,7 +56,7 @@ public sealed interface Packet {
    * @param id the sender's number for the request
    * @param operation the operation, or null if only later releases know it
    */
-  record Execute(long id, @Nullable Operation operation) implements Packet {}
+  record Execute(long id, @Nullable AdminOperation operation) implements Packet {}
 
   /**
    * A regular report of a member to the leader about its state machine.
@@ -131,23 +131,23 @@ public sealed interface Packet {
   record StopAdvice(boolean isSafe, String reason) implements Packet {}
 
   /**
-   * Requests a piece of a snapshot from the leader, which has announced the snapshot. If another
+   * Requests a chunk of a snapshot from the leader, which has announced the snapshot. If another
    * member has the snapshot, the leader passes the request on.
    *
    * @param id the id of the snapshot
-   * @param offset the offset of the piece
-   * @param receiver the node that gets the piece, or null for the sender of this request
+   * @param offset the offset of the chunk
+   * @param receiver the node that gets the chunk, or null for the sender of this request
    */
   record SnapshotRequest(UUID id, long offset, @Nullable NodeId receiver) implements Packet {
     public SnapshotRequest {
-      requirePiece(id, offset, 0);
+      requireChunk(id, offset, 0);
     }
 
     /**
-     * Creates a request of the node that gets the piece.
+     * Creates a request of the node that gets the chunk.
      *
      * @param id the id of the snapshot
-     * @param offset the offset of the piece
+     * @param offset the offset of the chunk
      */
     public SnapshotRequest(UUID id, long offset) {
       this(id, offset, null);
@@ -155,17 +155,17 @@ public sealed interface Packet {
   }
 
   /**
-   * A piece of a snapshot. Transports send snapshot pieces on the same connection as other large
+   * A chunk of a snapshot. Transports send snapshot chunks on the same connection as other large
    * packets, so that small packets do not wait.
    *
    * @param id the id of the snapshot
-   * @param offset the offset of the piece
+   * @param offset the offset of the chunk
    * @param checksum the CRC32C of the bytes
-   * @param bytes the piece
+   * @param bytes the chunk
    */
-  record SnapshotPiece(UUID id, long offset, int checksum, byte[] bytes) implements Packet {
-    public SnapshotPiece {
-      requirePiece(id, offset, bytes.length);
+  record SnapshotChunk(UUID id, long offset, int checksum, byte[] bytes) implements Packet {
+    public SnapshotChunk {
+      requireChunk(id, offset, bytes.length);
     }
   }
 
@@ -216,12 +216,12 @@ public sealed interface Packet {
   }
 
   /**
-   * Asks a follower of an idle group to rest, without heartbeats until the next event, or wakes
+   * Asks a follower of an idle group to quiesce, without heartbeats until the next event, or wakes
    * another node of the group.
    *
-   * @param begins true to rest, false to wake
+   * @param begins true to quiesce, false to wake
    */
-  record Rest(boolean begins) implements Packet {}
+  record Quiesce(boolean begins) implements Packet {}
 
   /**
    * Tells a member that a former leader wants to close. The former leader repeats this packet until
@@ -232,10 +232,10 @@ public sealed interface Packet {
    */
   record Closing(boolean isConfirmation) implements Packet {}
 
-  private static void requirePiece(UUID snapshot, long offset, int length) {
+  private static void requireChunk(UUID snapshot, long offset, int length) {
     if (snapshot == null || offset < 0 || offset > Long.MAX_VALUE - length) {
       throw new IllegalArgumentException(
-          "invalid piece of snapshot " + snapshot + " at offset " + offset);
+          "invalid chunk of snapshot " + snapshot + " at offset " + offset);
     }
   }
 

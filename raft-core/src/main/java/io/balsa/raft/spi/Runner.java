@@ -24,11 +24,11 @@ public interface Runner {
    *
    * @param nanos the longest time without a poll, in nanoseconds
    */
-  default void rest(long nanos) {}
+  default void quiesce(long nanos) {}
 
   /**
    * Returns the time since the thread of this runner last showed that it would poll after a {@link
-   * #wake}. Thread-safe. Only a runner that can {@link #rest} needs to know this time.
+   * #wake}. Thread-safe. Only a runner that can {@link #quiesce} needs to know this time.
    *
    * @return nanoseconds, by default 0
    */
@@ -38,9 +38,8 @@ public interface Runner {
 
   /**
    * Completes the present poll later, when all runners that share its thread and are due have
-   * polled. So they can share slow work, such as a sync of the disk. The poll method calls this
-   * method at most once in each poll. By default, the thread is not shared, and the task runs at
-   * once.
+   * polled. So they can share slow work, such as an fsync. The poll method calls this method at
+   * most once in each poll. By default, the thread is not shared, and the task runs at once.
    *
    * @param task the rest of the poll
    */

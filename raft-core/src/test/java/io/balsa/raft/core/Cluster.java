@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.Entry;
@@ -10,7 +11,6 @@ import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
@@ -295,13 +295,13 @@ public final class Cluster {
   }
 
   long change(String name, Configuration target) {
-    return change(name, Operation.ChangeConfiguration.ANY, target);
+    return change(name, AdminOperation.ChangeConfiguration.ANY, target);
   }
 
   long change(String name, long expectedIndex, Configuration target) {
     step(
         name,
-        new Event.Execute(++lastId, new Operation.ChangeConfiguration(expectedIndex, target)));
+        new Event.Execute(++lastId, new AdminOperation.ChangeConfiguration(expectedIndex, target)));
     return lastId;
   }
 
@@ -310,7 +310,7 @@ public final class Cluster {
     SnapshotMetadata snapshot = node(name).takeSnapshot(++lastId);
     assertThat(snapshot).as("something new to snapshot on %s", name).isNotNull();
     step(name, new Event.SnapshotTaken(snapshot));
-    node(name).discard();
+    node(name).compact();
     return snapshot;
   }
 
@@ -324,7 +324,7 @@ public final class Cluster {
   /** To any voter if the target is null. */
   long transfer(String name, String target) {
     NodeId to = target == null ? null : id(target);
-    step(name, new Event.Execute(++lastId, new Operation.TransferLeadership(to)));
+    step(name, new Event.Execute(++lastId, new AdminOperation.TransferLeadership(to)));
     return lastId;
   }
 

@@ -33,7 +33,7 @@ final class Disk {
     snapshot = taken;
   }
 
-  void discard(long index) {
+  void compact(long index) {
     start = entries.get((int) index - 1).position();
   }
 

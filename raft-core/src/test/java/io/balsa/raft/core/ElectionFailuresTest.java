@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.Cluster.Packet;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.Role;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -435,8 +435,8 @@ class ElectionFailuresTest {
     raft.step(
         new Event.Execute(
             3,
-            new Operation.ChangeConfiguration(
-                Operation.ChangeConfiguration.ANY, Cluster.configuration("n1"))));
+            new AdminOperation.ChangeConfiguration(
+                AdminOperation.ChangeConfiguration.ANY, Cluster.configuration("n1"))));
     assertThat(raft.role()).isEqualTo(Role.STOPPED); // permanently
     assertThat(raft.takeEffects().messages()).isEmpty();
     assertThat(raft.takeEffects().save()).isNull();

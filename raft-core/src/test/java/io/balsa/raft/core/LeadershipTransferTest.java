@@ -170,7 +170,7 @@ class LeadershipTransferTest {
     assertThat(accepted).isEqualTo(3 * ET);
   }
 
-  /** A rest has no ticks, so it would extend the transfer, or the pause after it. */
+  /** Quiescence has no ticks, so it would extend the transfer, or the pause after it. */
   @Test
   void leaderNeedsTicksUntilItAcceptsTransfersAgain() {
     Cluster cluster = cluster("n1", "n2", "n3");

@@ -43,7 +43,7 @@ class MembershipFailuresTest {
 
   // ---- a voter is removed just after another one has failed
 
-  /** No time passes for a leader at rest. */
+  /** No time passes for a quiescent leader. */
   @Test
   void refusesChangeThatNeedsADisconnectedVoter() {
     Cluster cluster = cluster(configuration("n1", "n2", "n3"));

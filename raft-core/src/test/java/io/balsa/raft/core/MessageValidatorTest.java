@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import static io.balsa.raft.core.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.Entry;
@@ -10,7 +11,6 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
@@ -152,10 +152,10 @@ class MessageValidatorTest {
             new Event.Read(3, false),
             new Event.Execute(
                 4,
-                new Operation.ChangeConfiguration(
-                    Operation.ChangeConfiguration.ANY, Cluster.configuration("n1", "n2"))),
-            new Event.Execute(5, new Operation.TransferLeadership(id("n2"))),
-            new Event.Execute(6, new Operation.TransferLeadership(null)),
+                new AdminOperation.ChangeConfiguration(
+                    AdminOperation.ChangeConfiguration.ANY, Cluster.configuration("n1", "n2"))),
+            new Event.Execute(5, new AdminOperation.TransferLeadership(id("n2"))),
+            new Event.Execute(6, new AdminOperation.TransferLeadership(null)),
             new Event.PeerIdentified(id("n2"), Cluster.incarnation("n2", 1)),
             new Event.PeerIdentified(id("n9"), Cluster.incarnation("n9", 1)),
             new Event.Persisted(0),

@@ -1,6 +1,7 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.core.Cluster.Packet;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -9,7 +10,6 @@ import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import java.nio.charset.StandardCharsets;
@@ -183,8 +183,8 @@ final class Moves {
             step(
                 new Event.Execute(
                     100,
-                    new Operation.ChangeConfiguration(
-                        Operation.ChangeConfiguration.ANY, targets.get(action.argument()))));
+                    new AdminOperation.ChangeConfiguration(
+                        AdminOperation.ChangeConfiguration.ANY, targets.get(action.argument()))));
       }
       while (!scope.hasSlowDisks() && node.disk.underWay() > 0) {
         step(new Event.Persisted(node.disk.complete(1)));

@@ -3,11 +3,11 @@ package io.balsa.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Cluster.Packet;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -225,7 +225,7 @@ final class Storm {
     if (snapshot != null) {
       step(node, new Event.SnapshotTaken(snapshot));
       if (random.nextBoolean()) {
-        node.discard();
+        node.compact();
       }
     }
   }
@@ -243,8 +243,8 @@ final class Storm {
           node,
           new Event.Execute(
               lastId,
-              new Operation.ChangeConfiguration(
-                  Operation.ChangeConfiguration.ANY, anyConfiguration())));
+              new AdminOperation.ChangeConfiguration(
+                  AdminOperation.ChangeConfiguration.ANY, anyConfiguration())));
     }
   }
 
@@ -254,7 +254,8 @@ final class Storm {
       step(
           node,
           new Event.Execute(
-              lastId, new Operation.TransferLeadership(random.nextInt(3) == 0 ? null : anyId())));
+              lastId,
+              new AdminOperation.TransferLeadership(random.nextInt(3) == 0 ? null : anyId())));
     }
   }
 

@@ -24,7 +24,7 @@ final class TestNode {
   private final List<Entry> log = new ArrayList<>();
   private Raft raft;
   private Effects.Fetch fetch;
-  private long discardable;
+  private long compactionIndex;
 
   TestNode(
       NodeId id,
@@ -81,11 +81,11 @@ final class TestNode {
     return snapshot;
   }
 
-  /** Deletes the discardable entries. */
-  void discard() {
-    if (discardable > 0) {
-      disk.discard(discardable);
-      discardable = 0;
+  /** Deletes the entries up to the compaction index. */
+  void compact() {
+    if (compactionIndex > 0) {
+      disk.compact(compactionIndex);
+      compactionIndex = 0;
     }
   }
 
@@ -95,7 +95,7 @@ final class TestNode {
 
   void start() {
     fetch = null;
-    discardable = 0;
+    compactionIndex = 0;
     log.clear();
     log.addAll(disk.entries());
     raft = new Raft(id, null, options, initial, disk.snapshot, disk.restore(), random, observer);
@@ -120,8 +120,8 @@ final class TestNode {
       Disk.putAll(log, effects.save().entries());
       disk.write(effects.save());
     }
-    if (effects.discardable() > 0) {
-      discardable = effects.discardable();
+    if (effects.compactionIndex() > 0) {
+      compactionIndex = effects.compactionIndex();
     }
     return effects;
   }

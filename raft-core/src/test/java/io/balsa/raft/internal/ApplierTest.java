@@ -74,9 +74,9 @@ class ApplierTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       List<Long> restored = new ArrayList<>();
-      ByteBuffer all = ByteBuffer.wrap(image.readAllBytes());
+      ByteBuffer all = ByteBuffer.wrap(snapshot.readAllBytes());
       while (all.hasRemaining()) {
         restored.add(all.getLong());
       }
@@ -459,7 +459,7 @@ class ApplierTest {
     assertThat(next.future).isNotDone();
   }
 
-  /** The node may rest after this call, so no later one would remove the query. */
+  /** The node may quiesce after this call, so no later one would remove the query. */
   @Test
   void waitingQueryIsRemovedAtItsDeadline() {
     awaitNumber(1, new AtomicInteger());

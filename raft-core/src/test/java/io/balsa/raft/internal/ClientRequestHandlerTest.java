@@ -137,7 +137,7 @@ class ClientRequestHandlerTest {
     assertThat(nodeFailures).as("a class of the query").isEmpty();
     handler.handle(
         client,
-        new ClientRequest.Report(),
+        new ClientRequest.GetNodeStatus(),
         response -> {
           throw new IllegalStateException();
         });
@@ -236,7 +236,7 @@ class ClientRequestHandlerTest {
     ClientResponse.Status view = ((ClientResponse.NotLeader) responses.remove(0)).status();
     assertThat(view.leader()).isNull();
     assertThat(view.configuration().members()).hasSize(1);
-    request(new ClientRequest.Status());
+    request(new ClientRequest.GetClusterStatus());
     assertThat(responses.remove(0)).isEqualTo(view);
     request(new ClientRequest.Read(new byte[0]));
     assertThat(reads).hasSize(1);
@@ -249,7 +249,7 @@ class ClientRequestHandlerTest {
   @Test
   void failedNodeNamesNoLeader() {
     status = status(Role.LEADER, SELF, NodeStatus.State.FAILED);
-    request(new ClientRequest.Status());
+    request(new ClientRequest.GetClusterStatus());
     assertThat(((ClientResponse.Status) responses.remove(0)).leader()).isNull();
     proposeOne();
     assertThat(responses.remove(0)).isInstanceOf(ClientResponse.NotLeader.class);
@@ -260,7 +260,7 @@ class ClientRequestHandlerTest {
   void followerThatCannotExecuteQueriesLeavesClientsToOtherNodes() {
     for (NodeStatus.State state : List.of(NodeStatus.State.BLOCKED, NodeStatus.State.OUTDATED)) {
       status = status(Role.FOLLOWER, new NodeId("n2"), state);
-      request(new ClientRequest.Status());
+      request(new ClientRequest.GetClusterStatus());
       assertThat(((ClientResponse.Status) responses.remove(0)).leader()).isNull();
     }
   }
@@ -271,7 +271,7 @@ class ClientRequestHandlerTest {
   void followerThatLagsLeavesClientsToOtherNodes(Role role, int seconds, boolean namesLeader) {
     Duration lag = Duration.ofSeconds(seconds);
     status = TestStatus.of(SELF, role, SELF, status.health(), status.configuration(), lag);
-    request(new ClientRequest.Status());
+    request(new ClientRequest.GetClusterStatus());
     assertThat(((ClientResponse.Status) responses.remove(0)).leader() != null)
         .isEqualTo(namesLeader);
   }
@@ -324,7 +324,7 @@ class ClientRequestHandlerTest {
   void errorOfRequestReturnsItsShare() {
     error = new OutOfMemoryError("test");
     for (int i = 0; i <= ClientRequestLimits.MAX_REQUESTS; i++) {
-      request(new ClientRequest.Report());
+      request(new ClientRequest.GetNodeStatus());
       assertThat(failure()).isEqualTo(Failure.UNKNOWN);
     }
   }
@@ -352,7 +352,7 @@ class ClientRequestHandlerTest {
           }
 
           @Override
-          public void restore(InputStream image) {}
+          public void restore(InputStream snapshot) {}
         };
     assertThatThrownBy(() -> withoutQueries.query(new byte[0]))
         .isInstanceOf(UnsupportedOperationException.class);

@@ -94,7 +94,7 @@ class DiskReaderTest {
         };
     Packet.SnapshotRequest first = new Packet.SnapshotRequest(store.latest().id(), 0);
     tasks.put(
-        new DiskReader.Piece(NoStore.with(store), "client", first, new CompletableFuture<>()));
+        new DiskReader.Chunk(NoStore.with(store), "client", first, new CompletableFuture<>()));
     reader.poll();
     assertThat(problemAfter(1)).contains("backups cannot load the snapshot");
   }
@@ -169,7 +169,7 @@ class DiskReaderTest {
     assertThat(problems.get(2)).contains("has not responded to a read");
   }
 
-  /** A snapshot whose pieces are readable, but whose checksum is wrong. */
+  /** A snapshot whose chunks are readable, but whose checksum is wrong. */
   private static class Corrupt extends NoSnapshots {
     private final SnapshotMetadata snapshot =
         new SnapshotMetadata(new UUID(1, 1), new LogPosition(1, 9), 0, Configuration.NONE, 10);
@@ -241,10 +241,10 @@ class DiskReaderTest {
   }
 
   private void request(Corrupt store, String peer, long offset) {
-    CompletableFuture<Packet.SnapshotPiece> result = new CompletableFuture<>();
-    result.thenAccept(piece -> served.add(peer + " from " + piece.offset()));
+    CompletableFuture<Packet.SnapshotChunk> result = new CompletableFuture<>();
+    result.thenAccept(chunk -> served.add(peer + " from " + chunk.offset()));
     tasks.put(
-        new DiskReader.Piece(
+        new DiskReader.Chunk(
             NoStore.with(store),
             new NodeId(peer),
             new Packet.SnapshotRequest(store.latest().id(), offset),
@@ -286,7 +286,7 @@ class DiskReaderTest {
     assertThat(served).hasSize(20);
   }
 
-  /** A snapshot may become corrupt after a verification, even if it fits into one piece. */
+  /** A snapshot may become corrupt after a verification, even if it fits into one chunk. */
   @Test
   void sn10_repeatsOldVerification() {
     Valid valid = new Valid();
@@ -334,9 +334,9 @@ class DiskReaderTest {
     Packet.SnapshotRequest whole = new Packet.SnapshotRequest(store.latest().id(), 0);
     for (String client : List.of("first", "second")) {
       assertThat(loop.take()).isEmpty();
-      CompletableFuture<Packet.SnapshotPiece> piece = new CompletableFuture<>();
-      CompletableFuture<Boolean> isFirst = piece.thenApply(read -> loop.isEmpty());
-      tasks.put(new DiskReader.Piece(NoStore.with(store), client, whole, piece));
+      CompletableFuture<Packet.SnapshotChunk> chunk = new CompletableFuture<>();
+      CompletableFuture<Boolean> isFirst = chunk.thenApply(read -> loop.isEmpty());
+      tasks.put(new DiskReader.Chunk(NoStore.with(store), client, whole, chunk));
       reader.poll();
       assertThat(isFirst).as("waits for no verification").isCompletedWithValue(true);
     }
@@ -349,7 +349,7 @@ class DiskReaderTest {
     Packet.SnapshotRequest whole = new Packet.SnapshotRequest(store.latest().id(), 0);
     for (int i = 0; i < 5; i++) {
       tasks.put(
-          new DiskReader.Piece(NoStore.with(store), "client", whole, new CompletableFuture<>()));
+          new DiskReader.Chunk(NoStore.with(store), "client", whole, new CompletableFuture<>()));
     }
     reader.poll();
     assertThat(store.verified).isEqualTo(1);

@@ -206,7 +206,7 @@ class HandOverTest {
     }
 
     @Override
-    public void restore(InputStream image) {
+    public void restore(InputStream snapshot) {
       throw new AssertionError("no snapshots");
     }
   }

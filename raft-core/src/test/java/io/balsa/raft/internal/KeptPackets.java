@@ -41,7 +41,7 @@ class KeptPackets implements Link {
   }
 
   @Override
-  public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
+  public boolean requestChunk(NodeId to, Packet.SnapshotRequest request, long bytes) {
     return send(to, request);
   }
 

@@ -6,11 +6,11 @@ import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.Environment;
@@ -179,7 +179,7 @@ class LeaderLeaseTest {
     send();
     receive(raft.round());
     assertThat(lease.holds()).isTrue();
-    raft.step(new Event.Execute(7, new Operation.TransferLeadership(N2)));
+    raft.step(new Event.Execute(7, new AdminOperation.TransferLeadership(N2)));
     lease.update(raft);
     assertThat(lease.holds()).isFalse();
   }

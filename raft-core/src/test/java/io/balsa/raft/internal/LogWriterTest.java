@@ -103,7 +103,7 @@ class LogWriterTest {
   private boolean isMemoryExhausted;
   private final Mailbox<LoopEvent> loop = new Mailbox<>(new LoopRunner());
   private final Recorder store = new Recorder();
-  private final long syncBytes = Environment.system().limits().syncBytes();
+  private final long fsyncBytes = Environment.system().limits().fsyncBytes();
   private final LogWriter writer = writer(store);
 
   private LogWriter writer(LogStore to) {
@@ -184,7 +184,7 @@ class LogWriterTest {
     assertThat(loop.take()).containsExactly(new LoopEvent.Persisted(store, 3));
   }
 
-  /** The groups of a host share a sync, so all of them write before it. */
+  /** The groups of a host share an fsync, so all of them write before it. */
   @Test
   void syncsAfterTheRoundOfTheThread() {
     List<Runnable> round = new ArrayList<>();
@@ -215,8 +215,8 @@ class LogWriterTest {
           }
 
           @Override
-          public void discard(long index) {
-            hang("discard");
+          public void compact(long index) {
+            hang("compact");
           }
 
           /** The event loop sees two ticks meanwhile, which are longer than an election timeout. */
@@ -229,7 +229,7 @@ class LogWriterTest {
         };
     LogWriter idle = writer(hanging, Runnable::run, disk);
     tasks.put(new LogWriter.Task.Inspect());
-    tasks.put(new LogWriter.Task.Discard(1));
+    tasks.put(new LogWriter.Task.Compact(1));
     idle.poll();
     assertThat(calls).hasSize(2).allMatch(call -> call.contains(": the disk is slow"));
   }
@@ -402,7 +402,7 @@ class LogWriterTest {
     pollAll();
     assertThat(bytes)
         .hasSize(5)
-        .allSatisfy(b -> assertThat(b).isBetween(syncBytes, syncBytes + (1 << 20)));
+        .allSatisfy(b -> assertThat(b).isBetween(fsyncBytes, fsyncBytes + (1 << 20)));
     assertThat(reportedBeforeSync)
         .containsExactly(
             new LoopEvent.Persisted(store, 8),
@@ -416,9 +416,9 @@ class LogWriterTest {
   void st03_writesNothingAfterFailedPortion() {
     store.failsAtSync = 2;
     for (int i = 1; i <= 4; i++) {
-      save(i, null, null, 0, entry(1, i, (int) syncBytes));
+      save(i, null, null, 0, entry(1, i, (int) fsyncBytes));
     }
-    tasks.put(new LogWriter.Task.Discard(1));
+    tasks.put(new LogWriter.Task.Compact(1));
     pollAll();
     assertThat(calls)
         .containsExactly("append [1@1] committed 0", "sync", "append [2@1] committed 0");

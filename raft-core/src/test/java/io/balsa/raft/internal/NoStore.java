@@ -47,7 +47,7 @@ class NoStore implements LogStore {
   }
 
   @Override
-  public void discard(long index) {
+  public void compact(long index) {
     throw new AssertionError();
   }
 

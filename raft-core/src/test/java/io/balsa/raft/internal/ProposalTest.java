@@ -73,7 +73,7 @@ class ProposalTest {
                 completions::push,
                 TestSettings.measurements()),
             5);
-    OpenRequests open = new OpenRequests();
+    RequestTimeouts open = new RequestTimeouts();
     open.add(proposal.future);
     assertThat(proposal.expire(5, "found no leader")).isTrue();
     open.expire(5);

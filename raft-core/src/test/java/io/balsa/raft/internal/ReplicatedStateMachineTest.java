@@ -54,7 +54,7 @@ class ReplicatedStateMachineTest {
           }
 
           @Override
-          public void restore(InputStream image) {}
+          public void restore(InputStream snapshot) {}
         };
     return new ReplicatedStateMachine(
         machine, List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});

@@ -15,9 +15,9 @@ import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ClientSessions;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.ProcessSessions;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -45,15 +45,15 @@ class SessionServiceTest {
   private boolean full;
   private long nanos;
   private final List<Throwable> failures = new ArrayList<>();
-  private final RequestClock clock = TestSettings.clock(() -> nanos);
-  private final ProcessSessions service = newService(LIMITS);
+  private final Deadlines clock = TestSettings.clock(() -> nanos);
+  private final ClientSessions service = newService(LIMITS);
   private final Session session = open(service);
 
-  private ProcessSessions newService(Limits limits) {
+  private ClientSessions newService(Limits limits) {
     SessionService requests =
         new SessionService(
             "n1", this::propose, clock, SessionService.limits(limits), failures::add);
-    return new ProcessSessions(
+    return new ClientSessions(
         requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }
 
@@ -78,7 +78,7 @@ class SessionServiceTest {
     return proposal.future;
   }
 
-  private Session open(ProcessSessions sessions) {
+  private Session open(ClientSessions sessions) {
     CompletableFuture<Session> opened = sessions.open(TIMEOUT, 0);
     last().executed(7, SessionResponse.opened(7));
     proposals.clear();
@@ -436,8 +436,8 @@ class SessionServiceTest {
   @Test
   void callerCanRepeatCommandWhoseSharedSessionIsReplacedDuringPause() {
     PauseDuringCopy limits = new PauseDuringCopy();
-    ProcessSessions sessions =
-        new ProcessSessions(
+    ClientSessions sessions =
+        new ClientSessions(
             SessionServiceTest::respondAtOnce, clock, Runnable::run, () -> -1, TIMEOUT, limits);
     assertThat(sessions.propose(new byte[1], Long.MAX_VALUE)).isCompleted();
     limits.pause =
@@ -469,7 +469,7 @@ class SessionServiceTest {
 
   @Test
   void cl07_commandsWaitForRoomInSession() {
-    ProcessSessions roomy = newService(Limits.forHeap(1 << 30));
+    ClientSessions roomy = newService(Limits.forHeap(1 << 30));
     Session full = open(roomy);
     List<CompletableFuture<byte[]>> futures = new ArrayList<>();
     for (int i = 0; i <= ClientRequest.Propose.MAX_PENDING; i++) {

@@ -27,7 +27,7 @@ class SnapshotDownloadTest {
       new SnapshotMetadata(new UUID(1, 2), new LogPosition(1, 20), 0, CONFIGURATION, 1 << 20);
   private static final Effects.Fetch FROM_NEXT_LEADER = new Effects.Fetch(new NodeId("n3"), LATER);
   private static final int MIN_TIMEOUT = 10;
-  private static final byte[] PIECE = new byte[100];
+  private static final byte[] CHUNK = new byte[100];
 
   private final EventRecorder events = TestSettings.events();
   private final KeptPackets packets = new KeptPackets();
@@ -52,7 +52,7 @@ class SnapshotDownloadTest {
               null),
           MIN_TIMEOUT);
 
-  /** Requested pieces that are being transferred, one after the other. */
+  /** Requested chunks that are being transferred, one after the other. */
   private final Deque<Long> link = new ArrayDeque<>();
 
   private Effects.Fetch offer = new Effects.Fetch(LEADER, SNAPSHOT);
@@ -61,22 +61,22 @@ class SnapshotDownloadTest {
   private long now;
 
   /**
-   * Advances the time, with a given transfer time for each piece. The leader repeats its offer at
+   * Advances the time, with a given transfer time for each chunk. The leader repeats its offer at
    * each tick.
    */
-  private void pass(int ticks, int ticksForPiece) {
+  private void pass(int ticks, int ticksForChunk) {
     long busySince = now;
     for (long end = now + ticks; now < end; now++) {
       download.fetch(offer, now);
-      if (!link.isEmpty() && now - busySince >= ticksForPiece) {
+      if (!link.isEmpty() && now - busySince >= ticksForChunk) {
         busySince = now;
-        int checksum = SnapshotDownload.checksum(PIECE);
-        download.onPiece(
-            LEADER, new Packet.SnapshotPiece(SNAPSHOT.id(), link.remove(), checksum, PIECE));
+        int checksum = SnapshotDownload.checksum(CHUNK);
+        download.onChunk(
+            LEADER, new Packet.SnapshotChunk(SNAPSHOT.id(), link.remove(), checksum, CHUNK));
       }
       for (SnapshotWorker.Task task : disk.take()) {
-        received += task instanceof SnapshotWorker.Task.Piece ? PIECE.length : 0;
-        download.onPieceWanted(new LoopEvent.PieceWanted(null, SNAPSHOT, received), now);
+        received += task instanceof SnapshotWorker.Task.Chunk ? CHUNK.length : 0;
+        download.onChunkWanted(new LoopEvent.ChunkWanted(null, SNAPSHOT, received), now);
       }
       busySince = link.isEmpty() ? now : busySince;
       for (Packet packet : packets.packets) {
@@ -87,11 +87,11 @@ class SnapshotDownloadTest {
     }
   }
 
-  /** A repeated request would transfer a piece twice and delay the next ones. */
+  /** A repeated request would transfer a chunk twice and delay the next ones. */
   @Test
-  void sn10_requestsPieceOnceOnSlowLink() {
+  void sn10_requestsChunkOnceOnSlowLink() {
     pass(35 * 100, 35);
-    assertThat(received / PIECE.length).isBetween(90L, 100L);
+    assertThat(received / CHUNK.length).isBetween(90L, 100L);
     assertThat(requests).isLessThan(110);
   }
 
@@ -132,7 +132,7 @@ class SnapshotDownloadTest {
   void sn08_resetsTimeoutForNextSnapshot() {
     pass(35 * 10, 35);
     assertThat(begins(LATER)).isTrue();
-    download.onPieceWanted(new LoopEvent.PieceWanted(null, LATER, 0), now);
+    download.onChunkWanted(new LoopEvent.ChunkWanted(null, LATER, 0), now);
     packets.packets.clear();
     download.fetch(new Effects.Fetch(LEADER, LATER), now + MIN_TIMEOUT);
     assertThat(packets.packets).hasSize(1);
@@ -157,14 +157,14 @@ class SnapshotDownloadTest {
 
   /** Otherwise, each change of the leader would begin the download of a large snapshot again. */
   @Test
-  void sn08_continuesAfterLeaderChangeAlthoughPiecesWereLostBefore() {
+  void sn08_continuesAfterLeaderChangeAlthoughChunksWereLostBefore() {
     for (int i = 0; i < 5; i++) {
       pass(10 * MIN_TIMEOUT, 1);
       link.clear();
     }
     pass(10 * MIN_TIMEOUT, 1);
     long before = received;
-    link.clear(); // the former leader is lost with the next piece
+    link.clear(); // the former leader is lost with the next chunk
     offer = FROM_NEXT_LEADER;
     pass(10 * MIN_TIMEOUT, 1);
     assertThat(received).isGreaterThan(before);
@@ -178,16 +178,16 @@ class SnapshotDownloadTest {
       download.fetch(FROM_NEXT_LEADER, now);
     }
     packets.packets.clear();
-    download.onPieceWanted(new LoopEvent.PieceWanted(null, LATER, 0), now);
+    download.onChunkWanted(new LoopEvent.ChunkWanted(null, LATER, 0), now);
     assertThat(packets.packets).containsExactly(new Packet.SnapshotRequest(LATER.id(), 0));
   }
 
-  private void receiveTheLastPiece() {
+  private void receiveTheLastChunk() {
     assertThat(begins(SNAPSHOT)).isTrue();
-    long offset = SNAPSHOT.bytes() - PIECE.length;
-    download.onPieceWanted(new LoopEvent.PieceWanted(null, SNAPSHOT, offset), now);
-    int checksum = SnapshotDownload.checksum(PIECE);
-    download.onPiece(LEADER, new Packet.SnapshotPiece(SNAPSHOT.id(), offset, checksum, PIECE));
+    long offset = SNAPSHOT.bytes() - CHUNK.length;
+    download.onChunkWanted(new LoopEvent.ChunkWanted(null, SNAPSHOT, offset), now);
+    int checksum = SnapshotDownload.checksum(CHUNK);
+    download.onChunk(LEADER, new Packet.SnapshotChunk(SNAPSHOT.id(), offset, checksum, CHUNK));
   }
 
   /**
@@ -196,7 +196,7 @@ class SnapshotDownloadTest {
    */
   @Test
   void sn08_keepsSnapshotDuringVerification() {
-    receiveTheLastPiece();
+    receiveTheLastChunk();
     assertThat(begins(LATER)).isFalse();
     assertThat(download.onReceived(SNAPSHOT)).isTrue();
     assertThat(begins(LATER)).isTrue();
@@ -204,7 +204,7 @@ class SnapshotDownloadTest {
 
   @Test
   void sn08_receivesNextSnapshotAfterCorruptOrObsoleteOne() {
-    receiveTheLastPiece();
+    receiveTheLastChunk();
     download.onFailed(new IOException("corrupt"), now);
     now += 100 * MIN_TIMEOUT;
     assertThat(begins(LATER)).isTrue();

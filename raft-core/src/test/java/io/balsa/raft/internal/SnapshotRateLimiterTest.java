@@ -12,27 +12,27 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SnapshotRateLimiterTest {
-  private static final int PIECE = 1 << 20;
+  private static final int CHUNK = 1 << 20;
   private static final long TICK = 20_000_000;
   private static final NodeId FOLLOWER = new NodeId("n2");
 
   private final Mailbox<DiskReader.Task> reader = new Mailbox<>(new IdleRunner());
   private long now = Long.MAX_VALUE - TICK; // the clock may overflow
-  private final SnapshotRateLimiter limiter = new SnapshotRateLimiter(reader, PIECE, () -> now);
+  private final SnapshotRateLimiter limiter = new SnapshotRateLimiter(reader, CHUNK, () -> now);
 
-  private static DiskReader.Piece piece(Object to, long offset) {
-    return new DiskReader.Piece(
+  private static DiskReader.Chunk chunk(Object to, long offset) {
+    return new DiskReader.Chunk(
         null, to, new Packet.SnapshotRequest(new UUID(1, 1), offset), new CompletableFuture<>());
   }
 
-  /** Returns the number of pieces in ten seconds, if two followers always request the next one. */
+  /** Returns the number of chunks in ten seconds, if two followers always request the next one. */
   private int read() {
     int count = 0;
     for (int tick = 0; tick < 500; tick++) {
       now += TICK;
       limiter.tick();
       for (int i = 0; i < 10; i++) {
-        limiter.readLatest(piece(new NodeId("n" + i % 2), i));
+        limiter.readLatest(chunk(new NodeId("n" + i % 2), i));
       }
       count += reader.take().size();
     }
@@ -42,17 +42,17 @@ class SnapshotRateLimiterTest {
   @Test
   void limitsTheSumOfAllReceivers() {
     assertThat(read()).isBetween(630, 650);
-    limiter.limit(10 * PIECE);
+    limiter.limit(10 * CHUNK);
     assertThat(read()).isBetween(95, 105);
   }
 
   @Test
   void readsOnlyTheLatestRequestOfAReceiver() {
-    limiter.limit(PIECE);
-    limiter.readLatest(piece(FOLLOWER, 0));
+    limiter.limit(CHUNK);
+    limiter.readLatest(chunk(FOLLOWER, 0));
     assertThat(reader.take()).hasSize(1);
-    limiter.readLatest(piece(FOLLOWER, 1));
-    DiskReader.Piece repeated = piece(FOLLOWER, 1);
+    limiter.readLatest(chunk(FOLLOWER, 1));
+    DiskReader.Chunk repeated = chunk(FOLLOWER, 1);
     limiter.readLatest(repeated);
     assertThat(reader.take()).isEmpty();
     now += 1_000_000_000;
@@ -63,13 +63,13 @@ class SnapshotRateLimiterTest {
   /** Otherwise, a client with many requests would stop backups, and followers without a log. */
   @Test
   void receiversTakeTurns() {
-    limiter.limit(PIECE);
+    limiter.limit(CHUNK);
     for (int i = 0; i < 100; i++) {
-      limiter.read(piece("careless", 0));
+      limiter.read(chunk("careless", 0));
     }
-    DiskReader.Piece ofFollower = piece(FOLLOWER, 1);
+    DiskReader.Chunk ofFollower = chunk(FOLLOWER, 1);
     limiter.readLatest(ofFollower);
-    DiskReader.Piece ofBackup = piece("backup", 2);
+    DiskReader.Chunk ofBackup = chunk("backup", 2);
     limiter.read(ofBackup);
     reader.take();
     for (int i = 0; i < 3; i++) {
@@ -82,9 +82,9 @@ class SnapshotRateLimiterTest {
   /** Otherwise, the client would wait until the storage works again. */
   @Test
   void failsWaitingRequestsWhenTheLogIsClosed() {
-    limiter.limit(PIECE);
-    limiter.read(piece("backup", 0));
-    DiskReader.Piece waiting = piece("backup", 1);
+    limiter.limit(CHUNK);
+    limiter.read(chunk("backup", 0));
+    DiskReader.Chunk waiting = chunk("backup", 1);
     limiter.read(waiting);
     limiter.clear(new NotExecutedException("closed"));
     assertThat(waiting.result()).isCompletedExceptionally();

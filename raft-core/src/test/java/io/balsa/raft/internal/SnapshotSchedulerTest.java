@@ -61,7 +61,7 @@ class SnapshotSchedulerTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   private static final int ELECTION_TICKS = RaftOptions.defaults().electionTicks();
@@ -104,7 +104,7 @@ class SnapshotSchedulerTest {
         l.messagesInFlight(),
         l.commandBytes(),
         DUE,
-        l.syncBytes(),
+        l.fsyncBytes(),
         l.segmentBytes());
   }
 
@@ -172,7 +172,7 @@ class SnapshotSchedulerTest {
     assertThat(events.latest()).filteredOn(e -> e.text().contains("is corrupt")).hasSize(1);
   }
 
-  /** A follower requests consecutive pieces, or the same piece repeatedly if the size is 0. */
+  /** A follower requests consecutive chunks, or the same chunk repeatedly if the size is 0. */
   private void serve(int requests, long bytesOfEach) {
     snapshotScheduler.recordImage(MARK);
     for (int i = 0; i < requests; i++) {

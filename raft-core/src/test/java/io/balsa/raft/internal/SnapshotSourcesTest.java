@@ -90,7 +90,7 @@ class SnapshotSourcesTest {
     return sources.offer(N3, raft, now);
   }
 
-  /** n3 requests the next piece. */
+  /** n3 requests the next chunk. */
   private NodeId request(SnapshotMetadata snapshot, long now) {
     return sources.sender(N3, snapshot.id(), true, raft, now);
   }

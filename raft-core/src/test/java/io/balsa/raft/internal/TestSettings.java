@@ -6,9 +6,9 @@ import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Storage;
 import java.time.Duration;
@@ -40,8 +40,8 @@ final class TestSettings {
         events(), settings.electionTimeout(), settings.tickNanos(), nanoTime, () -> {});
   }
 
-  static RequestClock clock(LongSupplier nanoTime) {
-    return new RequestClock(nanoTime, REQUEST_TIMEOUT);
+  static Deadlines clock(LongSupplier nanoTime) {
+    return new Deadlines(nanoTime, REQUEST_TIMEOUT);
   }
 
   static NodeSettings of(Configuration members) {
@@ -69,7 +69,7 @@ final class TestSettings {
         other.address(),
         other.electionTimeout(),
         other.requestTimeout(),
-        other.snapshotBytes(),
+        other.snapshotThresholdBytes(),
         other.retainedBytes(),
         other.stateMachine(),
         other.initialDigest(),
@@ -106,7 +106,7 @@ final class TestSettings {
         "n1:1",
         Duration.ofSeconds(1),
         REQUEST_TIMEOUT,
-        environment.limits().snapshotBytes(),
+        environment.limits().snapshotThresholdBytes(),
         null,
         stateMachine,
         0,

@@ -12,8 +12,8 @@ class LimitsTest {
   }
 
   @Test
-  void snapshotPiecesAreWorthRoundTrip() {
-    assertThat(Limits.forHeap(1 << 30).snapshotPieceBytes()).isEqualTo(1 << 20);
-    assertThat(Limits.forHeap(64).snapshotPieceBytes()).isEqualTo(64);
+  void snapshotChunksAreWorthRoundTrip() {
+    assertThat(Limits.forHeap(1 << 30).snapshotChunkBytes()).isEqualTo(1 << 20);
+    assertThat(Limits.forHeap(64).snapshotChunkBytes()).isEqualTo(64);
   }
 }

@@ -38,8 +38,8 @@ class Counter implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    value = new BigInteger(image.readAllBytes());
+  public void restore(InputStream snapshot) throws IOException {
+    value = new BigInteger(snapshot.readAllBytes());
   }
 
   public static void main(String[] args) throws Exception {

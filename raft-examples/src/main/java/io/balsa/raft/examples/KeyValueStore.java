@@ -162,8 +162,8 @@ class KeyValueStore implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    DataInputStream data = new DataInputStream(new BufferedInputStream(image));
+  public void restore(InputStream snapshot) throws IOException {
+    DataInputStream data = new DataInputStream(new BufferedInputStream(snapshot));
     int format = data.readInt();
     check(format == FORMAT, "unsupported format " + format + ", expected " + FORMAT);
     int count = data.readInt();

@@ -138,8 +138,8 @@ final class Locks implements TypedStateMachine<LockCommand, Long> {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    DataInputStream in = new DataInputStream(image);
+  public void restore(InputStream snapshot) throws IOException {
+    DataInputStream in = new DataInputStream(snapshot);
     Map<String, Lock> restored = new TreeMap<>();
     for (int count = in.readInt(); count > 0; count--) {
       String name = in.readUTF();

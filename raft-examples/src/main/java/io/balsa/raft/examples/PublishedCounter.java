@@ -48,8 +48,8 @@ final class PublishedCounter implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    counter.restore(image);
+  public void restore(InputStream snapshot) throws IOException {
+    counter.restore(snapshot);
     value = counter.value.longValue();
   }
 

@@ -53,8 +53,8 @@ class ClusterClientTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      counter.restore(image);
+    public void restore(InputStream snapshot) throws IOException {
+      counter.restore(snapshot);
     }
   }
 

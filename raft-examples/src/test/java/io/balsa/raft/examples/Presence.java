@@ -66,9 +66,9 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
+  public void restore(InputStream snapshot) throws IOException {
     users.clear();
-    new String(image.readAllBytes(), UTF_8).lines().forEach(users::add);
+    new String(snapshot.readAllBytes(), UTF_8).lines().forEach(users::add);
   }
 }
 // docs/state-machines.md ends

@@ -49,9 +49,9 @@ class VersionedSettings implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
+  public void restore(InputStream snapshot) throws IOException {
     values.clear();
-    for (byte value : image.readAllBytes()) {
+    for (byte value : snapshot.readAllBytes()) {
       values.add(value);
     }
   }

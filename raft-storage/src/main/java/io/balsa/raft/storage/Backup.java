@@ -54,7 +54,7 @@ public record Backup(
   private static final String PART_SUFFIX = ".part";
 
   /**
-   * The distance in index and term between a backup and the restored cluster if the time of day is
+   * The distance in index and term between a backup and the restored cluster if the wall clock is
    * wrong.
    */
   private static final LogPosition DISTANCE = new LogPosition(1_000_000, 1_000_000_000_000L);
@@ -175,7 +175,7 @@ public record Backup(
    *   <li>The new cluster has another cluster id, so nodes and sessions of the old cluster cannot
    *       use the new cluster.
    *   <li>The new cluster never repeats an index or a term of the old cluster, because it starts
-   *       far above the index and the term of the backup. If the time of day is correct, the same
+   *       far above the index and the term of the backup. If the wall clock is correct, the same
    *       holds for the clusters of earlier restores.
    *   <li>If the directory belongs to a host with several groups, the other groups are not
    *       affected.
@@ -254,7 +254,7 @@ public record Backup(
         return found.configuration();
       }
       refuseData(directory, log.recovered());
-      copyState(log.snapshots(), members, firstPosition(environment.timeOfDay()));
+      copyState(log.snapshots(), members, firstPosition(environment.wallClock()));
       return members;
     }
   }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Stores all groups of a host in one directory, with one log for all of them. Groups that write at
- * the same time share a sync of the disk.
+ * the same time share an fsync.
  *
  * <pre>{@code
  * HostStorage storage = FileHostStorage.open(Path.of("data/h1"));

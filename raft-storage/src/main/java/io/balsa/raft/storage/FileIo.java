@@ -215,7 +215,7 @@ final class FileIo {
   }
 
   /**
-   * Copies the beginning of a file to a new file, durably. After a failed write or sync, an
+   * Copies the beginning of a file to a new file, durably. After a failed write or fsync, an
    * existing file can lose data even if the data is written again and synced: ext4 can keep the
    * blocks marked as unwritten, and they read as zeros after the next mount.
    *

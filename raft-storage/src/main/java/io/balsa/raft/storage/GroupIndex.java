@@ -104,7 +104,7 @@ final class GroupIndex {
    *
    * @return the last removed position, null if no run was removed
    */
-  LogPosition discard(long index) {
+  LogPosition compact(long index) {
     int end = 0;
     while (end < runs.size() && runs.get(end).last() <= index) {
       end++;

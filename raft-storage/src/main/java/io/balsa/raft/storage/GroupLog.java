@@ -123,8 +123,8 @@ final class GroupLog implements LogExtent {
    *
    * @return whether the log has a new start, which needs a state record
    */
-  boolean discard(long upTo) {
-    LogPosition last = index.discard(upTo);
+  boolean compact(long upTo) {
+    LogPosition last = index.compact(upTo);
     if (last != null) {
       startAfter(last);
     }

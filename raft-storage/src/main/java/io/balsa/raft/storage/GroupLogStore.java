@@ -66,9 +66,9 @@ final class GroupLogStore extends GroupStore {
   }
 
   @Override
-  public void discard(long index) throws IOException {
+  public void compact(long index) throws IOException {
     checkUsable();
-    log.discard(group, index, snapshotIndex());
+    log.compact(group, index, snapshotIndex());
   }
 
   @Override

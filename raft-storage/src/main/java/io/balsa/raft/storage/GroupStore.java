@@ -42,7 +42,7 @@ abstract class GroupStore implements LogStore {
     this.diverged = directory.group(number).resolve(DIVERGED);
     this.identity = identity;
     this.onClose = onClose;
-    snapshots = new FileSnapshots(directory.snapshots(number), name, environment::timeOfDay);
+    snapshots = new FileSnapshots(directory.snapshots(number), name, environment::wallClock);
     snapshots.sync();
   }
 

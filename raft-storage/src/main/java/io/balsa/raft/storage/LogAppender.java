@@ -16,7 +16,7 @@ import java.util.Objects;
  * <ul>
  *   <li>{@code synced <= end}: the segment is durable up to {@code synced}, and so are all earlier
  *       segments.
- *   <li>Records wait in memory for the next sync, so that all groups share one write.
+ *   <li>Records wait in memory for the next fsync, so that all groups share one write.
  *   <li>Each record leaves room for a mark and for the seal behind it.
  *   <li>The log begins after the last missing segment.
  *   <li>After any exception only {@link #close} may be called.
@@ -26,7 +26,7 @@ final class LogAppender implements Closeable {
   /** The bytes that a record leaves free behind it, for a mark and the seal. */
   private static final int RESERVED = 2 * WalFormat.MARK_RECORD;
 
-  /** Records are written before the next sync if they have this many bytes. */
+  /** Records are written before the next fsync if they have this many bytes. */
   private static final int MAX_WAITING = 256 << 10;
 
   private final Path directory;
@@ -39,10 +39,10 @@ final class LogAppender implements Closeable {
   /** Identifies the file of the channel, null if the platform cannot. */
   private Object fileKey;
 
-  /** The latest sync that another thread does. */
+  /** The latest fsync that another thread does. */
   private SharedTask sync = new SharedTask(() -> {});
 
-  /** The offset up to which that sync makes the segment durable, 0 if the sync has ended. */
+  /** The offset up to which that fsync makes the segment durable, 0 if the fsync has ended. */
   private long syncEnd;
 
   /** The number of the oldest segment. */
@@ -59,10 +59,10 @@ final class LogAppender implements Closeable {
 
   private long synced;
 
-  /** The number of syncs since the start of the segment or of the process. */
+  /** The number of fsyncs since the start of the segment or of the process. */
   private long syncs;
 
-  /** The end of the last record that needs a sync. A mark alone needs none. */
+  /** The end of the last record that needs an fsync. A mark alone needs none. */
   private long needed;
 
   /** Whether a mark with {@code synced} must still follow. */
@@ -121,7 +121,7 @@ final class LogAppender implements Closeable {
     return records.allocate(length);
   }
 
-  /** Adds a record whose data fills the {@linkplain #allocate buffer}. The next sync covers it. */
+  /** Adds a record whose data fills the {@linkplain #allocate buffer}. The next fsync covers it. */
   RecordLocation append(GroupRecord record) throws IOException {
     lastRecord++;
     int bytes = records.add(record, lastRecord);
@@ -173,7 +173,7 @@ final class LogAppender implements Closeable {
 
   /**
    * Returns a task that makes all present records durable. Any thread can run the task, and records
-   * can be written meanwhile. A successful sync ends with {@link #endSync}.
+   * can be written meanwhile. A successful fsync ends with {@link #endSync}.
    */
   SharedTask startSync() throws IOException {
     write();
@@ -194,8 +194,8 @@ final class LogAppender implements Closeable {
 
   /**
    * Writes a mark with the synced offset, unless a record has followed. Without it, recovery could
-   * not tell a corrupt last record from the incomplete write of a crash. Not part of a sync, which
-   * must return quickly.
+   * not tell a corrupt last record from the incomplete write of a crash. Not part of an fsync,
+   * which must return quickly.
    */
   void markIfIdle() throws IOException {
     if (markDue && isDurable()) { // the last record has room for one mark only
@@ -209,7 +209,7 @@ final class LogAppender implements Closeable {
    * is complete and durable before the new one is published, and it is sealed only after that.
    */
   private void startSegment(int firstRecord) throws IOException {
-    // Of two syncs at the same time, only one would report a failure.
+    // Of two fsyncs at the same time, only one would report a failure.
     sync.await();
     write();
     channel.force(false);
@@ -254,7 +254,7 @@ final class LogAppender implements Closeable {
   /**
    * Removes segments that no group needs, the last one first. In ascending order, a crash could
    * leave a gap before a segment that is still needed. Behind the durable gap the order does not
-   * matter, and no further sync is needed. A platform may refuse to remove a segment that a reader
+   * matter, and no further fsync is needed. A platform may refuse to remove a segment that a reader
    * has open. If it is the last one, a later call removes it, otherwise the next recovery.
    */
   void removeUpTo(long last) throws IOException {
@@ -268,7 +268,9 @@ final class LogAppender implements Closeable {
     }
   }
 
-  /** Reuses no file of an earlier process, because a write or sync of that file may have failed. */
+  /**
+   * Reuses no file of an earlier process, because a write or fsync of that file may have failed.
+   */
   private boolean remove(long number, long kept) {
     return number < firstOwn
         ? FileIo.removeIfPossible(file(number))

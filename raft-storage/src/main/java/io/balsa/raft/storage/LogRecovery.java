@@ -22,7 +22,7 @@ import java.util.List;
  *   <li>After corruption, the log continues with the next valid record. The numbers of the records
  *       show which ones are missing, and {@link GroupLogs} finds out whose they were.
  *   <li>Only {@link #repair} changes files. Afterwards the recovered log is durable, also if a
- *       write or sync of the previous process failed.
+ *       write or fsync of the previous process failed.
  * </ul>
  *
  * <pre>

@@ -166,7 +166,7 @@ final class RecordLog implements HostLog {
     compact(number, Long.MAX_VALUE);
   }
 
-  /** Returns the latest head of a group, which is durable after the next sync. */
+  /** Returns the latest head of a group, which is durable after the next fsync. */
   LogHead head(int number) {
     return groups.get(number).head();
   }

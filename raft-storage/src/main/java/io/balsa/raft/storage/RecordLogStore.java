@@ -103,7 +103,7 @@ final class RecordLogStore extends GroupStore {
   }
 
   @Override
-  public void discard(long index) throws IOException {
+  public void compact(long index) throws IOException {
     LogHead head = head();
     GroupLogValidator.checkCovered(head, index, snapshotIndex());
     if (index > head.start().index()) {

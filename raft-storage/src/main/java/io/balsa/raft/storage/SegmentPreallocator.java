@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Provides files for the next segments. If the blocks of a file are allocated already, a sync has
+ * Provides files for the next segments. If the blocks of a file are allocated already, an fsync has
  * no metadata to write.
  *
  * <ul>
@@ -33,10 +33,10 @@ final class SegmentPreallocator implements Closeable {
 
   private static final BackgroundLogger LOG = new BackgroundLogger(SegmentPreallocator.class);
 
-  /** The free space with which a log continues after a failure: enough for the next large sync. */
+  /** The free space with which a log continues after a failure: enough for the next large fsync. */
   private static final int ROOM = 8 << 20;
 
-  /** A file is filled with this many bytes between two syncs. */
+  /** A file is filled with this many bytes between two fsyncs. */
   static final int CHUNK = 1 << 20;
 
   /** A failed log opens again and again, and only a garbage collection frees direct memory. */
@@ -123,7 +123,7 @@ final class SegmentPreallocator implements Closeable {
       return false;
     }
     Path file = directory.resolve(SPARE);
-    // A file whose sync has failed can lose data later, so each attempt begins with a new one.
+    // A file whose fsync has failed can lose data later, so each attempt begins with a new one.
     try (FileChannel channel = filled == 0 ? FileIo.create(file) : FileIo.openForWriting(file)) {
       int part = (int) Math.min(CHUNK, size - filled);
       FileIo.write(channel, zeros.clear().limit(part), filled);

@@ -31,9 +31,9 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>It consists of {@link GroupRecord}s, also if there is only one group.
- *   <li>The records of all groups share a sync. While a thread syncs the log, others can read and
+ *   <li>The records of all groups share an fsync. While a thread syncs the log, others can read and
  *       write.
- *   <li>After a failed write or sync, each method but {@link #close} fails with the first cause.
+ *   <li>After a failed write or fsync, each method but {@link #close} fails with the first cause.
  *       Nothing is retried. {@link FileHostStorage} opens the log again.
  * </ul>
  */
@@ -74,7 +74,7 @@ final class SharedLog implements HostLog {
   private final SegmentCleaner cleaner;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final SharedSync sync;
+  private final SharedFsync sync;
 
   /** The number of the segment that has the latest list of all groups. */
   private long listedIn;
@@ -115,7 +115,7 @@ final class SharedLog implements HostLog {
     disk = new DiskSpace(wal, environment.limits().segmentBytes());
     preallocator = new SegmentPreallocator(disk);
     appender = new LogAppender(wal, owner, preallocator);
-    sync = new SharedSync(this, lock, appender);
+    sync = new SharedFsync(this, lock, appender);
     cleaner = new SegmentCleaner(this, groups, appender);
   }
 
@@ -278,12 +278,12 @@ final class SharedLog implements HostLog {
   }
 
   /** Removes entries up to an index, at most that of the latest snapshot. */
-  void discard(GroupLog group, long index, long snapshot) throws IOException {
+  void compact(GroupLog group, long index, long snapshot) throws IOException {
     write(
         "remove entries of the log",
         () -> GroupLogValidator.checkCovered(group, index, snapshot),
         () -> {
-          if (group.discard(index)) { // recovery then needs none of their records
+          if (group.compact(index)) { // recovery then needs none of their records
             putState(GroupRecord.STATE, group, group.start(), group.hardState());
           }
         });
@@ -428,7 +428,7 @@ final class SharedLog implements HostLog {
     }
   }
 
-  /** Groups at rest do not use the log, so they would not notice its problems. */
+  /** Quiescent groups do not use the log, so they would not notice its problems. */
   private void checkFileIfDue() throws IOException {
     if (++roundsUnchecked == CHECK_ROUNDS) {
       roundsUnchecked = 0;
@@ -473,8 +473,8 @@ final class SharedLog implements HostLog {
     }
   }
 
-  /** Returns the syncs of the log, which all groups share. */
-  SharedSync syncs() {
+  /** Returns the fsyncs of the log, which all groups share. */
+  SharedFsync syncs() {
     return sync;
   }
 
@@ -505,7 +505,7 @@ final class SharedLog implements HostLog {
     }
   }
 
-  /** Returns where a reader finds entries, after it has written those that wait for a sync. */
+  /** Returns where a reader finds entries, after it has written those that wait for an fsync. */
   private List<GroupIndex.Run> find(GroupLog group, long first, long last) throws IOException {
     List<GroupIndex.Run> runs = new ArrayList<>();
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
@@ -524,8 +524,8 @@ final class SharedLog implements HostLog {
   }
 
   /**
-   * Writes a list and the mark that a sync leaves for later, removes segments that no group needs,
-   * and prepares the file of the next one.
+   * Writes a list and the mark that an fsync leaves for later, removes segments that no group
+   * needs, and prepares the file of the next one.
    */
   void idle() {
     boolean hasWork = true;

@@ -17,7 +17,7 @@ import java.nio.file.StandardCopyOption;
  * <ul>
  *   <li>Nothing is synced before the file is complete and verified. A crash may leave any content;
  *       it is verified with the rest.
- *   <li>A file that an earlier receiver has begun is copied before it is used: a write or sync of
+ *   <li>A file that an earlier receiver has begun is copied before it is used: a write or fsync of
  *       it may have failed.
  *   <li>A corrupt file, or one that cannot be synced, is discarded as a whole.
  * </ul>

@@ -63,7 +63,7 @@ class CorruptRecordTest {
         log.snapshots().create(new UUID(1, index), new LogPosition(term, index), 0, members)) {
       image.publish();
     }
-    log.discard(index);
+    log.compact(index);
   }
 
   /** Flips a bit of a text in the first segment, in place. */

@@ -57,7 +57,7 @@ class FailureTest {
     fixture.close();
   }
 
-  /** Makes a sync fail: an interrupt closes the channel of the writer. */
+  /** Makes an fsync fail: an interrupt closes the channel of the writer. */
   private static Throwable failToSync(LogStore log) {
     Thread.currentThread().interrupt();
     Throwable failure = catchThrowable(log::sync);
@@ -162,7 +162,7 @@ class FailureTest {
         .hasMessageContaining("was truncated");
   }
 
-  /** Groups at rest neither write nor ask for the usage. */
+  /** Quiescent groups neither write nor ask for the usage. */
   @Test
   void noticesARemovedSegmentWithoutAnyCall() throws IOException {
     LogStore log = fixture.openInTerm100();
@@ -192,7 +192,7 @@ class FailureTest {
         log.snapshots().create(new UUID(1, 1), new LogPosition(1, 30), 0, members)) {
       image.publish();
     }
-    log.discard(30);
+    log.compact(30);
     checkFiles(log);
     assertThat(log.warning()).isEmpty();
     assertThat(fixture.open().recovered().hardState().term()).isEqualTo(100);
@@ -233,10 +233,10 @@ class FailureTest {
         log.snapshots().create(new UUID(1, 1), new LogPosition(1, 30), 0, members)) {
       image.publish();
     }
-    log.discard(30); // also calls the background thread
+    log.compact(30); // also calls the background thread
     int segments = log.usage().segments();
     for (int i = 0; i < 100; i++) {
-      log.discard(30);
+      log.compact(30);
     }
     assertThat(log.usage().segments()).isEqualTo(segments);
   }
@@ -317,7 +317,7 @@ class FailureTest {
       appender.begin();
       appender.append(GroupRecord.ofDeletion(appender::allocate, 1, 0));
       ReentrantLock lock = lockWithoutMemory();
-      new SharedSync(log, lock, appender).await();
+      new SharedFsync(log, lock, appender).await();
       assertThat(appender.isDurable()).isTrue();
       assertThat(lock.isLocked()).isFalse();
     }

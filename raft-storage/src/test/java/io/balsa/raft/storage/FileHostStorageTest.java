@@ -328,7 +328,7 @@ class FileHostStorageTest {
           log.snapshots().create(new UUID(1, 1), new LogPosition(0, 90), 0, members)) {
         image.publish();
       }
-      log.discard(90);
+      log.compact(90);
       assertThat(parent.resolve("h1").resolve(first)).doesNotExist();
     }
     try (HostStorage host = open()) {

@@ -69,7 +69,7 @@ class InspectSnapshotTest {
   /** Compacts the log up to entry 150. */
   private SnapshotMetadata compact() throws IOException {
     SnapshotMetadata snapshot = publish(new LogPosition(1, 150));
-    log.discard(150);
+    log.compact(150);
     fixture.close();
     return snapshot;
   }

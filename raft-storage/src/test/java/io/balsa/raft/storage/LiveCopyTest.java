@@ -39,7 +39,7 @@ class LiveCopyTest {
           new UUID(3, 4));
 
   private static final int SEGMENT = 2000;
-  private static final int PIECE = 700;
+  private static final int CHUNK = 700;
 
   @TempDir(factory = FastTempDir.class)
   Path parent;
@@ -49,13 +49,13 @@ class LiveCopyTest {
     private final Random random;
     private final StorageFixture fixture;
     private final LogStore log;
-    private final int piecesPerWrite;
+    private final int chunksPerWrite;
     private long last = 1;
     private long previousSnapshot;
 
-    Writer(Path directory, Random random, int piecesPerWrite) throws IOException {
+    Writer(Path directory, Random random, int chunksPerWrite) throws IOException {
       this.random = random;
-      this.piecesPerWrite = piecesPerWrite;
+      this.chunksPerWrite = chunksPerWrite;
       fixture = new StorageFixture(directory, SEGMENT);
       log = fixture.openInTerm100();
       log.append(List.of(new Entry(1, 1, EntryType.CONFIGURATION, MEMBERS.toBytes())), 1);
@@ -81,7 +81,7 @@ class LiveCopyTest {
         out.write(new byte[3000]);
         out.publish();
       }
-      log.discard(previousSnapshot);
+      log.compact(previousSnapshot);
       previousSnapshot = last;
     }
 
@@ -106,9 +106,9 @@ class LiveCopyTest {
     private void copyFile(Path from, Path to) throws IOException {
       try (InputStream in = Files.newInputStream(from);
           OutputStream out = Files.newOutputStream(to)) {
-        for (byte[] piece = in.readNBytes(PIECE); piece.length > 0; piece = in.readNBytes(PIECE)) {
-          out.write(piece);
-          if (random.nextInt(piecesPerWrite) == 0) {
+        for (byte[] chunk = in.readNBytes(CHUNK); chunk.length > 0; chunk = in.readNBytes(CHUNK)) {
+          out.write(chunk);
+          if (random.nextInt(chunksPerWrite) == 0) {
             write();
           }
         }

@@ -304,7 +304,7 @@ class LogRecoveryTest {
         again.snapshots().create(new UUID(1, 1), new LogPosition(1, 90), 0, members)) {
       image.publish();
     }
-    again.discard(90);
+    again.compact(90);
     assertThat(Files.exists(fixture.segment(1))).isFalse();
     assertThat(fixture.open().recovered().hardState()).isEqualTo(vote);
   }

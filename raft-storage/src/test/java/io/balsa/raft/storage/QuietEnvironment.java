@@ -43,7 +43,7 @@ record QuietEnvironment(long segmentBytes, long seed) implements Environment {
   }
 
   @Override
-  public Instant timeOfDay() {
+  public Instant wallClock() {
     return TIME;
   }
 

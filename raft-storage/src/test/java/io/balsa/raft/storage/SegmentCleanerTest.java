@@ -57,7 +57,7 @@ class SegmentCleanerTest {
         append(third.open("large", StorageFixture.IDENTITY, QUIET), 0, 150);
       }
       for (int round = 0; round < 50; round++) {
-        writeAndDiscardSegment(busy, 5L * round);
+        writeAndCompactSegment(busy, 5L * round);
       }
 
       host.delete("large");
@@ -83,7 +83,7 @@ class SegmentCleanerTest {
         if (round % period == 0) {
           append(quiet, bytes);
         }
-        writeAndDiscardSegment(busy, 5L * round);
+        writeAndCompactSegment(busy, 5L * round);
         mostSegments = Math.max(mostSegments, new DataDirectory(directory).segments().size());
       }
     }
@@ -108,13 +108,13 @@ class SegmentCleanerTest {
     log.sync();
   }
 
-  private static void writeAndDiscardSegment(LogStore log, long before) throws IOException {
+  private static void writeAndCompactSegment(LogStore log, long before) throws IOException {
     long last = before + 5;
     append(log, before, last);
     try (SnapshotStore.Writer image =
         log.snapshots().create(new UUID(1, last), new LogPosition(0, last), 0, MEMBERS)) {
       image.publish();
     }
-    log.discard(last);
+    log.compact(last);
   }
 }

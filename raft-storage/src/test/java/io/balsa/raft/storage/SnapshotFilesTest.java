@@ -88,7 +88,7 @@ class SnapshotFilesTest {
 
   /** Compacts the log as far as possible and returns the remaining files. */
   private DirectoryImage compacted(SnapshotMetadata snapshot) throws IOException {
-    log.discard(snapshot.index());
+    log.compact(snapshot.index());
     fixture.close();
     return DirectoryImage.of(fixture.directory);
   }
@@ -138,11 +138,11 @@ class SnapshotFilesTest {
   @Test
   void reusesNoSegmentOfAnEarlierProcess() throws IOException {
     publish(50);
-    log.discard(50);
+    log.compact(50);
     assertThat(reusable()).isNotEmpty();
     publish(150);
     log = fixture.open();
-    log.discard(150);
+    log.compact(150);
     assertThat(log.usage().segments()).as("obsolete segments are removed").isLessThan(10);
     assertThat(reusable()).isEmpty();
   }
@@ -418,7 +418,7 @@ class SnapshotFilesTest {
               return count;
             });
     for (long index = 1; index <= 200; index += 3) {
-      log.discard(index);
+      log.compact(index);
     }
     done.set(true);
     assertThat(reads.get()).isPositive();

@@ -177,7 +177,7 @@ class StorageLimitsTest {
   }
 
   /**
-   * The writer has discarded entries 1 to 5, and copies the others. Recovery finds the entries
+   * The writer has compacted entries 1 to 5, and copies the others. Recovery finds the entries
    * again, in the same run as the copied ones.
    */
   @Test
@@ -193,12 +193,12 @@ class StorageLimitsTest {
   }
 
   @Test
-  void theIndexOfTheLogNeedsNoMemoryForDiscardedEntries() {
+  void theIndexOfTheLogNeedsNoMemoryForCompactedEntries() {
     GroupIndex index = new GroupIndex();
     for (int i = 1; i <= 1000; i++) {
       index.append(GroupIndex.Run.of(i, 1, 1, new RecordLocation(i, i, 0, 100)));
     }
-    index.discard(999);
+    index.compact(999);
     assertThat(index.bytes()).isEqualTo(100);
     assertThat(index.upTo(1000, Long.MAX_VALUE)).hasSize(1);
     assertThat(index.find(1000).segment()).isEqualTo(1000);

@@ -2,8 +2,8 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import java.time.Duration;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ public final class SimulatedClient implements ClientThread {
       Duration requestTimeout,
       Duration sessionTimeout,
       int partBytes) {
-    RequestClock clock = new RequestClock(world::now, requestTimeout);
+    Deadlines clock = new Deadlines(world::now, requestTimeout);
     ClientGroups groups =
         new ClientGroups(
             addresses,

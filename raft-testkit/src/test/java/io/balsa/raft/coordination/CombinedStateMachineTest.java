@@ -51,8 +51,8 @@ class CombinedStateMachineTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      accepted = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      accepted = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
   }
 

@@ -61,7 +61,7 @@ class CoordinationFailuresTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   private final MemoryNetwork network = new MemoryNetwork();

@@ -61,8 +61,8 @@ class CoordinationUpgradeTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      count = image.readAllBytes().length;
+    public void restore(InputStream snapshot) throws IOException {
+      count = snapshot.readAllBytes().length;
     }
   }
 

@@ -130,7 +130,7 @@ public final class LockWorkload
     }
 
     /** Returns whether no request waits, whose grant would change the state again. */
-    boolean isAtRest() {
+    boolean hasSettled() {
       boolean isKilled = !hasEnded;
       return isKilled
           || !access.hasDelayedTasks()
@@ -239,12 +239,12 @@ public final class LockWorkload
 
   /** A delayed task can change the state again, so it runs after the check. */
   @Override
-  public boolean isAtRest(CoordinationState state) {
-    boolean isAtRest =
+  public boolean hasSettled(CoordinationState state) {
+    boolean hasSettled =
         state.locks().locks().size() == 0
-            && processes.values().stream().allMatch(Process::isAtRest);
+            && processes.values().stream().allMatch(Process::hasSettled);
     runDelayedTasks();
-    return isAtRest;
+    return hasSettled;
   }
 
   @Override

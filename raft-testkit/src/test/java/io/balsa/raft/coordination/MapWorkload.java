@@ -200,7 +200,7 @@ public final class MapWorkload
   }
 
   @Override
-  public boolean isAtRest(CoordinationState state) {
+  public boolean hasSettled(CoordinationState state) {
     runDelayedTasks();
     return processes.values().stream().allMatch(process -> process.isUpToDate(state));
   }

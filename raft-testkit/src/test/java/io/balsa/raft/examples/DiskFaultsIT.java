@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real write and sync errors of the kernel. No acknowledged increment is lost, each term has one
+ * Real write and fsync errors of the kernel. No acknowledged increment is lost, each term has one
  * leader, and the node reports the error and recovers without a restart.
  */
 class DiskFaultsIT {

@@ -210,13 +210,13 @@ public class RandomLog implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    DataInputStream data = new DataInputStream(image);
+  public void restore(InputStream snapshot) throws IOException {
+    DataInputStream data = new DataInputStream(snapshot);
     index = data.readLong();
     for (int client = 0; client < CLIENTS; client++) {
       sessions[client] = data.readLong();
     }
-    state.restore(METADATA, image);
+    state.restore(METADATA, snapshot);
   }
 
   /** Replaces the random commands, and records all calls that can change the state. */
@@ -266,8 +266,8 @@ public class RandomLog implements StateMachine {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      machine.restore(image);
+    public void restore(InputStream snapshot) throws IOException {
+      machine.restore(snapshot);
     }
   }
 }

@@ -72,8 +72,8 @@ public final class Reminders implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    DataInputStream in = new DataInputStream(image);
+  public void restore(InputStream snapshot) throws IOException {
+    DataInputStream in = new DataInputStream(snapshot);
     hash = in.readLong();
     nextTick = in.readLong();
     isTickScheduled = false;

@@ -40,7 +40,7 @@ class RaftMetricsTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   private final MockClock clock = new MockClock();

@@ -85,10 +85,10 @@ class Ext4IT {
   }
 
   private void fillMemory() throws IOException {
-    byte[] piece = new byte[4096];
+    byte[] chunk = new byte[4096];
     try (OutputStream out = Files.newOutputStream(memory.resolve("filler"))) {
       while (true) {
-        out.write(piece);
+        out.write(chunk);
       }
     } catch (IOException e) {
       assertThat(e).hasMessageContaining("No space left");
@@ -96,7 +96,7 @@ class Ext4IT {
   }
 
   /**
-   * Appends an entry that ends with a block. So each sync writes one block, which is an existing
+   * Appends an entry that ends with a block. So each fsync writes one block, which is an existing
    * one or fails: a loop device reports success if it has written only the first of several blocks.
    */
   private static void append(LogStore log, long index) throws IOException {

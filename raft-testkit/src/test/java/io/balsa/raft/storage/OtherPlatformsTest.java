@@ -49,7 +49,7 @@ class OtherPlatformsTest {
         SimulatedLog.publish(log, 90);
       }
       log.read(1, 1, 1);
-      log.discard(90);
+      log.compact(90);
       SimulatedLog.append(log, 101, 110);
     }
     try (FileStorage storage = FileStorage.open(directory)) {
@@ -90,7 +90,7 @@ class OtherPlatformsTest {
     }
   }
 
-  /** The storage must not treat a failed sync of a directory as a missing feature. */
+  /** The storage must not treat a failed fsync of a directory as a missing feature. */
   @Test
   void reportsAFailedSyncOfADirectory() throws IOException {
     try (FileStorage storage = FileStorage.open(directory)) {
@@ -128,14 +128,14 @@ class OtherPlatformsTest {
       for (String segment : segments) {
         readers.add(FileIo.openForReading(disk.root().resolve(segment)));
       }
-      log.discard(90);
+      log.compact(90);
       assertThat(disk.files()).containsAll(segments);
       for (FileChannel reader : readers) {
         reader.close();
       }
       SimulatedLog.append(log, 101, 200);
       SimulatedLog.publish(log, 190);
-      log.discard(190);
+      log.compact(190);
       assertThat(disk.files()).doesNotContain(segments.get(0));
       assertThat(disk.files()).filteredOn(file -> file.endsWith(".seg")).hasSizeLessThan(4);
     }

@@ -182,7 +182,7 @@ class SharedLogTest {
     }
   }
 
-  /** A second sync can succeed although the first one has lost data. */
+  /** A second fsync can succeed although the first one has lost data. */
   @Test
   void st03_aFailedSyncFailsTheGroupsThatWaitForIt() throws Exception {
     List<Throwable> problems = new ArrayList<>();
@@ -343,7 +343,7 @@ class SharedLogTest {
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 20);
       SimulatedLog.publish(log, 20);
-      log.discard(20);
+      log.compact(20);
       TestStorage.idle(log);
       disk.limitSpace(0);
       assertThatThrownBy(() -> SimulatedLog.append(log, 21, 60)).hasMessageContaining("No space");

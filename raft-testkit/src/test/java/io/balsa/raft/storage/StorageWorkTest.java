@@ -44,7 +44,7 @@ class StorageWorkTest {
     void run() throws IOException;
   }
 
-  /** Returns the number of syncs, and leaves the other counts in {@link #counts}. */
+  /** Returns the number of fsyncs, and leaves the other counts in {@link #counts}. */
   private int syncs(Work work) throws IOException {
     counts.clear();
     disk.intercept(operation -> counts.merge(operation.kind(), 1, Integer::sum));
@@ -72,7 +72,7 @@ class StorageWorkTest {
       assertThat(syncs(() -> log.read(1, 5, Long.MAX_VALUE))).isZero();
       SimulatedLog.publish(log, 4); // creates the directory
       assertThat(syncs(() -> SimulatedLog.publish(log, 5))).isEqualTo(2);
-      assertThat(syncs(() -> log.discard(5))).isZero();
+      assertThat(syncs(() -> log.compact(5))).isZero();
     }
   }
 
@@ -143,11 +143,11 @@ class StorageWorkTest {
       SimulatedLog.publish(log, 60);
       TestStorage.idle(log); // prepares a file
       // The new state of the group, and the directory.
-      assertThat(syncs(() -> log.discard(60))).isEqualTo(2);
+      assertThat(syncs(() -> log.compact(60))).isEqualTo(2);
       assertThat(disk.files())
           .filteredOn(file -> file.endsWith(".seg.tmp"))
           .hasSize(SegmentPreallocator.MAX_REUSABLE);
-      // The sync of the batch, and for a new segment: both segments, the directory and the seal.
+      // The fsync of the batch, and for a new segment: both segments, the directory and the seal.
       assertThat(syncs(() -> SimulatedLog.append(log, 61, 73))).isEqualTo(1 + 4);
       assertThat(count(Operation.Kind.CREATE)).isZero();
       assertThat(log.read(61, 73, Long.MAX_VALUE)).isEqualTo(SimulatedLog.entries(61, 73));
@@ -165,7 +165,7 @@ class StorageWorkTest {
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 60);
       SimulatedLog.publish(log, 60);
-      log.discard(60);
+      log.compact(60);
       log.append(List.of(large), 60);
       log.sync();
     }
@@ -181,7 +181,7 @@ class StorageWorkTest {
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 13L * (SegmentPreallocator.MAX_REUSABLE + 1) + 1);
       SimulatedLog.publish(log, 13L * (SegmentPreallocator.MAX_REUSABLE + 1));
-      log.discard(13L * (SegmentPreallocator.MAX_REUSABLE + 1));
+      log.compact(13L * (SegmentPreallocator.MAX_REUSABLE + 1));
       assertThat(disk.files())
           .filteredOn(file -> file.endsWith(".seg.tmp"))
           .hasSize(SegmentPreallocator.MAX_REUSABLE);
@@ -197,7 +197,7 @@ class StorageWorkTest {
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 13 * 20);
       SimulatedLog.publish(log, 13 * 10);
-      log.discard(13 * 10);
+      log.compact(13 * 10);
       syncs(() -> SimulatedLog.append(log, 13 * 20 + 1, 13 * 29));
       assertThat(count(Operation.Kind.CREATE)).isZero();
     }
@@ -261,7 +261,7 @@ class StorageWorkTest {
     log.saveHardState(new HardState(log.recovered().hardState().term() + 1, null));
     SimulatedLog.append(log, next, next + 40);
     SimulatedLog.publish(log, next + 30);
-    log.discard(next + 30);
+    log.compact(next + 30);
     SimulatedLog.append(log, next + 41, next + 80);
     try (InputStream image = log.snapshots().open(log.snapshots().latest())) {
       assertThat(image.readAllBytes()).hasSize(150_000);

@@ -6,7 +6,7 @@ import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -83,12 +83,13 @@ class BlockedCallbacksTest {
     assertThat(TestCluster.number(value)).isEqualTo(3);
     request(new ClientRequest.CloseSession(session), ClientResponse.Done.class);
     request(
-        new ClientRequest.Execute(new Operation.SetVersion(0, true)), ClientResponse.Done.class);
+        new ClientRequest.Execute(new AdminOperation.SetVersion(0, true)),
+        ClientResponse.Done.class);
     ClientResponse.SnapshotTaken taken =
         request(new ClientRequest.TakeSnapshot(), ClientResponse.SnapshotTaken.class);
     request(
         new ClientRequest.ReadSnapshot(new Packet.SnapshotRequest(taken.snapshot().id(), 0)),
-        ClientResponse.SnapshotPiece.class);
+        ClientResponse.SnapshotChunk.class);
   }
 
   @Test

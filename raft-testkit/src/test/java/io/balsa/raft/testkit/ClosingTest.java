@@ -213,7 +213,7 @@ class ClosingTest {
     await(closing);
     Thread second = new Thread(node::close);
     second.start();
-    Await.until("the second call waits or has returned", () -> isAtRest(second));
+    Await.until("the second call waits or has returned", () -> hasSettled(second));
     assertThat(second.isAlive()).isTrue();
     go.countDown();
     first.join();
@@ -274,7 +274,7 @@ class ClosingTest {
             .handle(
                 (response, failure) -> {
                   other.start();
-                  Await.until("it waits", () -> isAtRest(other));
+                  Await.until("it waits", () -> hasSettled(other));
                   synchronized (service) {
                     return null;
                   }
@@ -285,7 +285,7 @@ class ClosingTest {
     other.join();
   }
 
-  private static boolean isAtRest(Thread thread) {
+  private static boolean hasSettled(Thread thread) {
     return thread.getState() == Thread.State.WAITING || !thread.isAlive();
   }
 }

@@ -40,7 +40,7 @@ class ContractsCanFailTest {
     }
 
     @Override
-    default void restore(InputStream image) {}
+    default void restore(InputStream snapshot) {}
   }
 
   /** The contract for any state machine. */
@@ -137,7 +137,7 @@ class ContractsCanFailTest {
 
   /** The log time begins in 1970, so such a timer would fire after decades. */
   @Test
-  void detectsATimerFromTheTimeOfDay() {
+  void detectsATimerFromTheWallClock() {
     assertThat(
             red(
                 () ->
@@ -231,8 +231,8 @@ class ContractsCanFailTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      count = image.read();
+    public void restore(InputStream snapshot) throws IOException {
+      count = snapshot.read();
     }
   }
 

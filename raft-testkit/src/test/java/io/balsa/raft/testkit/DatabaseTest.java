@@ -100,9 +100,9 @@ class DatabaseTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       restores++;
-      DataInputStream in = new DataInputStream(image);
+      DataInputStream in = new DataInputStream(snapshot);
       rows = in.readLong();
       committedRows = rows;
       index = in.readLong();

@@ -46,9 +46,9 @@ class DecoratedStateMachineTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      count = image.read();
-      service.restore(image);
+    public void restore(InputStream snapshot) throws IOException {
+      count = snapshot.read();
+      service.restore(snapshot);
     }
   }
 

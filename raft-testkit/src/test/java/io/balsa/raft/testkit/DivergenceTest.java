@@ -157,7 +157,7 @@ class DivergenceTest {
     Rows misreading =
         new Rows() {
           @Override
-          public void restore(InputStream image) {} // so its digest is 0
+          public void restore(InputStream snapshot) {} // so its digest is 0
         };
     cluster.start("n3", misreading.withDigest(1));
     cluster.settle();

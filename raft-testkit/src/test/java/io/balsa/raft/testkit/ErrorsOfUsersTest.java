@@ -208,7 +208,7 @@ class ErrorsOfUsersTest {
 
   /** One thread runs the event loops of all groups. */
   @ParameterizedTest
-  @ValueSource(strings = {"busy", "resting"})
+  @ValueSource(strings = {"busy", "quiescent"})
   void silentHostEndsLeadershipForListeners(String group) throws Exception {
     Breaking breaking = new Breaking(Decision.Appended.class, () -> {});
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
@@ -220,9 +220,9 @@ class ErrorsOfUsersTest {
             .environment(ForwardingEnvironment.withObserver((d, view) -> breaking.onDecision(d)))
             .start()) {
       String member = "n1=" + transport.address();
-      RaftNode<?> resting = host.createGroup("resting", member);
+      RaftNode<?> quiescent = host.createGroup("quiescent", member);
       RaftNode<?> busy = host.createGroup("busy", member);
-      Await.until("the groups rest", () -> resting.isResting() && busy.isResting());
+      Await.until("the groups quiesce", () -> quiescent.isQuiescent() && busy.isQuiescent());
       endLeadershipBySilence(host.groups().get(group), busy, breaking);
     }
   }
@@ -360,7 +360,7 @@ class ErrorsOfUsersTest {
     Counter counter =
         new Counter() {
           @Override
-          public void restore(InputStream image) {
+          public void restore(InputStream snapshot) {
             throw checked();
           }
         };
@@ -389,8 +389,8 @@ class ErrorsOfUsersTest {
     }
 
     @Override
-    public void restore(InputStream image) {
-      new Scanner(image, StandardCharsets.UTF_8).tokens().forEach(token -> {});
+    public void restore(InputStream snapshot) {
+      new Scanner(snapshot, StandardCharsets.UTF_8).tokens().forEach(token -> {});
     }
   }
 
@@ -450,10 +450,14 @@ class ErrorsOfUsersTest {
     Counter counter =
         new Counter() {
           @Override
-          public void restore(InputStream image) throws IOException {
+          public void restore(InputStream snapshot) throws IOException {
             byte[] all = new byte[1 << 20];
             counts.complete(
-                List.of(image.available(), image.read(all), image.available(), image.read(all)));
+                List.of(
+                    snapshot.available(),
+                    snapshot.read(all),
+                    snapshot.available(),
+                    snapshot.read(all)));
           }
         };
     try (RaftNode<?> node = alone(counter)) {

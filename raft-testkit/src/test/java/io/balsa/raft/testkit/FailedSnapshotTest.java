@@ -34,7 +34,7 @@ class FailedSnapshotTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   /** The log is long enough for a snapshot after each command. */
@@ -46,7 +46,7 @@ class FailedSnapshotTest {
             .storage(TestStorage.inMemory())
             .transport(new MemoryNetwork().transport())
             .electionTimeout(ELECTION_TIMEOUT)
-            .environment(WithLimits.snapshotBytes(DUE_BYTES))
+            .environment(WithLimits.snapshotThresholdBytes(DUE_BYTES))
             .start()) {
       long start = FastEnvironment.INSTANCE.nanoTime();
       for (int i = 0; i < 500; i++) {

@@ -81,7 +81,7 @@ class FailingDiskTest {
     String follower = cluster.followers().get(0);
     disks.get(follower).failForce(1);
     add(cluster.leader());
-    Await.until("the storage is open again after the failed sync", () -> resumed(follower));
+    Await.until("the storage is open again after the failed fsync", () -> resumed(follower));
     for (int i = 0; i < 20; i++) {
       add(cluster.leader());
     }

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 /**
  * The threads of this machine with a clock that runs five times as fast while they are idle, so
  * that tests wait less for elections. The clock waits for busy threads. On a busy machine, a node
- * therefore does not lose its leadership only because it got no processor.
+ * therefore does not lose its leadership only because it got no CPU.
  */
 public final class FastEnvironment implements Environment {
   /** The environment of all nodes with this clock. */

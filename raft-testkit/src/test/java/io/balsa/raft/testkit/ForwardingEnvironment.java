@@ -44,8 +44,8 @@ public class ForwardingEnvironment implements Environment {
   }
 
   @Override
-  public Instant timeOfDay() {
-    return real.timeOfDay();
+  public Instant wallClock() {
+    return real.wallClock();
   }
 
   @Override

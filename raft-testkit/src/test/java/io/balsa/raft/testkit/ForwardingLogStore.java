@@ -45,8 +45,8 @@ class ForwardingLogStore implements LogStore {
   }
 
   @Override
-  public void discard(long index) throws IOException {
-    log.discard(index);
+  public void compact(long index) throws IOException {
+    log.compact(index);
   }
 
   @Override

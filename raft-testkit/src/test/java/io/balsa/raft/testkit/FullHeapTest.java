@@ -120,7 +120,7 @@ class FullHeapTest {
             .requestTimeout(TIMEOUT)
             .start();
     NettyTransport shared = NettyTransport.insecure("127.0.0.1:0");
-    RaftNode<?> resting =
+    RaftNode<?> quiescent =
         RaftHost.builder("h1", group -> new Counter())
             .configure(group -> group.requestTimeout(TIMEOUT))
             .storage(FileHostStorage.open(directory.resolve("h1")))
@@ -128,13 +128,13 @@ class FullHeapTest {
             .start()
             .createGroup("g", "h1=" + shared.address());
     RaftClient client = RaftClient.builder(own.address()).insecure().requestTimeout(TIMEOUT).open();
-    Await.until("the group rests", resting::isResting);
+    Await.until("the group quiesces", quiescent::isQuiescent);
     client.propose(TestCluster.bytes(1)).join();
     CompletableFuture<?> before = client.propose(TestCluster.bytes(1));
     fillHeap(Duration.ofSeconds(3).toNanos());
     succeeds(before);
     succeeds(client.propose(TestCluster.bytes(1)));
-    for (RaftNode<?> node : List.of(single, resting)) {
+    for (RaftNode<?> node : List.of(single, quiescent)) {
       Await.until(
           "the node works or has failed",
           () ->

@@ -144,7 +144,7 @@ class FutureOutcomesTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   /** Fails all writes, and cannot be opened, while it is broken. */

@@ -339,7 +339,7 @@ class GroupLifecycleTest {
   void newHostStaysConnectedWhileItWaitsForItsFirstSnapshot() throws IOException {
     startWithGroup();
     start(4);
-    isLost = packet -> packet instanceof Packet.SnapshotPiece;
+    isLost = packet -> packet instanceof Packet.SnapshotChunk;
     CompletableFuture<Void> change = node(1).changeConfiguration(now -> now.withVoter("h4=h4:1"));
     runFor(15);
     assertThat(change).isNotDone();

@@ -43,7 +43,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three hosts with groups that rest most of the time. The election timeout is a second. */
+/**
+ * Three hosts with groups that are quiescent most of the time. The election timeout is a second.
+ */
 class IdleGroupsTest {
   private static final int GROUPS = 12;
   private static final String SPECIAL = "special";
@@ -85,7 +87,7 @@ class IdleGroupsTest {
       hosts.get("h1").createGroup("g" + i, MEMBERS);
     }
     runFor(70); // the leaders spread
-    turns.runUntil(this::allRest);
+    turns.runUntil(this::allAreQuiescent);
   }
 
   @AfterEach
@@ -99,11 +101,11 @@ class IdleGroupsTest {
   private Environment environment(String id) {
     return new ForwardingEnvironment(turns) {
       @Override
-      public Instant timeOfDay() {
+      public Instant wallClock() {
         if (id.equals(hostWithoutClasses) && isCalledByGroup()) {
           throw new NoClassDefFoundError("the volume is gone");
         }
-        return super.timeOfDay();
+        return super.wallClock();
       }
 
       @Override
@@ -155,13 +157,13 @@ class IdleGroupsTest {
   private RaftNode<?> createSpecial(Function<String, Counter> counters) throws IOException {
     special = counters;
     RaftNode<?> node = hosts.get("h1").createGroup(SPECIAL, MEMBERS);
-    turns.runUntil(() -> node.status().configuration().voters().size() == 3 && node.isResting());
+    turns.runUntil(() -> node.status().configuration().voters().size() == 3 && node.isQuiescent());
     return node;
   }
 
-  private boolean allRest() {
+  private boolean allAreQuiescent() {
     return hosts.values().stream()
-        .allMatch(host -> host.groups().values().stream().allMatch(RaftNode::isResting));
+        .allMatch(host -> host.groups().values().stream().allMatch(RaftNode::isQuiescent));
   }
 
   private void runFor(double seconds) {
@@ -201,7 +203,7 @@ class IdleGroupsTest {
               && isFirst.getAndSet(false)) {
             throw new OutOfMemoryError();
           }
-          return packet instanceof Packet.Rest;
+          return packet instanceof Packet.Quiesce;
         };
     node(hostWithoutClasses, "g0").proposeAtMostOnce(TestCluster.bytes(1));
     runFor(5);
@@ -351,7 +353,7 @@ class IdleGroupsTest {
       node("h1", SPECIAL).proposeAtMostOnce(TestCluster.bytes(1));
       runFor(0.03);
     }
-    turns.runUntil(this::allRest);
+    turns.runUntil(this::allAreQuiescent);
     assertThat(reads)
         .noneMatch(read -> read.kind() == Operation.Kind.READ && read.toString().contains("/wal/"));
     System.gc();
@@ -359,11 +361,11 @@ class IdleGroupsTest {
   }
 
   @Test
-  void groupsAtRestNoticeThatTheDiskHasSpaceAgain() {
+  void quiescentGroupsNoticeThatTheDiskHasSpaceAgain() {
     disks.get("h1").limitSpace(1 << 19);
     node("h1", "g0").proposeAtMostOnce(TestCluster.bytes(1));
     runFor(10);
-    assertThat(allRest()).isTrue();
+    assertThat(allAreQuiescent()).isTrue();
     assertThat(node("h1", "g0").status().health().problem()).contains("the disk is almost full");
     disks.get("h1").limitSpace(Long.MAX_VALUE);
     runFor(65);
@@ -371,7 +373,7 @@ class IdleGroupsTest {
   }
 
   @Test
-  void groupsAtRestNoticeAProblemOfTheDisk() {
+  void quiescentGroupsNoticeAProblemOfTheDisk() {
     runFor(20);
     disks.get("h1").setReadOnly(true);
     runFor(15);
@@ -390,7 +392,7 @@ class IdleGroupsTest {
     assertThat(node("h2", "g0").status().safeToStop().reason()).contains("h1 has a disk that");
     assertThat(node("h1", "g0").status().safeToStop().ok()).isTrue();
 
-    turns.runUntil(node("h1", "g0")::isResting);
+    turns.runUntil(node("h1", "g0")::isQuiescent);
     hostWithHangingDisk = null;
     endOfHang.run();
     runFor(5);
@@ -403,7 +405,7 @@ class IdleGroupsTest {
     node("h1", "g0").changeConfiguration(c -> c.withLearner("h4=h4:1"));
     turns.runUntil(() -> node("h4", "g0") != null);
     RaftNode<?> learner = node("h4", "g0");
-    turns.runUntil(() -> learner.status().ready().ok() && allRest());
+    turns.runUntil(() -> learner.status().ready().ok() && allAreQuiescent());
     return learner;
   }
 
@@ -461,7 +463,7 @@ class IdleGroupsTest {
     hosts.remove("h1").close();
     runFor(90);
     assertThat(leaders().values()).doesNotContain("h1").doesNotContainNull();
-    assertThat(allRest()).isTrue();
+    assertThat(allAreQuiescent()).isTrue();
     start("h1");
     runFor(29);
     assertThat(leaders().values()).doesNotContain("h1");
@@ -471,10 +473,10 @@ class IdleGroupsTest {
     runFor(18);
     assertThat(leaders()).isEqualTo(before);
     runFor(5);
-    assertThat(allRest()).isTrue();
+    assertThat(allAreQuiescent()).isTrue();
   }
 
-  /** Returns the leader of a group after a command, which ends the rest. */
+  /** Returns the leader of a group after a command, which wakes the group. */
   private RaftNode<?> awakeLeader() {
     RaftNode<?> leader = node(leader("g0"), "g0");
     turns.runUntil(leader.proposeAtMostOnce(TestCluster.bytes(1))::isDone);

@@ -71,8 +71,8 @@ class JsonUpgradeTest {
     }
 
     @Override
-    public void restore(InputStream image) {
-      bookings = new TreeMap<>(JSON.readValue(image, Image.class).bookings);
+    public void restore(InputStream snapshot) {
+      bookings = new TreeMap<>(JSON.readValue(snapshot, Image.class).bookings);
     }
   }
 
@@ -119,8 +119,8 @@ class JsonUpgradeTest {
     }
 
     @Override
-    public void restore(InputStream image) {
-      bookings = new TreeMap<>(Seats.JSON.readValue(image, Image.class).bookings);
+    public void restore(InputStream snapshot) {
+      bookings = new TreeMap<>(Seats.JSON.readValue(snapshot, Image.class).bookings);
     }
   }
 

@@ -45,7 +45,7 @@ class LargeCommandsTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   private static byte[] checksum(byte[] command) {

@@ -44,7 +44,7 @@ class LargePacketsTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   @TempDir private Path dir;

@@ -147,7 +147,7 @@ class LongLivesTest {
   /** A counter that cannot restore a snapshot. */
   private static final class Stubborn extends TestCluster.Counter {
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       throw new IOException("not readable here");
     }
   }

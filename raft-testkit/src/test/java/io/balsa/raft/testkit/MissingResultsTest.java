@@ -65,8 +65,8 @@ class MissingResultsTest {
               l.batchBytes(),
               l.messagesInFlight(),
               l.commandBytes(),
-              l.snapshotBytes(),
-              l.syncBytes(),
+              l.snapshotThresholdBytes(),
+              l.fsyncBytes(),
               l.segmentBytes());
         }
 
@@ -185,7 +185,7 @@ class MissingResultsTest {
     runners.values().forEach(Runner::wake);
     runFor(1000);
     assertThat(fresh.status().health().problem())
-        .contains("has not grown", "sends no piece", "change that adds this node");
+        .contains("has not grown", "sends no chunk", "change that adds this node");
 
     resume();
     turns.runUntil(() -> fresh.status().ready().ok());

@@ -151,7 +151,7 @@ class NodeEventsTest {
       assertThat(ofLeader.apply().count()).isGreaterThanOrEqualTo(11);
       assertThat(ofLeader.queue().count()).isGreaterThanOrEqualTo(11);
       assertThat(ofLeader.replication().count()).isGreaterThanOrEqualTo(11);
-      assertThat(ofLeader.diskSync().count()).isPositive();
+      assertThat(ofLeader.fsync().count()).isPositive();
       assertThat(ofLeader.elections()).isPositive();
       NodeMetrics ofFollower = follower.metrics();
       assertThat(ofFollower.commit().count()).isEqualTo(1);

@@ -243,13 +243,13 @@ class RaftHostTest {
     }
   }
 
-  /** A group at rest has no ticks, which would notice the begin and the end of the problem. */
+  /** A quiescent group has no ticks, which would notice the begin and the end of the problem. */
   @Test
-  void groupDoesNotRestWhileAQueryBlocks() throws Exception {
+  void groupDoesNotQuiesceWhileAQueryBlocks() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     settings = group -> group.requestTimeout(TestCluster.ELECTION_TIMEOUT);
     RaftNode<?> node = create("g0", new Counter());
-    Await.until("the group rests", node::isResting);
+    Await.until("the group quiesces", node::isQuiescent);
     CountDownLatch begun = new CountDownLatch(1);
     try {
       while (begun.getCount() > 0) { // on a busy machine, a request can end before its query
@@ -263,20 +263,20 @@ class RaftHostTest {
       }
       awaitProblem(node, "has not returned from query");
       RaftNode<?> later = create("g1", new Counter());
-      Await.until("a later group rests", later::isResting);
-      assertThat(node.isResting()).isFalse();
+      Await.until("a later group quiesces", later::isQuiescent);
+      assertThat(node.isQuiescent()).isFalse();
     } finally {
       released.countDown();
     }
-    Await.until("the group rests", node::isResting);
+    Await.until("the group quiesces", node::isQuiescent);
     assertThat(node.status().ready().ok()).isTrue();
   }
 
   @Test
-  void listenerThatBlocksDuringTheRestIsAProblem() throws Exception {
+  void listenerThatBlocksInAQuiescentGroupIsAProblem() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     RaftNode<?> node = create("g0", new Counter());
-    Await.until("the group rests", node::isResting);
+    Await.until("the group quiesces", node::isQuiescent);
     try {
       node.addListener(
           new RaftListener() {

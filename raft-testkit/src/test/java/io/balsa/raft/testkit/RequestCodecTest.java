@@ -52,7 +52,7 @@ class RequestCodecTest {
     }
 
     @Override
-    public void restore(InputStream image) {
+    public void restore(InputStream snapshot) {
       throw new UnsupportedOperationException();
     }
 

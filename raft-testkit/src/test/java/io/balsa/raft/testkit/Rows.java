@@ -98,8 +98,8 @@ class Rows implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    DataInputStream in = new DataInputStream(image);
+  public void restore(InputStream snapshot) throws IOException {
+    DataInputStream in = new DataInputStream(snapshot);
     table.rows = in.readLong();
     table.index = in.readLong();
   }

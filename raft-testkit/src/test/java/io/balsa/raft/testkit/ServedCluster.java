@@ -88,8 +88,8 @@ final class ServedCluster implements AutoCloseable {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      byte[] bytes = image.readAllBytes();
+    public void restore(InputStream snapshot) throws IOException {
+      byte[] bytes = snapshot.readAllBytes();
       DataInputStream data = new DataInputStream(new ByteArrayInputStream(bytes));
       counts.clear();
       for (int i = 0; i < bytes.length; i += 16) {

@@ -31,7 +31,7 @@ class SnapshotFromFollowerTest {
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, RaftNode<TestCluster.Counter>> nodes = new TreeMap<>();
 
-  /** The nodes that have sent a piece of a snapshot to another node. */
+  /** The nodes that have sent a chunk of a snapshot to another node. */
   private final Set<String> senders = ConcurrentHashMap.newKeySet();
 
   /** By node, its latest report, and how many times it was sent. */
@@ -52,7 +52,7 @@ class SnapshotFromFollowerTest {
   }
 
   private void record(String id, Packet packet) {
-    if (packet instanceof Packet.SnapshotPiece) {
+    if (packet instanceof Packet.SnapshotChunk) {
       senders.add(id);
     } else if (packet instanceof Packet.ReplicaReport) {
       reports.compute(

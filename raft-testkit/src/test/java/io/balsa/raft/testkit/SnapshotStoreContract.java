@@ -221,14 +221,14 @@ abstract class SnapshotStoreContract extends StoragePlace {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 7, 512, 100_000, Integer.MAX_VALUE})
-  void sn10_sendsSnapshotInPiecesOfAnySize(int pieceBytes) throws IOException {
-    byte[] image = bytes(pieceBytes == 1 ? 300 : 70_000);
+  void sn10_sendsSnapshotInChunksOfAnySize(int chunkBytes) throws IOException {
+    byte[] image = bytes(chunkBytes == 1 ? 300 : 70_000);
     SnapshotMetadata snapshot = publish(peer, 3, 10, image);
     SnapshotStore.Receiver receiver = log.snapshots().receive(snapshot);
-    byte[] piece;
-    while ((piece = peer.read(snapshot.id(), receiver.received(), pieceBytes)).length > 0) {
-      assertThat(piece.length).isLessThanOrEqualTo(pieceBytes);
-      receiver.write(piece);
+    byte[] chunk;
+    while ((chunk = peer.read(snapshot.id(), receiver.received(), chunkBytes)).length > 0) {
+      assertThat(chunk.length).isLessThanOrEqualTo(chunkBytes);
+      receiver.write(chunk);
     }
     assertThat(receiver.received()).isEqualTo(snapshot.bytes());
     receiver.verify();
@@ -466,18 +466,18 @@ abstract class SnapshotStoreContract extends StoragePlace {
   }
 
   @Test
-  void sn16_refusesToDiscardEntriesWithoutSnapshot() throws IOException {
+  void sn16_refusesToCompactWithoutSnapshot() throws IOException {
     log.append(entries(1, 30, 3), 30);
-    assertThatThrownBy(() -> log.discard(1)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> log.compact(1)).isInstanceOf(IllegalArgumentException.class);
     publish(3, 20);
-    assertThatThrownBy(() -> log.discard(21)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> log.compact(21)).isInstanceOf(IllegalArgumentException.class);
     publish(3, 40);
-    assertThatThrownBy(() -> log.discard(31)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> log.compact(31)).isInstanceOf(IllegalArgumentException.class);
     assertThat(log.read(1, 30, ALL)).isEqualTo(entries(1, 30, 3));
   }
 
   @Test
-  void sn02_discardsEntriesCoveredBySnapshot() throws IOException {
+  void sn02_compactsEntriesCoveredBySnapshot() throws IOException {
     Entry early = new Entry(3, 11, EntryType.CONFIGURATION, new byte[] {1});
     Entry late = new Entry(5, 31, EntryType.CONFIGURATION, new byte[] {2});
     List<Entry> all =
@@ -490,11 +490,11 @@ abstract class SnapshotStoreContract extends StoragePlace {
     log.append(all, 40);
     log.sync();
     publish(5, 40);
-    long discarded = 0;
+    long compacted = 0;
     for (long index : new long[] {0, 5, 20, 12, 40, 40, 1}) {
-      log.discard(index);
-      discarded = Math.max(discarded, index);
-      checkEntriesAfter(discarded, all);
+      log.compact(index);
+      compacted = Math.max(compacted, index);
+      checkEntriesAfter(compacted, all);
     }
     for (int i = 0; i < 3; i++) {
       RecoveredLog found = reopen();
@@ -507,7 +507,7 @@ abstract class SnapshotStoreContract extends StoragePlace {
       assertThat(found.configurations())
           .isEqualTo(List.of(early, late).stream().filter(entry -> entry.index() > start).toList());
       checkEntriesAfter(40, all);
-      log.discard(40);
+      log.compact(40);
     }
     assertThatThrownBy(() -> log.append(entries(40, 40, 6), 0))
         .isInstanceOf(IllegalArgumentException.class);
@@ -547,7 +547,7 @@ abstract class SnapshotStoreContract extends StoragePlace {
     List<Entry> all = concat(entries(1, 11, 3), entries(12, 24, 4), entries(25, 45, 5));
     publish(5, 40);
     for (long index = 1; index <= 40; index++) {
-      log.discard(index);
+      log.compact(index);
       checkEntriesAfter(index, all);
       if (index % 20 != 0) {
         continue;
@@ -581,7 +581,7 @@ abstract class SnapshotStoreContract extends StoragePlace {
     assertThatThrownBy(() -> store.activate(snapshot)).isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> store.open(snapshot)).isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> store.read(snapshot.id(), 0, 1)).isInstanceOf(StorageException.class);
-    assertThatThrownBy(() -> log.discard(0)).isInstanceOf(StorageException.class);
+    assertThatThrownBy(() -> log.compact(0)).isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> log.restartAfter(snapshot.last()))
         .isInstanceOf(StorageException.class);
   }

@@ -81,10 +81,10 @@ class StateOnDiskTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       restores++;
-      disk.index = TestCluster.number(image.readNBytes(Long.BYTES));
-      super.restore(image);
+      disk.index = TestCluster.number(snapshot.readNBytes(Long.BYTES));
+      super.restore(snapshot);
       disk.state = bytes(seen());
     }
   }

@@ -50,8 +50,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      value = number(image.readAllBytes());
+    public void restore(InputStream snapshot) throws IOException {
+      value = number(snapshot.readAllBytes());
       seen = value;
     }
 

@@ -67,9 +67,9 @@ class TimersTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       lines.clear();
-      lines.addAll(new String(image.readAllBytes(), UTF_8).lines().toList());
+      lines.addAll(new String(snapshot.readAllBytes(), UTF_8).lines().toList());
     }
   }
 

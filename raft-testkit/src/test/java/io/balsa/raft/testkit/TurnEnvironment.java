@@ -121,7 +121,7 @@ final class TurnEnvironment implements Environment {
   }
 
   @Override
-  public Instant timeOfDay() {
+  public Instant wallClock() {
     return Instant.EPOCH.plusNanos(now);
   }
 

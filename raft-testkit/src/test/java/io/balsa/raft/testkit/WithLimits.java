@@ -15,26 +15,30 @@ public final class WithLimits extends ForwardingEnvironment {
 
   static Environment batchBytes(long bytes) {
     return new WithLimits(
-        l -> limits(l, l.proposedBytes(), bytes, l.snapshotBytes(), l.segmentBytes()));
+        l -> limits(l, l.proposedBytes(), bytes, l.snapshotThresholdBytes(), l.segmentBytes()));
   }
 
-  static Environment snapshotBytes(long bytes) {
+  static Environment snapshotThresholdBytes(long bytes) {
     return new WithLimits(
         l -> limits(l, l.proposedBytes(), l.batchBytes(), bytes, l.segmentBytes()));
   }
 
   static Environment proposedBytes(long bytes) {
     return new WithLimits(
-        l -> limits(l, bytes, l.batchBytes(), l.snapshotBytes(), l.segmentBytes()));
+        l -> limits(l, bytes, l.batchBytes(), l.snapshotThresholdBytes(), l.segmentBytes()));
   }
 
   /** Returns limits with another size of log files. */
   public static Limits segmentBytes(Limits l, long bytes) {
-    return limits(l, l.proposedBytes(), l.batchBytes(), l.snapshotBytes(), bytes);
+    return limits(l, l.proposedBytes(), l.batchBytes(), l.snapshotThresholdBytes(), bytes);
   }
 
   private static Limits limits(
-      Limits l, long proposedBytes, long batchBytes, long snapshotBytes, long segmentBytes) {
+      Limits l,
+      long proposedBytes,
+      long batchBytes,
+      long snapshotThresholdBytes,
+      long segmentBytes) {
     return new Limits(
         proposedBytes,
         l.cacheBytes(),
@@ -42,8 +46,8 @@ public final class WithLimits extends ForwardingEnvironment {
         batchBytes,
         l.messagesInFlight(),
         l.commandBytes(),
-        snapshotBytes,
-        l.syncBytes(),
+        snapshotThresholdBytes,
+        l.fsyncBytes(),
         segmentBytes);
   }
 

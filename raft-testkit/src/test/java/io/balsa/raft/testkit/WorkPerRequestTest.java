@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * here, without any measurement of time.
  *
  * <ul>
- *   <li>A command at the leader needs two AppendEntries messages with their responses, and a sync
+ *   <li>A command at the leader needs two AppendEntries messages with their responses, and an fsync
  *       on each disk. A forwarded command also needs a message to the leader, and one back.
  *   <li>A poll is a turn of one of the node's threads, so it may need a context switch.
  *   <li>The heap includes the work of the simulated disks.

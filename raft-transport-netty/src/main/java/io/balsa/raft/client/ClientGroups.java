@@ -1,7 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.spi.RequestClock;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.RequestLimits;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ record ClientGroups(
     List<String> addresses,
     boolean acceptsFollowers,
     Duration sessionTimeout,
-    RequestClock clock,
+    Deadlines clock,
     RequestLimits limits,
     ClientThread thread,
     Map<String, GroupClient> groups) {

@@ -4,7 +4,7 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.ProcessSessions;
+import io.balsa.raft.spi.ClientSessions;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.transport.netty.internal.LoopTask;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * <p>A slow periodic tick keeps the sessions alive. While there are other requests, further ticks
  * give their deadlines a better resolution.
  */
-final class GroupClient implements ProcessSessions.Access {
+final class GroupClient implements ClientSessions.Access {
   /** Resolution of deadlines and backoffs. */
   private static final Duration TICK = Duration.ofMillis(10);
 
@@ -29,7 +29,7 @@ final class GroupClient implements ProcessSessions.Access {
   private final ClientThread thread;
   private final RequestDispatcher dispatcher;
   private final RequestLimits limits;
-  private final ProcessSessions sessions;
+  private final ClientSessions sessions;
 
   /** The requests on their way to the thread, which takes many in one task. */
   private final Queue<PendingRequest> submitted = new ConcurrentLinkedQueue<>();
@@ -45,7 +45,7 @@ final class GroupClient implements ProcessSessions.Access {
     submitting = new LoopTask(thread::execute, this::submit);
     limits = client.limits().share();
     sessions =
-        new ProcessSessions(
+        new ClientSessions(
             this,
             client.clock(),
             thread.callbacks(),
@@ -63,7 +63,7 @@ final class GroupClient implements ProcessSessions.Access {
     thread.whenEnded(() -> end(closedException()));
   }
 
-  ProcessSessions sessions() {
+  ClientSessions sessions() {
     return sessions;
   }
 

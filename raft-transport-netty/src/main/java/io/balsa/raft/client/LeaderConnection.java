@@ -134,7 +134,7 @@ final class LeaderConnection {
   }
 
   /** Returns whether no attempt or probe needs a time limit. */
-  boolean isAtRest() {
+  boolean hasSettled() {
     return state == State.DISCONNECTED || state == State.READY && probeId == 0;
   }
 
@@ -180,7 +180,7 @@ final class LeaderConnection {
       probeId = nextMessageId();
       probedAt = nanoTime.getAsLong();
       dataAt = probedAt;
-      connector.send(probeId, new ClientRequest.Status());
+      connector.send(probeId, new ClientRequest.GetClusterStatus());
     }
   }
 

@@ -111,7 +111,7 @@ final class PendingRequests {
   }
 
   List<PendingRequest> statusRequests() {
-    return sorted(pending -> pending.request instanceof ClientRequest.Status);
+    return sorted(pending -> pending.request instanceof ClientRequest.GetClusterStatus);
   }
 
   /** Returns the requests whose deadlines have passed. The caller removes them. */

@@ -7,14 +7,14 @@ import io.balsa.raft.NodeEvent;
 import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -45,8 +45,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   /** A node that works returns its status at once, except on a very busy machine. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
 
-  /** A piece of a snapshot has at most 1 MiB. */
-  private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(15);
+  /** A chunk of a snapshot has at most 1 MiB. */
+  private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(15);
 
   /**
    * A new voter gets the whole log first, and a large state takes long to write. The node ends
@@ -113,7 +113,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
 
   @Override
   public RaftAdmin withTimeout(Duration timeout) {
-    return new RaftAdmin(thread, connection, group, RequestClock.check(timeout));
+    return new RaftAdmin(thread, connection, group, Deadlines.check(timeout));
   }
 
   /**
@@ -123,7 +123,9 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
    */
   public CompletableFuture<NodeStatus> status() {
     return read(
-        new ClientRequest.Report(), STATUS_TIMEOUT, r -> ((ClientResponse.Report) r).status());
+        new ClientRequest.GetNodeStatus(),
+        STATUS_TIMEOUT,
+        r -> ((ClientResponse.Report) r).status());
   }
 
   /**
@@ -208,7 +210,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
               }
               Configuration target = change.apply(status.configuration());
               return after(start)
-                  .execute(new Operation.ChangeConfiguration(status.configurationIndex(), target));
+                  .execute(
+                      new AdminOperation.ChangeConfiguration(status.configurationIndex(), target));
             });
   }
 
@@ -220,12 +223,12 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> transferLeadership(String target) {
-    return execute(new Operation.TransferLeadership(new NodeId(target)));
+    return execute(new AdminOperation.TransferLeadership(new NodeId(target)));
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership() {
-    return execute(new Operation.TransferLeadership(null));
+    return execute(new AdminOperation.TransferLeadership(null));
   }
 
   @Override
@@ -234,12 +237,12 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
       throw new IllegalArgumentException(
           "the version of a state machine must be at least 1: " + version);
     }
-    return execute(new Operation.SetVersion(version, false));
+    return execute(new AdminOperation.SetVersion(version, false));
   }
 
   @Override
   public CompletableFuture<Void> holdVersion() {
-    return execute(new Operation.SetVersion(0, true));
+    return execute(new AdminOperation.SetVersion(0, true));
   }
 
   /** {@inheritDoc} Needs a majority of the voters, like {@link #snapshotForBackup}. */
@@ -263,20 +266,20 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   }
 
   /**
-   * Reads a piece of a snapshot, for a backup. The node keeps the snapshot for a minute after the
+   * Reads a chunk of a snapshot, for a backup. The node keeps the snapshot for a minute after the
    * last read, even if it takes further snapshots.
    *
    * @param snapshot a result of {@link #snapshotForBackup}
    * @param offset the offset of the first byte, below the size of the snapshot
    * @return a future with at least one byte. The future also fails with {@link
-   *     NotExecutedException} if the piece was corrupted on its way, or if the node no longer has
+   *     NotExecutedException} if the chunk was corrupted on its way, or if the node no longer has
    *     the snapshot.
    */
   public CompletableFuture<byte[]> readSnapshot(SnapshotMetadata snapshot, long offset) {
     return read(
         new ClientRequest.ReadSnapshot(new Packet.SnapshotRequest(snapshot.id(), offset)),
-        PIECE_TIMEOUT,
-        r -> checked(((ClientResponse.SnapshotPiece) r).piece()));
+        CHUNK_TIMEOUT,
+        r -> checked(((ClientResponse.SnapshotChunk) r).chunk()));
   }
 
   /**
@@ -323,17 +326,17 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
         response -> ((ClientResponse.Executed) response).response());
   }
 
-  private static byte[] checked(Packet.SnapshotPiece piece) {
+  private static byte[] checked(Packet.SnapshotChunk chunk) {
     CRC32C crc = new CRC32C();
-    crc.update(piece.bytes());
-    if ((int) crc.getValue() != piece.checksum()) {
+    crc.update(chunk.bytes());
+    if ((int) crc.getValue() != chunk.checksum()) {
       throw new NotExecutedException(
-          "a piece of the snapshot was corrupted on its way: read it again");
+          "a chunk of the snapshot was corrupted on its way: read it again");
     }
-    return piece.bytes();
+    return chunk.bytes();
   }
 
-  private CompletableFuture<Void> execute(Operation operation) {
+  private CompletableFuture<Void> execute(AdminOperation operation) {
     return change(new ClientRequest.Execute(operation), LONG_TIMEOUT, response -> null);
   }
 

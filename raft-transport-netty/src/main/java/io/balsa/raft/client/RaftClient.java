@@ -11,9 +11,9 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.ClientSessions;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.ProcessSessions;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.transport.netty.Tls;
@@ -47,10 +47,10 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
 
   private final ClientGroups groups;
   private final GroupClient group;
-  private final RequestClock clock;
+  private final Deadlines clock;
 
   /** Creates a client of one of its groups. The clock has the timeout of the requests. */
-  RaftClient(ClientGroups groups, GroupClient group, RequestClock clock) {
+  RaftClient(ClientGroups groups, GroupClient group, Deadlines clock) {
     this.groups = groups;
     this.group = group;
     this.clock = clock;
@@ -59,7 +59,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   @Override
   public RaftClient withTimeout(Duration requestTimeout) {
     return new RaftClient(
-        groups, group, new RequestClock(clock.nanoTime(), RequestClock.check(requestTimeout)));
+        groups, group, new Deadlines(clock.nanoTime(), Deadlines.check(requestTimeout)));
   }
 
   /**
@@ -171,7 +171,9 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
    */
   public CompletableFuture<ClusterStatus> clusterStatus() {
     return execute(
-        new ClientRequest.Status(), response -> status((ClientResponse.Status) response), () -> {});
+        new ClientRequest.GetClusterStatus(),
+        response -> status((ClientResponse.Status) response),
+        () -> {});
   }
 
   private static ClusterStatus status(ClientResponse.Status status) {
@@ -306,7 +308,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
      * @throws IllegalArgumentException if the limit is not positive or exceeds 7 days
      */
     public Builder requestTimeout(Duration limit) {
-      timeout = RequestClock.check(limit);
+      timeout = Deadlines.check(limit);
       return this;
     }
 
@@ -320,7 +322,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
      * @throws IllegalArgumentException if the limit is out of range
      */
     public Builder sessionTimeout(Duration limit) {
-      sessionTimeout = ProcessSessions.checkTimeout(limit);
+      sessionTimeout = ClientSessions.checkTimeout(limit);
       return this;
     }
 
@@ -389,7 +391,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
       if (insecure == (tls != null)) {
         throw new IllegalStateException("call exactly one of tls(...) and insecure()");
       }
-      RequestClock clock = new RequestClock(System::nanoTime, timeout);
+      Deadlines clock = new Deadlines(System::nanoTime, timeout);
       ClientGroups groups =
           new ClientGroups(
               addresses,

@@ -94,7 +94,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   /** Returns whether there is no request, no probe and no warning. */
   boolean isUnused() {
-    return requests.isEmpty() && leader.isAtRest() && unreported == null;
+    return requests.isEmpty() && leader.hasSettled() && unreported == null;
   }
 
   /** Returns whether requests wait, other than keep-alives, which may wait for long. */
@@ -318,7 +318,7 @@ final class RequestDispatcher implements ResponseReceiver {
   }
 
   private void send(PendingRequest request, long now) {
-    if (request.request instanceof ClientRequest.Status) {
+    if (request.request instanceof ClientRequest.GetClusterStatus) {
       leader.probe();
       return;
     } else if (request.request instanceof ClientRequest.Read

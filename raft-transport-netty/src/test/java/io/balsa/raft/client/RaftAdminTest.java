@@ -84,7 +84,8 @@ class RaftAdminTest {
 
     assertThat(thread.isRunning()).isFalse();
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    thread.call(() -> connection.send("g", new ClientRequest.Report(), false, LONG, response));
+    thread.call(
+        () -> connection.send("g", new ClientRequest.GetNodeStatus(), false, LONG, response));
     assertThat(response).isCompletedExceptionally();
     thread.close();
   }

@@ -75,7 +75,7 @@ class RaftClientFaultsTest {
       asked.add(request);
       if (group.equals(absentGroup)) {
         reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, id + " lacks " + group));
-      } else if (request instanceof ClientRequest.Status) {
+      } else if (request instanceof ClientRequest.GetClusterStatus) {
         reply.accept(status());
       } else if (request instanceof ClientRequest.OpenSession) {
         reply.accept(new ClientResponse.Opened(1));

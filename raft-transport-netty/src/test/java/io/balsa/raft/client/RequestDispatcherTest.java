@@ -16,8 +16,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.spi.Deadlines;
 import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.RequestClock;
 import io.balsa.raft.spi.RequestLimits;
 import io.balsa.raft.transport.netty.TestNode;
 import java.time.Duration;
@@ -184,7 +184,7 @@ class RequestDispatcherTest {
   private final List<Object> results = new ArrayList<>();
 
   private RaftClient client(boolean acceptsFollowers, String... addresses) {
-    RequestClock clock = new RequestClock(this::nanoTime, TIMEOUT);
+    Deadlines clock = new Deadlines(this::nanoTime, TIMEOUT);
     ClientGroups groups =
         new ClientGroups(
             List.of(addresses),
@@ -389,7 +389,7 @@ class RequestDispatcherTest {
     return ((ClientRequest.Awaited) read.consistency()).waitMillis();
   }
 
-  /** The keep-alives would otherwise keep the group from resting. */
+  /** The keep-alives would otherwise keep the group from quiescing. */
   @Test
   void closesTheIdleImplicitSession() {
     openSessionAndPropose();
@@ -446,7 +446,9 @@ class RequestDispatcherTest {
         ClientRequest next = connector.sent.peek().request();
         requests.add(next);
         respond(
-            next instanceof ClientRequest.Status ? status("a", "a") : new ClientResponse.Done());
+            next instanceof ClientRequest.GetClusterStatus
+                ? status("a", "a")
+                : new ClientResponse.Done());
       }
     }
     return requests;
@@ -621,7 +623,8 @@ class RequestDispatcherTest {
     connector.sent.remove();
     for (int i = 0; i < 40; i++) {
       advance(LeaderConnection.PROBE_INTERVAL);
-      assertThat(connector.sent.peek().request()).isInstanceOf(ClientRequest.Status.class);
+      assertThat(connector.sent.peek().request())
+          .isInstanceOf(ClientRequest.GetClusterStatus.class);
       respond(status("a", "a"));
     }
     assertThat(connector.disconnects).isZero();
@@ -818,7 +821,7 @@ class RequestDispatcherTest {
     openSessionAndPropose();
     connector.sent.clear();
     advance(LeaderConnection.PROBE_INTERVAL);
-    assertThat(connector.sent.peek().request()).isEqualTo(new ClientRequest.Status());
+    assertThat(connector.sent.peek().request()).isEqualTo(new ClientRequest.GetClusterStatus());
     advance(LeaderConnection.MAX_SILENCE);
     advance(Duration.ofSeconds(1));
     assertThat(connector.connects).containsExactly("a:1", "b:1");
@@ -1210,7 +1213,8 @@ class RequestDispatcherTest {
     now += Duration.ofMinutes(1).toNanos();
     propose();
     connector.client.onConnected();
-    connector.sent.removeIf(message -> !(message.request() instanceof ClientRequest.Status));
+    connector.sent.removeIf(
+        message -> !(message.request() instanceof ClientRequest.GetClusterStatus));
     ClientResponse.Status same = status("b", "b");
     respond(
         new ClientResponse.Status(

@@ -159,8 +159,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   @Override
-  public Instant timeOfDay() {
-    return machine.timeOfDay();
+  public Instant wallClock() {
+    return machine.wallClock();
   }
 
   /**
@@ -192,8 +192,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
         all.batchBytes(),
         all.messagesInFlight(),
         all.commandBytes(),
-        Math.min(all.snapshotBytes(), SNAPSHOT_BYTES),
-        share(all.syncBytes(), 1 << 19), // many groups share a sync
+        Math.min(all.snapshotThresholdBytes(), SNAPSHOT_BYTES),
+        share(all.fsyncBytes(), 1 << 19), // many groups share an fsync
         all.segmentBytes());
   }
 

@@ -146,7 +146,7 @@ final class PooledRunner implements Runner {
   }
 
   @Override
-  public void rest(long nanos) {
+  public void quiesce(long nanos) {
     pauseSince = pool.environment.nanoTime();
     pauseNanos = nanos;
   }
@@ -158,7 +158,7 @@ final class PooledRunner implements Runner {
 
   private void call(Runnable work) {
     if (pauseNanos != periodNanos) {
-      rest(periodNanos);
+      quiesce(periodNanos);
     }
     thread = Thread.currentThread();
     try {

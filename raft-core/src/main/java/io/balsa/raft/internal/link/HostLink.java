@@ -114,7 +114,7 @@ public final class HostLink implements Transport.Receiver {
 
   /** Starts the transport; see {@link Transport#start}. */
   public void start(String scope) throws IOException {
-    long millis = Math.max(1, environment.timeOfDay().toEpochMilli());
+    long millis = Math.max(1, environment.wallClock().toEpochMilli());
     long number = millis << RANDOM_BITS | environment.random().nextInt(1 << RANDOM_BITS);
     transport.start(new ProcessId(self, number), scope, this);
   }
@@ -306,7 +306,7 @@ public final class HostLink implements Transport.Receiver {
     };
   }
 
-  /** Followers at rest wake only by the report of a closed leader, so no identity is given up. */
+  /** Quiescent followers wake only by the report of a closed leader, so no identity is given up. */
   private synchronized void keepForLater(RemoteProcess process, List<HostedGroup> batch) {
     process.isCongested = true;
     batch.forEach(identity -> process.unsent.putIfAbsent(identity.name(), identity));
@@ -333,7 +333,7 @@ public final class HostLink implements Transport.Receiver {
     }
     Channel open = channels.get(channel);
     if (open != null && open.from.equals(from)) {
-      if (packet instanceof Packet.SnapshotPiece) {
+      if (packet instanceof Packet.SnapshotChunk) {
         downloads.end(open.group);
       }
       open.to.received(from.node(), packet);

@@ -39,12 +39,12 @@ public interface Link {
   boolean send(NodeId to, Packet packet);
 
   /**
-   * Sends a request for a piece of a snapshot, unless too many other pieces are on their way to
+   * Sends a request for a chunk of a snapshot, unless too many other chunks are on their way to
    * this process. Returns false if the request was certainly not sent.
    *
-   * @param bytes the expected size of the piece
+   * @param bytes the expected size of the chunk
    */
-  boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes);
+  boolean requestChunk(NodeId to, Packet.SnapshotRequest request, long bytes);
 
   /** Returns whether this node and another one accept each other, on any connection. */
   boolean isOpen(NodeId other);

@@ -148,7 +148,7 @@ final class SharedLink implements Link {
   }
 
   @Override
-  public boolean requestPiece(NodeId to, Packet.SnapshotRequest request, long bytes) {
+  public boolean requestChunk(NodeId to, Packet.SnapshotRequest request, long bytes) {
     RemoteNode remote = remotes.get(to);
     return remote != null
         && remote.route != null
@@ -377,7 +377,7 @@ final class SharedLink implements Link {
       receiver.disconnected(remote.id); // the other side has lost the connection, and packets
     }
     // A node that is not accepted presents itself again and again, until a leader adds it. The
-    // acceptance is an event, too: it wakes a leader at rest, which can now reach the other node.
+    // acceptance is an event, too: it wakes a quiescent leader, which can now reach the other node.
     boolean isOfCluster = remote.refusal == null || remote.refusal.isOfSameCluster();
     if ((isNew || !wasOpen || !remote.isOpen) && isOfCluster) {
       remote.isIdentified = true;

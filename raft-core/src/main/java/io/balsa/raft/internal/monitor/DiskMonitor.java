@@ -24,7 +24,7 @@ public final class DiskMonitor {
   private static final int MEMORY = 10;
   private static final int SERIES = 10;
 
-  /** Replaces {@link #MEMORY} until a fast sync ends the series, because writes can be rare. */
+  /** Replaces {@link #MEMORY} until a fast fsync ends the series, because writes can be rare. */
   private static final int MEMORY_OF_SERIES = 60;
 
   private static final String HANGING_READ =
@@ -59,10 +59,10 @@ public final class DiskMonitor {
   /** The number of the read in progress, or 0. */
   private volatile long read;
 
-  /** The number of slow syncs in a row, up to {@link #SERIES}. */
+  /** The number of slow fsyncs in a row, up to {@link #SERIES}. */
   private volatile int slowSyncs;
 
-  /** Whether the latest sync has continued a series of slow ones, and no tick has seen that. */
+  /** Whether the latest fsync has continued a series of slow ones, and no tick has seen that. */
   private volatile boolean hasSlowSeries;
 
   private volatile String readFailure = "";
@@ -107,7 +107,7 @@ public final class DiskMonitor {
     isWriting = true;
   }
 
-  /** Records the duration of a write with its sync. */
+  /** Records the duration of a write with its fsync. */
   public void synced(long nanos) {
     boolean isPause = observedNanos < slowNanos / 4; // the event loop had few ticks meanwhile
     slowSyncs = nanos > slowNanos / 2 && !isPause ? Math.min(slowSyncs + 1, SERIES) : 0;

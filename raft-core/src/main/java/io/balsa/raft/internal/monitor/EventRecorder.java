@@ -42,7 +42,7 @@ public final class EventRecorder {
    * Creates an empty history.
    *
    * @param node the group and the node; all log lines begin with them
-   * @param clock returns the time of day
+   * @param clock returns the wall clock
    * @param permitsLine returns whether a line of the level INFO or WARN keeps its level
    */
   public EventRecorder(String node, Supplier<Instant> clock, Predicate<String> permitsLine) {

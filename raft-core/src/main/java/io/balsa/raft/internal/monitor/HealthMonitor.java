@@ -22,8 +22,8 @@ public final class HealthMonitor {
   /** The time for which the status names the problem of a command, in election timeouts. */
   private static final int MEMORY = 10;
 
-  /** The conditions with which a group can rest. */
-  private static final Set<Condition> AT_REST =
+  /** The conditions with which a group can quiesce. */
+  private static final Set<Condition> PERMIT_QUIESCENCE =
       EnumSet.of(Condition.DISK, Condition.SESSIONS_FULL, Condition.RESULTS_DIFFER);
 
   private final EventRecorder events;
@@ -111,7 +111,7 @@ public final class HealthMonitor {
 
   /** Returns whether a tick must follow, because code of the service may block or return. */
   public boolean needsTicks() {
-    return userCode.isBusy() || !AT_REST.containsAll(problems.keySet());
+    return userCode.isBusy() || !PERMIT_QUIESCENCE.containsAll(problems.keySet());
   }
 
   /** Returns whether the transport has other conditions than at the last tick; thread-safe. */

@@ -39,7 +39,7 @@ final class JfrNodeMetrics extends Event {
 
   @Timespan long queueP99;
 
-  @Timespan long diskSyncP99;
+  @Timespan long fsyncP99;
 
   @Timespan long replicationP99;
 

@@ -82,7 +82,7 @@ public final class JfrPublisher {
     published.commands = commit.count();
     published.commitP99 = p99(commit);
     published.queueP99 = p99(now.queue().since(previous.queue()));
-    published.diskSyncP99 = p99(now.diskSync().since(previous.diskSync()));
+    published.fsyncP99 = p99(now.fsync().since(previous.fsync()));
     published.replicationP99 = p99(now.replication().since(previous.replication()));
     published.applyP99 = p99(now.apply().since(previous.apply()));
     published.reads = read.count();

@@ -42,7 +42,7 @@ public final class Measurements {
   private final AtomicLong differentResults = new AtomicLong();
   private final LatencyRecorder queue = new LatencyRecorder();
   private final LatencyRecorder leaderDisk = new LatencyRecorder();
-  private final LatencyRecorder diskSync = new LatencyRecorder();
+  private final LatencyRecorder fsync = new LatencyRecorder();
   private final LatencyRecorder replication = new LatencyRecorder();
   private final LatencyRecorder apply = new LatencyRecorder();
   private final LatencyRecorder commit = new LatencyRecorder();
@@ -227,7 +227,7 @@ public final class Measurements {
   }
 
   public void synced(long nanos) {
-    diskSync.record(nanos);
+    fsync.record(nanos);
   }
 
   public void wroteSnapshot(long startedAt) {
@@ -280,7 +280,7 @@ public final class Measurements {
         slowRequests.get(),
         histogram(queue),
         histogram(leaderDisk),
-        histogram(diskSync),
+        histogram(fsync),
         histogram(replication),
         histogram(apply),
         histogram(commit, forwarded),

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
  * of the last applied entry, at the speed of the leader's monotonic clock.
  *
  * <ul>
- *   <li>It does not compare clocks of different machines. The time of day only confirms a pause or
- *       rest, because a faulty monotonic clock can jump forward.
+ *   <li>It does not compare clocks of different machines. The wall clock only confirms a pause or
+ *       quiescence, because a faulty monotonic clock can jump forward.
  *   <li>Log time stops while there is no leader, because clients cannot send keep-alives then. For
  *       the same reason, a pause of the leader counts as one election timeout at most.
  *   <li>Between two entries, no more log time passes than real time. Otherwise, a session could
@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 public final class LogClock {
   private final LongSupplier logTime;
   private final LongSupplier nanoTime;
-  private final LongSupplier millisOfDay;
+  private final LongSupplier wallClockMillis;
   private final long maxPauseNanos;
-  private boolean isResting;
+  private boolean isQuiescent;
   private long readAt;
   private long readAtOfDay;
   private long term;
@@ -35,23 +35,26 @@ public final class LogClock {
    *
    * @param logTime the time of the last applied entry, in milliseconds
    * @param nanoTime the monotonic clock
-   * @param millisOfDay the time of day; it may be wrong
+   * @param wallClockMillis the wall clock; it may be wrong
    * @param maxPauseNanos the longest time between two ticks that counts. A tenth of it counts even
-   *     if the time of day stands still
+   *     if the wall clock stands still
    */
   public LogClock(
-      LongSupplier logTime, LongSupplier nanoTime, LongSupplier millisOfDay, long maxPauseNanos) {
+      LongSupplier logTime,
+      LongSupplier nanoTime,
+      LongSupplier wallClockMillis,
+      long maxPauseNanos) {
     this.logTime = logTime;
     this.nanoTime = nanoTime;
     this.maxPauseNanos = maxPauseNanos;
-    this.millisOfDay = millisOfDay;
+    this.wallClockMillis = wallClockMillis;
     readAt = nanoTime.getAsLong();
-    readAtOfDay = millisOfDay.getAsLong();
+    readAtOfDay = wallClockMillis.getAsLong();
   }
 
   /**
-   * Advances the clock. Called periodically, also during a rest, so that a step of the time of day
-   * costs only one period.
+   * Advances the clock. Called periodically, also during quiescence, so that a step of the wall
+   * clock costs only one period.
    */
   public synchronized void tick() {
     long now = nanoTime.getAsLong();
@@ -59,18 +62,18 @@ public final class LogClock {
     if (passed < 0) {
       return; // log time never goes back
     }
-    long ofDay = millisOfDay.getAsLong();
-    long confirmed = // the time of day is rounded to milliseconds
+    long ofDay = wallClockMillis.getAsLong();
+    long confirmed = // the wall clock is rounded to milliseconds
         Math.max(TimeUnit.MILLISECONDS.toNanos(ofDay - readAtOfDay + 1), maxPauseNanos / 10);
-    passedNanos += Math.min(passed, isResting ? confirmed : Math.min(confirmed, maxPauseNanos));
+    passedNanos += Math.min(passed, isQuiescent ? confirmed : Math.min(confirmed, maxPauseNanos));
     readAt = now;
     readAtOfDay = ofDay;
   }
 
-  /** Begins or ends a rest of the group, which is no pause. */
-  public synchronized void setResting(boolean resting) {
+  /** Begins or ends quiescence, which is no pause. */
+  public synchronized void setQuiescent(boolean quiescent) {
     tick();
-    isResting = resting;
+    isQuiescent = quiescent;
   }
 
   /** Returns the log time for the leader of a term, in milliseconds. */

@@ -14,8 +14,8 @@ import java.util.List;
  * #close}. Any thread may call {@link #read} while the store is open.
  *
  * <p>After a failed write, every call throws a {@link io.balsa.raft.StorageException} until the
- * caller has closed the store and opened it again. A store never retries a failed sync, because a
- * second sync can succeed although the first one has lost data.
+ * caller has closed the store and opened it again. A store never retries a failed fsync, because a
+ * second fsync can succeed although the first one has lost data.
  */
 public interface LogStore extends AutoCloseable {
 
@@ -75,7 +75,7 @@ public interface LogStore extends AutoCloseable {
    * @throws IllegalArgumentException if no snapshot covers the entries
    * @throws IOException if the file system fails; the store accepts no further calls in this case
    */
-  void discard(long index) throws IOException;
+  void compact(long index) throws IOException;
 
   /**
    * Removes all entries and continues the log after the latest snapshot. The change and the hard

@@ -53,7 +53,7 @@ public interface SnapshotStore {
    * restart. The call removes the received parts of all other snapshots.
    *
    * @param snapshot the snapshot that the sender announced
-   * @return the receiver for the pieces
+   * @return the receiver for the chunks
    * @throws IOException if the file system fails
    */
   Receiver receive(SnapshotMetadata snapshot) throws IOException;
@@ -84,11 +84,11 @@ public interface SnapshotStore {
   @Nullable InputStream open(SnapshotMetadata snapshot) throws IOException;
 
   /**
-   * Reads a piece of a snapshot for another node, which passes the piece to {@link Receiver#write}.
+   * Reads a chunk of a snapshot for another node, which passes the chunk to {@link Receiver#write}.
    *
    * @param id the id of the snapshot
-   * @param offset the offset of the piece, from 0 to the size of the snapshot
-   * @param maxBytes the maximum size of the piece
+   * @param offset the offset of the chunk, from 0 to the size of the snapshot
+   * @param maxBytes the maximum size of the chunk
    * @return the bytes, empty at the end of the snapshot; null if the snapshot is neither the latest
    *     nor {@linkplain #keep kept}
    * @throws CorruptDataException if the bytes are missing
@@ -125,18 +125,18 @@ public interface SnapshotStore {
     public abstract SnapshotMetadata publish() throws IOException;
   }
 
-  /** A snapshot that is being received. A call of {@code close} keeps the received pieces. */
+  /** A snapshot that is being received. A call of {@code close} keeps the received chunks. */
   interface Receiver extends Closeable {
 
     /**
      * Returns the number of received bytes.
      *
-     * @return the offset of the next piece
+     * @return the offset of the next chunk
      */
     long received();
 
     /**
-     * Writes the next piece.
+     * Writes the next chunk.
      *
      * @param bytes the bytes at offset {@link #received()}
      * @throws IOException if the file system fails, or if the snapshot is longer than announced

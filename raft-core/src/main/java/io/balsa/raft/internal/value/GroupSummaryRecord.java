@@ -13,7 +13,7 @@ public record GroupSummaryRecord(
     NodeId node,
     Role role,
     @Nullable NodeId leader,
-    boolean isResting,
+    boolean isQuiescent,
     NodeStatus.Health health,
     NodeStatus.Check ready,
     NodeStatus.Check safeToStop,
@@ -22,13 +22,13 @@ public record GroupSummaryRecord(
     implements GroupSummary {
 
   /** Creates the summary of a node that runs. */
-  public GroupSummaryRecord(String name, NodeStatus status, boolean isResting) {
+  public GroupSummaryRecord(String name, NodeStatus status, boolean isQuiescent) {
     this(
         name,
         status.id(),
         status.role(),
         status.leader(),
-        isResting,
+        isQuiescent,
         status.health(),
         status.ready(),
         status.safeToStop(),

@@ -19,7 +19,7 @@ public record NodeMetricsRecord(
     long slowRequests,
     LatencyHistogram queue,
     LatencyHistogram leaderDisk,
-    LatencyHistogram diskSync,
+    LatencyHistogram fsync,
     LatencyHistogram replication,
     LatencyHistogram apply,
     LatencyHistogram commit,

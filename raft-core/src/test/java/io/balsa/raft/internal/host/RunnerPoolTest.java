@@ -180,7 +180,7 @@ class RunnerPoolTest {
     assertThat(stops).as("the threads that were left").isEqualTo(1);
   }
 
-  /** So all groups of a host write before a sync of the log. */
+  /** So all groups of a host write before an fsync of the log. */
   @Test
   void pollsAllDueRunnersBeforeTheLastPartsOfTheirPolls() {
     pool.start(1);
@@ -256,7 +256,7 @@ class RunnerPoolTest {
     assertThat(wakes).isEqualTo(1);
   }
 
-  /** The threads also look after the resting groups. */
+  /** The threads also look after the quiescent groups. */
   @Test
   void replacesBlockedThreadAlthoughNoRunnerWaits() {
     RunnerPool pair = new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> {});

@@ -81,7 +81,7 @@ class SharedLinkTest {
 
     boolean reaches(Node other) {
       other.received.clear();
-      return link.send(other.id(), new Packet.Rest(true)) && !other.received.isEmpty();
+      return link.send(other.id(), new Packet.Quiesce(true)) && !other.received.isEmpty();
     }
 
     @Override
@@ -341,7 +341,7 @@ class SharedLinkTest {
     assertThat(b.link.unreachablePeers()).isEmpty();
   }
 
-  /** Followers at rest wake only by this report. */
+  /** Quiescent followers wake only by this report. */
   @Test
   void closedNodeIsReportedAlsoAfterACongestion() {
     Node b = memberBesideA();

@@ -8,28 +8,28 @@ import org.junit.jupiter.api.Test;
 class LogClockTest {
   private long applied = 5_000;
   private long nanos;
-  private long millisOfDay;
+  private long wallClockMillis;
   private final LogClock clock =
-      new LogClock(() -> applied, () -> nanos, () -> millisOfDay, 1_000_000_000);
+      new LogClock(() -> applied, () -> nanos, () -> wallClockMillis, 1_000_000_000);
 
   private void pass(long millis) {
     nanos += TimeUnit.MILLISECONDS.toNanos(millis);
-    millisOfDay += millis;
+    wallClockMillis += millis;
   }
 
   /** Otherwise, sessions would expire before their clients expect it. */
   @Test
-  void jumpOfTheMonotonicClockIsNoPauseAndNoRest() {
+  void jumpOfTheMonotonicClockIsNoPauseAndNoQuiescence() {
     assertThat(clock.now(2)).isEqualTo(5_000);
     nanos += TimeUnit.SECONDS.toNanos(5);
     assertThat(clock.now(2)).isEqualTo(5_100);
-    millisOfDay += 60_000;
+    wallClockMillis += 60_000;
     assertThat(clock.now(2)).isEqualTo(5_100);
 
-    clock.setResting(true);
+    clock.setQuiescent(true);
     pass(2000);
     nanos += TimeUnit.SECONDS.toNanos(60);
-    clock.setResting(false);
+    clock.setQuiescent(false);
     assertThat(clock.now(2)).isEqualTo(7_101);
   }
 
@@ -46,13 +46,13 @@ class LogClockTest {
   }
 
   @Test
-  void countsARestButNeitherALongPauseNorAStepBack() {
+  void countsQuiescenceButNeitherALongPauseNorAStepBack() {
     assertThat(clock.now(2)).isEqualTo(5_000);
     pass(60_000);
-    clock.setResting(true);
+    clock.setQuiescent(true);
     assertThat(clock.now(2)).isEqualTo(6_000);
     pass(60_000);
-    clock.setResting(false);
+    clock.setQuiescent(false);
     assertThat(clock.now(2)).isEqualTo(66_000);
     pass(-5000);
     assertThat(clock.now(2)).isEqualTo(66_000);

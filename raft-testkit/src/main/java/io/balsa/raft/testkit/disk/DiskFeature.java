@@ -5,7 +5,7 @@ public enum DiskFeature {
   /** The ability to sync a directory. Some network and container file systems lack it. */
   SYNC_DIRECTORY,
   /**
-   * The ability to open a directory as a channel, which a sync of the directory requires. Windows
+   * The ability to open a directory as a channel, which an fsync of the directory requires. Windows
    * lacks it.
    */
   OPEN_DIRECTORY,

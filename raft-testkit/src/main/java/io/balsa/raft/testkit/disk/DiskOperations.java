@@ -336,7 +336,7 @@ final class DiskOperations {
       if (node instanceof FileNode file) {
         file.failForce();
       }
-      throw failure != null ? failure : new IOException("injected failure of a disk sync");
+      throw failure != null ? failure : new IOException("injected failure of an fsync");
     }
     if (node instanceof FileNode file) {
       file.force();

@@ -38,7 +38,7 @@ final class NewVotersCaughtUp implements Invariant {
     if (observation instanceof Observation.Synced || observation instanceof Observation.Restarted) {
       reached.merge(id, evidence.node(id).durableIndex, Math::max);
     } else if (observation instanceof Observation.Started) {
-      // Opening a log makes entries durable that an earlier process wrote without a sync.
+      // Opening a log makes entries durable that an earlier process wrote without an fsync.
       reached.merge(id, evidence.node(id).durableIndex, Math::max);
       inForce.remove(id);
     } else if (observation instanceof Observation.Wiped) {

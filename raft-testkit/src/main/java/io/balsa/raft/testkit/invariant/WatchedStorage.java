@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The storage reports a write before the write begins, and reports data as durable only after
- *       the sync. Therefore, the reports are correct even if an operation fails.
+ *       the fsync. Therefore, the reports are correct even if an operation fails.
  *   <li>The storage reports only operations on the log that was opened last.
  * </ul>
  */
@@ -245,8 +245,8 @@ public final class WatchedStorage implements Storage {
     }
 
     @Override
-    public void discard(long index) throws IOException {
-      store.discard(index);
+    public void compact(long index) throws IOException {
+      store.compact(index);
     }
 
     @Override

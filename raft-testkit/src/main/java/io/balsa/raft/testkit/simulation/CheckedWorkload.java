@@ -69,8 +69,8 @@ final class CheckedWorkload<M extends StateMachine, S, I, O> implements Workload
   }
 
   @Override
-  public boolean isAtRest(M machine) {
-    return call("isAtRest", () -> workload.isAtRest(machine));
+  public boolean hasSettled(M machine) {
+    return call("hasSettled", () -> workload.hasSettled(machine));
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.balsa.raft.testkit.invariant.Observation;
 /**
  * Tracks which part of a node's log is provably durable.
  *
- * <p>A later write implies an earlier sync. So an entry before several later synced batches cannot
+ * <p>A later write implies an earlier fsync. So an entry before several later synced batches cannot
  * count as a torn tail.
  */
 final class LogProof {

@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
  * </ul>
  */
 final class OtherGroup {
-  /** The timeout of a query, which is longer than a group needs to rest again. */
+  /** The timeout of a query, which is longer than a group needs to quiesce again. */
   private static final Duration QUERY = Duration.ofSeconds(30);
 
   /** A node of this name, of any cluster. */
@@ -324,8 +324,8 @@ final class OtherGroup {
         && current().stream().allMatch(r -> r.status.configuration().hasQuorum(running::contains));
   }
 
-  boolean rests() {
-    return !canElect() || members().stream().allMatch(r -> r.node.isResting());
+  boolean isQuiescent() {
+    return !canElect() || members().stream().allMatch(r -> r.node.isQuiescent());
   }
 
   /**

@@ -18,12 +18,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Groups beside the main one, on the same hosts. They get few requests, so they are mostly at rest.
+ * Groups beside the main one, on the same hosts. They get few requests, so they are mostly
+ * quiescent.
  *
  * <ul>
  *   <li>Each request adds a number to a set. During the faults, the groups are created, moved and
  *       deleted: see {@link OtherGroup}.
- *   <li>A leader rests only when each connected follower has all entries, because it repeats none.
+ *   <li>A leader quiesces only when each connected follower has all entries, because it repeats
+ *       none.
  *   <li>After the faults, each group executes a request soon, and its replicas become equal.
  *   <li>A query that waits for a change that never comes ends after its timeout.
  * </ul>
@@ -52,8 +54,8 @@ final class OtherGroups {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      DataInputStream data = new DataInputStream(image);
+    public void restore(InputStream snapshot) throws IOException {
+      DataInputStream data = new DataInputStream(snapshot);
       numbers = new TreeSet<>();
       for (int left = data.readInt(); left > 0; left--) {
         numbers.add(data.readLong());
@@ -131,14 +133,14 @@ final class OtherGroups {
     return groups.values().stream().filter(group -> !group.isEqual()).toList().isEmpty();
   }
 
-  /** Returns whether all groups with a leader rest, because there are no requests. */
-  boolean allRest() {
-    return groups.values().stream().allMatch(OtherGroup::rests);
+  /** Returns whether all groups with a leader quiesce, because there are no requests. */
+  boolean allAreQuiescent() {
+    return groups.values().stream().allMatch(OtherGroup::isQuiescent);
   }
 
   /** Called after each turn of a process. */
-  void checkRest(RaftNode<?> node) {
-    if (!node.isResting()) {
+  void checkQuiescence(RaftNode<?> node) {
+    if (!node.isQuiescent()) {
       return;
     }
     NodeStatus status = node.status();
@@ -147,7 +149,7 @@ final class OtherGroups {
           status.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(follower.id()));
       if (isConnected && follower.behind() > 0) {
         cluster.fail(
-            new AssertionError("a leader rests, although a follower lacks entries: " + status));
+            new AssertionError("a leader quiesces, although a follower lacks entries: " + status));
       }
     }
   }

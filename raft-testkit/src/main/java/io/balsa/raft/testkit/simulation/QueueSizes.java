@@ -73,8 +73,8 @@ final class QueueSizes {
       checkBatch("forwarded proposals in a packet", forwarded.proposals(), Packet.Proposal::size);
     } else if (packet instanceof Packet.Outcomes response) {
       checkBatch("outcomes in a packet", response.outcomes(), Packet.Outcome::size);
-    } else if (packet instanceof Packet.SnapshotPiece piece) {
-      report("part of a snapshot", piece.bytes().length, limits.snapshotPieceBytes());
+    } else if (packet instanceof Packet.SnapshotChunk chunk) {
+      report("part of a snapshot", chunk.bytes().length, limits.snapshotChunkBytes());
     }
   }
 

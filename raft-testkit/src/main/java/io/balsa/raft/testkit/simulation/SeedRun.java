@@ -129,17 +129,20 @@ final class SeedRun<M extends StateMachine> {
         "each other group executes a request within 10 election timeouts",
         ELECTIONS * electionTimeout,
         cluster.otherGroups()::allRespond);
-    long untilRest = MINUTE + 2 * ELECTIONS * electionTimeout; // a moved group stays awake longer
+    long untilQuiescent =
+        MINUTE + 2 * ELECTIONS * electionTimeout; // a moved group stays awake longer
     await(
-        "the idle groups rest, although a host is down", untilRest, cluster.otherGroups()::allRest);
+        "the idle groups quiesce, although a host is down",
+        untilQuiescent,
+        cluster.otherGroups()::allAreQuiescent);
     cluster.startLateNode();
     await("all nodes are voters again", MINUTE, cluster.administrator()::allHostsAreVoters);
     cluster.clients().stop();
     cluster.staleReaders().stop();
-    await("all state machines come to rest", MINUTE, this::allAreAtRest);
+    await("all state machines settle", MINUTE, this::allHaveSettled);
     await("all members become equal", MINUTE, this::allEqual);
     await("the members of other groups become equal", MINUTE, cluster.otherGroups()::allEqual);
-    await("the idle groups rest", untilRest, cluster.otherGroups()::allRest);
+    await("the idle groups quiesce", untilQuiescent, cluster.otherGroups()::allAreQuiescent);
     await("all requests complete", 2 * ELECTIONS * electionTimeout, () -> !hasPendingRequests());
     await(
         "all administrative operations complete",
@@ -171,7 +174,7 @@ final class SeedRun<M extends StateMachine> {
           new AssertionError(
               "idle nodes have not released these resources: "
                   + leaks
-                  + ". Release them, or list a field that holds state in RestingState.RESIDENT"));
+                  + ". Release them, or list a field that holds state in IdleState.RESIDENT"));
     }
   }
 
@@ -311,10 +314,10 @@ final class SeedRun<M extends StateMachine> {
         && cluster.hosts().stream().noneMatch(SimulatedHost::isExcluded);
   }
 
-  private boolean allAreAtRest() {
+  private boolean allHaveSettled() {
     return cluster.hosts().stream()
         .filter(SimulatedHost::isUp)
-        .allMatch(host -> setting.workload().isAtRest(host.process().machine().machine()));
+        .allMatch(host -> setting.workload().hasSettled(host.process().machine().machine()));
   }
 
   private boolean listenersAreUpToDate() {

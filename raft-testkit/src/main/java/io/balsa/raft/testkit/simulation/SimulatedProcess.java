@@ -301,7 +301,7 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
       queues.onTurn(node.status());
     }
     if (!ended) {
-      others.values().forEach(cluster.otherGroups()::checkRest);
+      others.values().forEach(cluster.otherGroups()::checkQuiescence);
     }
   }
 
@@ -462,7 +462,7 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
   public void await(CompletableFuture<?> future, Duration limit) {}
 
   @Override
-  public Instant timeOfDay() {
+  public Instant wallClock() {
     return Instant.EPOCH.plusNanos(cluster.timeline().now());
   }
 
@@ -482,8 +482,8 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
         l.batchBytes(),
         l.messagesInFlight(),
         l.commandBytes(),
-        l.snapshotBytes(),
-        l.syncBytes(),
+        l.snapshotThresholdBytes(),
+        l.fsyncBytes(),
         isHosted() ? Math.max(2_000, l.segmentBytes()) : l.segmentBytes());
   }
 

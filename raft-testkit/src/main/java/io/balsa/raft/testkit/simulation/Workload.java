@@ -75,14 +75,14 @@ public interface Workload<M extends StateMachine, S, I, O> extends Model<S, I, O
   default void end(RaftNode<M> node) {}
 
   /**
-   * Returns whether a state machine has come to rest after the last request. For example, a lock
-   * service has no locks then. The simulation calls this method after {@link #end}, and fails if a
-   * state machine does not come to rest within a minute.
+   * Returns whether a state machine has settled after the last request. For example, a lock service
+   * has no locks then. The simulation calls this method after {@link #end}, and fails if a state
+   * machine does not settle within a minute.
    *
    * @param machine the state machine of a node
    * @return true unless overridden
    */
-  default boolean isAtRest(M machine) {
+  default boolean hasSettled(M machine) {
     return true;
   }
 

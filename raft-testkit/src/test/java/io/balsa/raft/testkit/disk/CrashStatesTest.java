@@ -128,7 +128,7 @@ class CrashStatesTest {
   /** An unfinished snapshot does not prevent another one, and none of its data returns. */
   private static void receiveMore(SimulatedDisk disk, Workload workload, SnapshotMetadata latest)
       throws IOException {
-    workload.discard(latest.index());
+    workload.compact(latest.index());
     workload.install(LATER);
     cutPower(disk, workload);
     workload.open();
@@ -300,11 +300,11 @@ class CrashStatesTest {
         SMALL_SEGMENT,
         CrashStatesTest::openWithSnapshot,
         workload -> {
-          workload.discard(5);
+          workload.compact(5);
           workload.snapshot(16, 10);
-          workload.discard(12);
+          workload.compact(12);
           workload.append(22, 8, 40);
-          workload.discard(16);
+          workload.compact(16);
           workload.close();
           workload.open();
           workload.sync();
@@ -313,7 +313,7 @@ class CrashStatesTest {
           workload.append(18, 13, 40);
           workload.sync();
           workload.snapshot(30, 10);
-          workload.discard(30);
+          workload.compact(30);
         });
   }
 
@@ -328,7 +328,7 @@ class CrashStatesTest {
     workload.snapshot(200, 10);
     int files = disk.files().size();
     long forces = disk.forces();
-    workload.discard(200);
+    workload.compact(200);
     assertThat(disk.files()).hasSizeLessThan(files - 60);
     // The state of the group may begin new segments.
     assertThat(disk.forces()).isLessThan(forces + 20);
@@ -344,7 +344,7 @@ class CrashStatesTest {
           workload.install(sent);
           workload.append(workload.expectedLog().current().size() + 1L, 6, 60);
           workload.sync();
-          workload.discard(index);
+          workload.compact(index);
           workload.append(workload.expectedLog().current().size() + 1L, 1, 60);
         });
   }
@@ -377,7 +377,7 @@ class CrashStatesTest {
           workload.append(81, 12, 60);
           workload.sync();
           workload.snapshot(90, 10);
-          workload.discard(90);
+          workload.compact(90);
         });
   }
 

@@ -172,7 +172,7 @@ class DeadProcessTest {
       workload.append(last + 1, 2, 4000);
       workload.sync();
       workload.snapshot(last, 300);
-      workload.discard(last);
+      workload.compact(last);
       workload.append(last + 3, 6, 4000);
       workload.sync();
       cutPower(disk, workload);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * The logs that can be found after a crash: the acknowledged state, with any part of the later
  * changes.
  *
- * @param possible the log at the last sync, and after each record or snapshot since
+ * @param possible the log at the last fsync, and after each record or snapshot since
  * @param commitIndex the highest commit index passed to the log
  */
 record ExpectedLog(List<Kept> possible, long commitIndex) {
@@ -31,15 +31,15 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
    * The log and the latest snapshot.
    *
    * @param hardState term and vote
-   * @param log all entries from index 1 on, including discarded ones
+   * @param log all entries from index 1 on, including compacted ones
    * @param snapshot the latest snapshot, or null
-   * @param discarded the highest index up to which entries can be missing
+   * @param compacted the highest index up to which entries can be missing
    */
-  record Kept(HardState hardState, List<Entry> log, SnapshotMetadata snapshot, long discarded) {
+  record Kept(HardState hardState, List<Entry> log, SnapshotMetadata snapshot, long compacted) {
     /** The log restarts after a snapshot that it does not reach; else it stays. */
     Kept with(SnapshotMetadata latest) {
       if (contains(latest.last())) {
-        return new Kept(hardState, log, latest, discarded);
+        return new Kept(hardState, log, latest, compacted);
       }
       long term = latest.last().term();
       HardState reached = hardState.term() < term ? new HardState(term, null) : hardState;
@@ -47,7 +47,7 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
     }
 
     Kept with(HardState newHardState) {
-      return new Kept(newHardState, log, snapshot, discarded);
+      return new Kept(newHardState, log, snapshot, compacted);
     }
 
     boolean contains(LogPosition position) {
@@ -65,11 +65,11 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
     Kept append(Entry entry) {
       List<Entry> longer = new ArrayList<>(log.subList(0, (int) entry.index() - 1));
       longer.add(entry);
-      return new Kept(hardState, List.copyOf(longer), snapshot, discarded);
+      return new Kept(hardState, List.copyOf(longer), snapshot, compacted);
     }
 
-    Kept discard(long index) {
-      return new Kept(hardState, log, snapshot, Math.max(discarded, index));
+    Kept compact(long index) {
+      return new Kept(hardState, log, snapshot, Math.max(compacted, index));
     }
 
     boolean matches(RecoveredLog found, List<Entry> entries, SnapshotMetadata latest) {
@@ -77,7 +77,7 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
       return sameAs(latest)
           && found.hardState().equals(hardState)
           && found.lastIndex() == log.size()
-          && start <= discarded
+          && start <= compacted
           && (start == 0 || contains(found.start()))
           && log.subList(start, log.size()).equals(entries);
     }
@@ -91,7 +91,7 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
 
     @Override
     public String toString() {
-      return hardState + " and " + log + " from at most " + discarded + " on, with " + snapshot;
+      return hardState + " and " + log + " from at most " + compacted + " on, with " + snapshot;
     }
   }
 
@@ -134,7 +134,7 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
 
   /** The current entries that cannot be missing. */
   List<Entry> remaining() {
-    return current().subList((int) last().discarded(), current().size());
+    return current().subList((int) last().compacted(), current().size());
   }
 
   /** The latest snapshot, or null. */
@@ -186,8 +186,8 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
   }
 
   /** Entries up to an index can be missing from now on. */
-  ExpectedLog discard(long index) {
-    List<Kept> all = possible.stream().map(kept -> kept.discard(index)).toList();
+  ExpectedLog compact(long index) {
+    List<Kept> all = possible.stream().map(kept -> kept.compact(index)).toList();
     return new ExpectedLog(all, commitIndex);
   }
 }

@@ -126,7 +126,7 @@ public final class HostCrashes {
     }
   }
 
-  /** The second group writes during the sync of the first one, if there is room. */
+  /** The second group writes during the fsync of the first one, if there is room. */
   private void syncTwice() throws IOException {
     Workload second = groups.get(1);
     afterForce(second::writeDuringSync);
@@ -172,7 +172,9 @@ public final class HostCrashes {
     TestStorage.deleteOnlyInLog(host, name);
   }
 
-  /** Crashes between two operations, or when the records of all groups were written for a sync. */
+  /**
+   * Crashes between two operations, or when the records of all groups were written for an fsync.
+   */
   private void crash(boolean powerCut) throws IOException {
     Runnable crash = powerCut ? disk::cutPower : disk::killProcess;
     if (random.nextBoolean()) {

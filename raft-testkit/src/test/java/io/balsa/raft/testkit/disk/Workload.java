@@ -29,7 +29,7 @@ final class Workload {
   private static final Identity IDENTITY =
       new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(2, 2));
 
-  private static final int PIECE = 2000;
+  private static final int CHUNK = 2000;
 
   private final Opener opener;
   private final Random random;
@@ -116,7 +116,7 @@ final class Workload {
     }
   }
 
-  /** Reads the last entries, some of which can still wait for a sync. */
+  /** Reads the last entries, some of which can still wait for an fsync. */
   private void readAtRandom() throws IOException {
     List<Entry> entries = expectedLog.remaining();
     if (!entries.isEmpty()) {
@@ -134,7 +134,7 @@ final class Workload {
       snapshot(covered + 1 + random.nextInt(expectedLog.current().size() - (int) covered), 300);
     }
     if (expectedLog.snapshot() != null) {
-      discard(random.nextInt((int) expectedLog.snapshot().index() + 1));
+      compact(random.nextInt((int) expectedLog.snapshot().index() + 1));
     }
   }
 
@@ -168,9 +168,9 @@ final class Workload {
     }
   }
 
-  void discard(long index) throws IOException {
-    expect(expectedLog.discard(index));
-    log.discard(index);
+  void compact(long index) throws IOException {
+    expect(expectedLog.compact(index));
+    log.compact(index);
   }
 
   /** Receives the rest of a snapshot, and installs it like a follower. */
@@ -202,7 +202,7 @@ final class Workload {
   private static void receive(SnapshotStore.Receiver receipt, byte[] bytes) throws IOException {
     while (receipt.received() < bytes.length) {
       int from = (int) receipt.received();
-      receipt.write(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PIECE)));
+      receipt.write(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + CHUNK)));
     }
   }
 

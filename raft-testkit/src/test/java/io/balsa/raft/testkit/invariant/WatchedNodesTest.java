@@ -79,8 +79,8 @@ class WatchedNodesTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      state = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      state = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
   }
 

@@ -95,7 +95,7 @@ class WatchedStorageTest {
     assertThatThrownBy(() -> closed.append(List.of(entry(1, 1)), 0))
         .isInstanceOf(StorageException.class);
     disk.failWrite(1);
-    store.saveHardState(new HardState(1, null)); // written by the sync
+    store.saveHardState(new HardState(1, null)); // written by the fsync
     assertThatThrownBy(store::sync).isInstanceOf(StorageException.class);
     assertThat(told).isEmpty();
   }

@@ -70,8 +70,8 @@ class BadStateMachinesTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      super.restore(image);
+    public void restore(InputStream snapshot) throws IOException {
+      super.restore(snapshot);
       response = new byte[0];
     }
   }

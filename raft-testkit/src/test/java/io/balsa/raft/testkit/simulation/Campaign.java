@@ -147,7 +147,7 @@ public final class Campaign {
     }
     return workload instanceof MapWorkload // whose processes always watch the map
         ? simulation
-        : simulation.withResourceCheck(RestingState::leaksOf);
+        : simulation.withResourceCheck(IdleState::leaksOf);
   }
 
   private void work(long start) {

@@ -116,7 +116,7 @@ class ExplanationsTest {
       cluster.hosts().forEach(host -> cluster.clients().sendOnce(host.process()));
     }
     fault.injection.accept(cluster, leader);
-    for (int second = 0; second < 15; second++) { // an idle cluster would rest
+    for (int second = 0; second < 15; second++) { // an idle cluster would quiesce
       cluster.hosts().stream()
           .filter(host -> host.isUp() && host != leader)
           .forEach(host -> cluster.clients().sendOnce(host.process()));

@@ -219,11 +219,12 @@ class GreyFailuresTest {
   }
 
   /** A cluster without random faults. */
-  static RunParameters parameters(int nodes, int snapshotBytes) {
+  static RunParameters parameters(int nodes, int snapshotThresholdBytes) {
     return new RunParameters(
         nodes,
         ELECTION_TIMEOUT,
-        new Limits(1 << 20, 5_000, 1 << 20, 1_000, 8, 1 << 11, snapshotBytes, 1 << 20, 20_000),
+        new Limits(
+            1 << 20, 5_000, 1 << 20, 1_000, 8, 1 << 11, snapshotThresholdBytes, 1 << 20, 20_000),
         0,
         2,
         50 * RunParameters.MILLI,
@@ -252,11 +253,12 @@ class GreyFailuresTest {
       this.fault = fault;
       name = fault + ", seed " + seed;
       boolean large = seed % 3 == 0;
-      int snapshotBytes = seed % 2 == 0 ? 1_000 : 10_000_000;
+      int snapshotThresholdBytes = seed % 2 == 0 ? 1_000 : 10_000_000;
       SimulationSettings<Registers.Machine> setting =
           new SimulationSettings<>(new Registers(false), FileStorage::open, CodecRoundTrip::of);
       cluster =
-          new SimulatedCluster<>(setting, seed, parameters(large ? 5 : 3, snapshotBytes), null);
+          new SimulatedCluster<>(
+              setting, seed, parameters(large ? 5 : 3, snapshotThresholdBytes), null);
     }
 
     void run() {

@@ -134,8 +134,8 @@ class NamedMistakesTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      number = new DataInputStream(image).readLong();
+    public void restore(InputStream snapshot) throws IOException {
+      number = new DataInputStream(snapshot).readLong();
     }
   }
 
@@ -223,8 +223,8 @@ class NamedMistakesTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      super.restore(image);
+    public void restore(InputStream snapshot) throws IOException {
+      super.restore(snapshot);
       numbers.clear();
       numbers.addAll(upTo(number));
     }

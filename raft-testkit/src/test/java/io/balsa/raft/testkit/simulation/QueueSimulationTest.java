@@ -45,9 +45,9 @@ class QueueSimulationTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
+    public void restore(InputStream snapshot) throws IOException {
       queue.clear();
-      ByteBuffer numbers = ByteBuffer.wrap(image.readAllBytes());
+      ByteBuffer numbers = ByteBuffer.wrap(snapshot.readAllBytes());
       while (numbers.hasRemaining()) {
         queue.add(numbers.getLong());
       }

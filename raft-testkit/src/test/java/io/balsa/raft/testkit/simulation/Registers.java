@@ -116,8 +116,8 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      ByteBuffer data = ByteBuffer.wrap(image.readAllBytes());
+    public void restore(InputStream snapshot) throws IOException {
+      ByteBuffer data = ByteBuffer.wrap(snapshot.readAllBytes());
       registers.clear();
       while (data.hasRemaining()) {
         registers.put(data.getInt(), data.getLong());

@@ -180,8 +180,7 @@ class RequestTimeoutsTest {
 
   /** Returns the resources that the nodes have not released. */
   private List<String> leaks() {
-    return RestingState.leaksOf(
-        cluster.hosts().stream().map(host -> host.process().node()).toArray());
+    return IdleState.leaksOf(cluster.hosts().stream().map(host -> host.process().node()).toArray());
   }
 
   private void await(String event, BooleanSupplier condition) {

@@ -32,8 +32,8 @@ class SimpleCounter implements Workload<SimpleCounter.Machine, Long, Boolean, Lo
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      number = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      number = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
 
     long read() {

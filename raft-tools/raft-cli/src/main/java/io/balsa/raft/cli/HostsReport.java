@@ -60,7 +60,7 @@ final class HostsReport {
                     host.address(),
                     host.groups().size(),
                     host.groups().stream().filter(group -> group.role() == Role.LEADER).count(),
-                    host.groups().stream().filter(GroupSummary::isResting).count(),
+                    host.groups().stream().filter(GroupSummary::isQuiescent).count(),
                     problems.stream().filter(problem -> host.name().equals(problem.host())).count(),
                     host.responds() ? null : host.failure().getMessage()))
         .toList();

@@ -132,7 +132,7 @@ final class PageData {
     if (samples != null) {
       double seconds = (samples[1].nanoTime() - samples[0].nanoTime()) / 1e9;
       data.put("entries", (samples[1].commitIndex() - samples[0].commitIndex()) / seconds);
-      data.put("diskMillis", millis(recent(samples, NodeMetrics::diskSync)));
+      data.put("diskMillis", millis(recent(samples, NodeMetrics::fsync)));
     }
   }
 

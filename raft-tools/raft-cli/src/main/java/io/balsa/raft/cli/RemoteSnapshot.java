@@ -19,7 +19,7 @@ final class RemoteSnapshot extends InputStream {
   private final RaftAdmin node;
   private final SnapshotMetadata snapshot;
   private long received;
-  private ByteBuffer piece = ByteBuffer.allocate(0);
+  private ByteBuffer chunk = ByteBuffer.allocate(0);
 
   RemoteSnapshot(RaftAdmin node, SnapshotMetadata snapshot) {
     this.node = node;
@@ -28,7 +28,7 @@ final class RemoteSnapshot extends InputStream {
 
   @Override
   public int read() {
-    return isAtEnd() ? -1 : piece.get() & 0xff;
+    return isAtEnd() ? -1 : chunk.get() & 0xff;
   }
 
   @Override
@@ -36,17 +36,17 @@ final class RemoteSnapshot extends InputStream {
     if (isAtEnd()) {
       return -1;
     }
-    int n = Math.min(length, piece.remaining());
-    piece.get(bytes, offset, n);
+    int n = Math.min(length, chunk.remaining());
+    chunk.get(bytes, offset, n);
     return n;
   }
 
   private boolean isAtEnd() {
-    if (!piece.hasRemaining() && received < snapshot.bytes()) {
-      piece = ByteBuffer.wrap(request());
-      received += piece.remaining();
+    if (!chunk.hasRemaining() && received < snapshot.bytes()) {
+      chunk = ByteBuffer.wrap(request());
+      received += chunk.remaining();
     }
-    return !piece.hasRemaining();
+    return !chunk.hasRemaining();
   }
 
   private byte[] request() {

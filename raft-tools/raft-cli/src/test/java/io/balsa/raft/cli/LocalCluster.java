@@ -47,8 +47,8 @@ final class LocalCluster implements AutoCloseable {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      value = image.readAllBytes();
+    public void restore(InputStream snapshot) throws IOException {
+      value = snapshot.readAllBytes();
     }
   }
 

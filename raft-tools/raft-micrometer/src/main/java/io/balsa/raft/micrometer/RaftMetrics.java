@@ -85,11 +85,7 @@ public final class RaftMetrics implements MeterBinder {
         "queue.time",
         "The time from the proposal of a command until the leader appends it to its log",
         NodeMetrics::queue);
-    latency(
-        registry,
-        "disk.sync.time",
-        "The time to write and sync log entries",
-        NodeMetrics::diskSync);
+    latency(registry, "fsync.time", "The time to write and sync log entries", NodeMetrics::fsync);
     latency(
         registry,
         "replication.time",

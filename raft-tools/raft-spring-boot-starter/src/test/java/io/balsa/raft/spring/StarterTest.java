@@ -74,7 +74,7 @@ class StarterTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   @RestController

@@ -3,7 +3,7 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -48,7 +48,7 @@ class BlockedAuthorizerTest {
         RawConnection client = SecureNodes.connect(n1, slowKeys, "TLSv1.3");
         slow.add(client);
         client.send(Hello.ofClient(Hello.CLIENT)).answer();
-        client.send(RawConnection.request(1, "g", new ClientRequest.Status()));
+        client.send(RawConnection.request(1, "g", new ClientRequest.GetClusterStatus()));
       }
       TestNode.until(() -> asked.getCount() == 0);
       assertThat(n2.send(n1.id(), TestNode.heartbeat(1))).isTrue();
@@ -87,7 +87,8 @@ class BlockedAuthorizerTest {
     try (TestNode n1 = SecureNodes.at("n1", tls, new LogLines().logger());
         RawConnection client = SecureNodes.connect(n1, KeyDirectory.client("ann"))) {
       client.send(Hello.ofClient(Hello.CLIENT)).answer();
-      ClientRequest transfer = new ClientRequest.Execute(new Operation.TransferLeadership(null));
+      ClientRequest transfer =
+          new ClientRequest.Execute(new AdminOperation.TransferLeadership(null));
       client.send(RawConnection.request(1, "g", new ClientRequest.TakeSnapshot()));
       client.send(RawConnection.request(2, "g", transfer));
       ClientMessage.Response first = client.response();
@@ -126,7 +127,7 @@ class BlockedAuthorizerTest {
     try (RawConnection client = SecureNodes.connect(node, KeyDirectory.client("ann"))) {
       client.send(Hello.ofClient(Hello.CLIENT));
       client.answer();
-      return client.ask("g", new ClientRequest.Status()).toString();
+      return client.ask("g", new ClientRequest.GetClusterStatus()).toString();
     } catch (IOException e) {
       return e.toString();
     }

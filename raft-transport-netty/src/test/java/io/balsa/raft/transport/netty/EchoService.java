@@ -33,7 +33,7 @@ public final class EchoService implements RecordingReceiver.Service {
           new ClientResponse.Value(resultBytes < 0 ? read.query() : new byte[resultBytes], 1));
     } else if (request instanceof ClientRequest.OpenSession) {
       reply.accept(new ClientResponse.Opened(1));
-    } else if (request instanceof ClientRequest.Status) {
+    } else if (request instanceof ClientRequest.GetClusterStatus) {
       reply.accept(
           new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self))));
     } else {

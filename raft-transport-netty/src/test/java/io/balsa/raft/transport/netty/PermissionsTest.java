@@ -9,9 +9,9 @@ import static io.balsa.raft.transport.netty.Authorizer.Action.SNAPSHOT;
 import static io.balsa.raft.transport.netty.Authorizer.Action.TRANSFER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SessionKey;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
@@ -74,13 +74,13 @@ class PermissionsTest {
   private static final Map<ClientRequest, Action> REQUESTS = new LinkedHashMap<>();
 
   static {
-    REQUESTS.put(new ClientRequest.Status(), null);
+    REQUESTS.put(new ClientRequest.GetClusterStatus(), null);
     REQUESTS.put(new ClientRequest.Read(new byte[1]), CLIENT_READ);
     REQUESTS.put(new ClientRequest.OpenSession(1000, 1), CLIENT_WRITE);
     REQUESTS.put(new ClientRequest.KeepAlive(SESSION, 1), CLIENT_WRITE);
     REQUESTS.put(new ClientRequest.CloseSession(SESSION), CLIENT_WRITE);
     REQUESTS.put(new ClientRequest.Propose(SESSION, 1, 1, new byte[1]), CLIENT_WRITE);
-    REQUESTS.put(new ClientRequest.Report(), ADMIN);
+    REQUESTS.put(new ClientRequest.GetNodeStatus(), ADMIN);
     REQUESTS.put(new ClientRequest.Events(), ADMIN);
     REQUESTS.put(new ClientRequest.Metrics(), ADMIN);
     REQUESTS.put(new ClientRequest.Groups(), ADMIN);
@@ -89,11 +89,11 @@ class PermissionsTest {
     REQUESTS.put(new ClientRequest.LimitSnapshots(1), ADMIN);
     REQUESTS.put(new ClientRequest.EndSessions("shop"), ADMIN);
     REQUESTS.put(new ClientRequest.Command(new byte[1]), ADMIN);
-    REQUESTS.put(new ClientRequest.Execute(new Operation.SetVersion(1, false)), ADMIN);
+    REQUESTS.put(new ClientRequest.Execute(new AdminOperation.SetVersion(1, false)), ADMIN);
     Configuration members = Configuration.of(List.of(Member.parse("n1=h:1")));
     REQUESTS.put(
-        new ClientRequest.Execute(new Operation.ChangeConfiguration(1, members)), MEMBERSHIP);
-    REQUESTS.put(new ClientRequest.Execute(new Operation.TransferLeadership(null)), TRANSFER);
+        new ClientRequest.Execute(new AdminOperation.ChangeConfiguration(1, members)), MEMBERSHIP);
+    REQUESTS.put(new ClientRequest.Execute(new AdminOperation.TransferLeadership(null)), TRANSFER);
     REQUESTS.put(new ClientRequest.TakeSnapshot(), SNAPSHOT);
     REQUESTS.put(
         new ClientRequest.ReadSnapshot(new Packet.SnapshotRequest(new UUID(1, 2), 0)), SNAPSHOT);
@@ -161,7 +161,7 @@ class PermissionsTest {
     KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));
     Tls tls = keys.settings().authorizer((who, action, group) -> group.equals(MAIN)).build();
     TransportLimits limits = SecureNodes.limits(Duration.ofSeconds(4), Duration.ofHours(1));
-    ClientRequest status = new ClientRequest.Status();
+    ClientRequest status = new ClientRequest.GetClusterStatus();
     try (TestNode node = TestNode.with("n1", limits, Security.tls(tls, new LogLines().logger()));
         RawConnection permitted = connect(node, READER)) {
       assertThat(failure(permitted, MAIN, status)).isEqualTo(Failure.UNAVAILABLE);
@@ -202,7 +202,9 @@ class PermissionsTest {
           (name, group, request, reply) -> {
             throw new OutOfMemoryError("test");
           };
-      client.send(RawConnection.request(1, MAIN, new ClientRequest.Status())).bytesUntilTheEnd();
+      client
+          .send(RawConnection.request(1, MAIN, new ClientRequest.GetClusterStatus()))
+          .bytesUntilTheEnd();
       assertThat(node.inbox.stopped.join()).contains("OutOfMemoryError");
     }
   }
@@ -229,7 +231,7 @@ class PermissionsTest {
   @Test
   void se04_tableHasAllRequests() {
     assertThat(
-            Stream.of(ClientRequest.class, Operation.class)
+            Stream.of(ClientRequest.class, AdminOperation.class)
                 .flatMap(kind -> Arrays.stream(kind.getPermittedSubclasses()))
                 .map(Class::getName))
         .filteredOn(name -> !name.equals(ClientRequest.Execute.class.getName()))

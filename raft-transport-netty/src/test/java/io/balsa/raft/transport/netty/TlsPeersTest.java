@@ -193,7 +193,7 @@ class TlsPeersTest {
       for (String name : List.of(KeyDirectory.client("shop"), KeyDirectory.node("n2"))) {
         try (RawConnection caller = SecureNodes.connect(host, name)) {
           assertThat(caller.send(hello).answer().isRefusal()).isFalse();
-          assertThat(caller.ask("g", new ClientRequest.Status()))
+          assertThat(caller.ask("g", new ClientRequest.GetClusterStatus()))
               .isEqualTo(new ClientResponse.Failed(Failure.BUSY, name));
         }
       }
@@ -300,7 +300,7 @@ class TlsPeersTest {
         RawConnection client = SecureNodes.connect(host, keys, "TLSv1.3")) {
       client.send(Hello.ofClient(Hello.CLIENT));
       client.answer();
-      ClientResponse response = client.ask(TestNode.GROUP, new ClientRequest.Status());
+      ClientResponse response = client.ask(TestNode.GROUP, new ClientRequest.GetClusterStatus());
       assertThat(((ClientResponse.Failed) response).failure()).isEqualTo(Failure.REFUSED);
       assertThat(host.conditions()).containsExactly(Condition.AUTHORIZER);
     }

@@ -43,8 +43,8 @@ public final class BalsaLibrary implements RaftLibrary {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      sum = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      sum = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
 
     private byte[] bytes() {

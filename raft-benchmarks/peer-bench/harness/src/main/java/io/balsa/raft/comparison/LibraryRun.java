@@ -85,7 +85,7 @@ final class LibraryRun {
     }
   }
 
-  /** Measures the processor time of groups without requests, and the number of threads. */
+  /** Measures the CPU time of groups without requests, and the number of threads. */
   private void measureIdle(int groups, int hosts, double startSeconds) throws Exception {
     TimeUnit.SECONDS.sleep(IDLE_SECONDS); // the just-in-time compiler still works for a while
     Usage before = Usage.now();

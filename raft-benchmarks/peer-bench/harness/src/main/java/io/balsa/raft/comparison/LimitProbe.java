@@ -21,7 +21,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures the disk and the network without a Raft library. A command needs at least a round trip
- * and a sync, which all members do at the same time.
+ * and an fsync, which all members do at the same time.
  */
 final class LimitProbe {
   static final String COMMAND = "round trip and sync";
@@ -68,7 +68,7 @@ final class LimitProbe {
     for (Future<Histogram> latencies : threads.invokeAll(tasks)) {
       all.add(latencies.get());
     }
-    return save("write and sync of %,d bytes, %d in parallel".formatted(blockBytes, writers), all);
+    return save("write and fsync of %,d bytes, %d in parallel".formatted(blockBytes, writers), all);
   }
 
   private static Histogram writeBlocks(Path file, int blockBytes) throws IOException {

@@ -76,7 +76,7 @@ record Options(Map<String, String> values) {
             System.getProperty("os.name"),
             Runtime.getRuntime().availableProcessors(),
             number("--sync-micros") > 0
-                ? ", each sync takes " + text("--sync-micros") + " µs"
+                ? ", each fsync takes " + text("--sync-micros") + " µs"
                 : "");
   }
 

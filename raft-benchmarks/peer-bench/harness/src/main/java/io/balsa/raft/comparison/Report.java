@@ -15,7 +15,7 @@ final class Report {
   private static final String TAIL = "p99.9 µs";
 
   /** Metrics that only the file with all results has. */
-  private static final Set<String> DETAILS = Set.of("GC µs", "disk B", "disk syncs");
+  private static final Set<String> DETAILS = Set.of("GC µs", "disk B", "fsyncs");
 
   private final List<Sample> samples;
   private final StringBuilder text = new StringBuilder();
@@ -82,7 +82,7 @@ final class Report {
             "ops/s / best other library",
             "p99.9 / best other library",
             "CPU / best other library",
-            "thread changes / best other library",
+            "context switches / best other library",
             "p50 / " + LimitProbe.COMMAND));
     double limit = median(select(s -> s.subject().equals(LimitProbe.COMMAND)));
     for (String load : distinct(balsa, Sample::load)) {
@@ -96,7 +96,7 @@ final class Report {
                 ratio(row, RATE, true),
                 ratio(row, TAIL, false),
                 ratio(row, "CPU µs", false),
-                ratio(row, "thread changes", false),
+                ratio(row, "context switches", false),
                 isLimited ? format(medianOf(row, BALSA, "p50 µs") / limit) : ""));
       }
     }

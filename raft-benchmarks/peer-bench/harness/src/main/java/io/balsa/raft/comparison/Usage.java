@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * The resources that this process and the machine have used so far. The figures of the machine are
  * 0 on systems other than Linux.
  *
- * @param threadChanges how often a thread of this process has begun to wait
- * @param machineCpuNanos the processor time of all processes
+ * @param contextSwitches how often a thread of this process has begun to wait
+ * @param machineCpuNanos the CPU time of all processes
  * @param diskBytes the bytes written to the disk of this directory, by all processes
  * @param diskFlushes the flushes of that disk
  */
@@ -27,7 +27,7 @@ record Usage(
     long cpuNanos,
     long gcNanos,
     long heapBytes,
-    long threadChanges,
+    long contextSwitches,
     long machineCpuNanos,
     long diskBytes,
     long diskFlushes) {
@@ -118,12 +118,12 @@ record Usage(
   void addTo(Map<String, Double> values, Usage before, double requests) {
     double cpu = cpuNanos - before.cpuNanos;
     values.put("CPU µs", cpu / 1e3 / requests);
-    values.put("thread changes", (threadChanges - before.threadChanges) / requests);
+    values.put("context switches", (contextSwitches - before.contextSwitches) / requests);
     values.put("GC µs", (gcNanos - before.gcNanos) / 1e3 / requests);
     values.put("heap B", (heapBytes - before.heapBytes) / requests);
     if (Files.exists(DISK)) {
       values.put("disk B", (diskBytes - before.diskBytes) / requests);
-      values.put("disk syncs", (diskFlushes - before.diskFlushes) / requests);
+      values.put("fsyncs", (diskFlushes - before.diskFlushes) / requests);
     }
     double others = machineCpuNanos - before.machineCpuNanos - cpu;
     int cores = Runtime.getRuntime().availableProcessors();

@@ -250,9 +250,9 @@ public final class RocksStore implements StateMachine, Closeable {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
+  public void restore(InputStream snapshot) throws IOException {
     Path incoming = scratch.resolve(UUID.randomUUID().toString());
-    Directories.unpack(image, incoming); // queries still read the old database
+    Directories.unpack(snapshot, incoming); // queries still read the old database
     lock.writeLock().lock();
     try {
       checkOpen();

@@ -42,8 +42,8 @@ final class CounterProcess implements StateMachine {
   }
 
   @Override
-  public void restore(InputStream image) throws IOException {
-    value = ByteBuffer.wrap(image.readAllBytes()).getLong();
+  public void restore(InputStream snapshot) throws IOException {
+    value = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     restored = value;
   }
 

@@ -112,8 +112,8 @@ class GrpcGroupsTest {
     }
 
     @Override
-    public void restore(InputStream image) throws IOException {
-      bytes = ByteBuffer.wrap(image.readAllBytes()).getLong();
+    public void restore(InputStream snapshot) throws IOException {
+      bytes = ByteBuffer.wrap(snapshot.readAllBytes()).getLong();
     }
   }
 }

@@ -15,7 +15,7 @@ let wake;
 
 const sentence = text => text && (/[.!?]$/.test(text) ? text : `${text}.`);
 
-/** Returns the time of day, and for earlier days also the date. */
+/** Returns the local time, and for earlier days also the date. */
 function clock(time) {
   const date = new Date(time);
   const isToday = date.toDateString() === new Date().toDateString();

@@ -90,7 +90,7 @@ final class Disk {
   }
 
   /** Deletes the entries up to an index. */
-  void discard(long index) {
+  void compact(long index) {
     LogPosition last = entry(index).position();
     entries.subList(0, (int) (index - start.index())).clear();
     start = last;

@@ -2,11 +2,11 @@ package io.balsa.raft.page.raft;
 
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message.AppendEntriesRejected;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.page.simulation.Client;
 import io.balsa.raft.page.simulation.Json;
 import io.balsa.raft.page.simulation.Protocol;
@@ -230,7 +230,8 @@ public final class RaftCluster implements Protocol {
       case "remove" -> changeTo(leader, configuration.without(first));
       case "transfer" -> {
         world.journal().explain("", "You ask the leader to hand over to " + first + ".", "§3.10");
-        leader.step(new Event.Execute(id, new Operation.TransferLeadership(new NodeId(first))));
+        leader.step(
+            new Event.Execute(id, new AdminOperation.TransferLeadership(new NodeId(first))));
       }
       default -> throw new IllegalArgumentException("unknown action " + verb);
     }
@@ -249,7 +250,8 @@ public final class RaftCluster implements Protocol {
     leader.step(
         new Event.Execute(
             lastRequest,
-            new Operation.ChangeConfiguration(Operation.ChangeConfiguration.ANY, target)));
+            new AdminOperation.ChangeConfiguration(
+                AdminOperation.ChangeConfiguration.ANY, target)));
   }
 
   // ---- the view

@@ -146,8 +146,8 @@ final class Server {
       Label label = new Label(Tone.REQUEST, "request for snapshot", "", raft.term());
       world.network().send(id.value(), leader, label, new SnapshotRequest());
     }
-    if (effects.discardable() > 0) {
-      disk.discard(effects.discardable());
+    if (effects.compactionIndex() > 0) {
+      disk.compact(effects.compactionIndex());
     }
     for (Effects.Completed completed : effects.completed()) {
       if (completed.failure() != null) {

@@ -65,7 +65,7 @@ class Jobs implements TypedStateMachine<Jobs.Command, Boolean> {
   }
 
   @Override
-  public void restore(InputStream image) {
-    jobs = new TreeMap<>(JsonMapper.shared().readValue(image, Listing.class).jobs);
+  public void restore(InputStream snapshot) {
+    jobs = new TreeMap<>(JsonMapper.shared().readValue(snapshot, Listing.class).jobs);
   }
 }

@@ -93,7 +93,7 @@ public final class OutboundPacket {
    * message without entries.
    */
   public Lane lane() {
-    return items.isEmpty() && !(packet instanceof Packet.SnapshotPiece)
+    return items.isEmpty() && !(packet instanceof Packet.SnapshotChunk)
         ? Lane.CONSENSUS
         : Lane.BULK;
   }

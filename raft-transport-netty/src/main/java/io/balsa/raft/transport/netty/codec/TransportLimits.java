@@ -9,7 +9,7 @@ import java.time.Duration;
  * descriptor.
  *
  * @param messageBytes the maximum length of a message after the handshake, with room for the
- *     largest command or snapshot piece
+ *     largest command or snapshot chunk
  * @param consensusQueueBytes the maximum size of the send queue of a peer's consensus lane, and the
  *     reserved part of its bulk lane; room for about ten thousand acknowledgements
  * @param bulkQueueBytes the maximum size of the send queue of a peer's bulk lane

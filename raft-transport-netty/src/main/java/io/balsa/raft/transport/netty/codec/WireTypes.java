@@ -8,8 +8,8 @@ import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord;
 import io.balsa.raft.internal.value.NodeStatusRecord;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Message;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Packet;
@@ -44,15 +44,15 @@ public final class WireTypes {
               Packet.ReplicaReport.class,
               Packet.StopAdvice.class,
               Packet.SnapshotRequest.class,
-              Packet.SnapshotPiece.class,
+              Packet.SnapshotChunk.class,
               Packet.HostedGroups.class,
-              Packet.Rest.class,
+              Packet.Quiesce.class,
               Packet.Closing.class),
-          Operation.class,
+          AdminOperation.class,
           List.of(
-              Operation.ChangeConfiguration.class,
-              Operation.TransferLeadership.class,
-              Operation.SetVersion.class),
+              AdminOperation.ChangeConfiguration.class,
+              AdminOperation.TransferLeadership.class,
+              AdminOperation.SetVersion.class),
           ClientRequest.class,
           List.of(
               ClientRequest.OpenSession.class,
@@ -60,8 +60,8 @@ public final class WireTypes {
               ClientRequest.CloseSession.class,
               ClientRequest.Propose.class,
               ClientRequest.Read.class,
-              ClientRequest.Status.class,
-              ClientRequest.Report.class,
+              ClientRequest.GetClusterStatus.class,
+              ClientRequest.GetNodeStatus.class,
               ClientRequest.Events.class,
               ClientRequest.Execute.class,
               ClientRequest.TakeSnapshot.class,
@@ -93,7 +93,7 @@ public final class WireTypes {
               ClientResponse.Report.class,
               ClientResponse.Events.class,
               ClientResponse.SnapshotTaken.class,
-              ClientResponse.SnapshotPiece.class,
+              ClientResponse.SnapshotChunk.class,
               ClientResponse.Received.class,
               ClientResponse.Metrics.class,
               ClientResponse.Groups.class));

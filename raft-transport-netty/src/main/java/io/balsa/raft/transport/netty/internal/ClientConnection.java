@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.model.Operation;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
@@ -97,7 +97,7 @@ final class ClientConnection implements MessageStream.Handler {
     }
     String group = request instanceof ClientRequest.Groups ? local.scope : asked.group();
     CompletableFuture<Boolean> permission =
-        request instanceof ClientRequest.Status
+        request instanceof ClientRequest.GetClusterStatus
             ? local.authorizations.permitsClient(principal, group)
             : local.authorizations.permits(principal, action(request), group);
     waiting.add(new Waiting(asked, permission, bytes));
@@ -142,7 +142,7 @@ final class ClientConnection implements MessageStream.Handler {
 
   /** Reveals no group that the client has not named. */
   private static String denial(ClientMessage.Request asked) {
-    if (asked.request() instanceof ClientRequest.Status) {
+    if (asked.request() instanceof ClientRequest.GetClusterStatus) {
       return "may neither read nor write in group " + asked.group();
     }
     boolean isList = asked.request() instanceof ClientRequest.Groups;
@@ -160,10 +160,10 @@ final class ClientConnection implements MessageStream.Handler {
     if (request instanceof ClientRequest.Read) {
       return Authorizer.Action.CLIENT_READ;
     } else if (request instanceof ClientRequest.Execute e
-        && e.operation() instanceof Operation.ChangeConfiguration) {
+        && e.operation() instanceof AdminOperation.ChangeConfiguration) {
       return Authorizer.Action.MEMBERSHIP;
     } else if (request instanceof ClientRequest.Execute e
-        && e.operation() instanceof Operation.TransferLeadership) {
+        && e.operation() instanceof AdminOperation.TransferLeadership) {
       return Authorizer.Action.TRANSFER;
     } else if (request instanceof ClientRequest.TakeSnapshot
         || request instanceof ClientRequest.ReadSnapshot) {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the event loop of a node on the thread of the transport. A packet therefore passes from the
- * socket to the algorithm, and back, without a change of the thread.
+ * socket to the algorithm, and back, without a context switch.
  *
  * <p>If the transport ends before the node, the thread continues, so that the requests of the node
  * still end.

@@ -23,7 +23,7 @@ import java.util.List;
 final class ReloadingCredentials {
   private static final String REFUSAL =
       "this node refuses a certificate that has expired or is not valid yet. See the log, and check"
-          + " the time of day of this machine and of the authority";
+          + " the wall clock of this machine and of the authority";
 
   private final Tls tls;
   private final BackgroundLogger log;
@@ -79,7 +79,7 @@ final class ReloadingCredentials {
     Credentials own = current;
     if (now.isBefore(own.begin())) {
       return ("the certificate in %s is not valid before %s, so new connections may fail. Correct the"
-              + " time of day of this machine")
+              + " wall clock of this machine")
           .formatted(KeyMaterial.chainSource(tls), own.begin());
     }
     return now.isBefore(own.renewalDue())

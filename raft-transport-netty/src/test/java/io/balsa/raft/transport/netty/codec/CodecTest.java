@@ -280,12 +280,12 @@ class CodecTest {
 
   /** TR-02: small packets do not wait for large ones. */
   @Test
-  void tr02_sendsOnlySnapshotPiecesOnTheBulkLane() {
+  void tr02_sendsOnlySnapshotChunksOnTheBulkLane() {
     Set<Class<?>> large = Set.of(Packet.Raft.class, Packet.Proposals.class, Packet.Outcomes.class);
     for (Packet packet : RandomRecords.each(Packet.class, 11)) {
       if (!large.contains(packet.getClass())) {
         assertThat(new OutboundPacket(0, packet).lane())
-            .isEqualTo(packet instanceof Packet.SnapshotPiece ? Lane.BULK : Lane.CONSENSUS);
+            .isEqualTo(packet instanceof Packet.SnapshotChunk ? Lane.BULK : Lane.CONSENSUS);
       }
     }
   }

@@ -71,7 +71,7 @@ class ConnectionLimiterTest {
     }
   }
 
-  /** TR-12: connections wait meanwhile, without load on the processor. */
+  /** TR-12: connections wait meanwhile, without CPU load. */
   @Test
   @EnabledOnOs(OS.LINUX)
   void tr12_acceptsConnectionsAgainAfterRunningOutOfDescriptors() throws Exception {
@@ -101,7 +101,7 @@ class ConnectionLimiterTest {
         process.getOutputStream().flush();
         assertThat(waiting.answer().refusal()).isEqualTo(Refusal.NONE);
         long used = process.info().totalCpuDuration().orElseThrow().toMillis() - cpu;
-        assertThat(used).as("ms of the processor").isLessThan(5_000);
+        assertThat(used).as("ms of CPU time").isLessThan(5_000);
         assertThat(text(log).lines().filter(l -> l.contains("cannot accept connections")))
             .hasSizeLessThan(11);
       }

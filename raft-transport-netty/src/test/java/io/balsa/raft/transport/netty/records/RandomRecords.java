@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.records;
 
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
@@ -7,7 +8,6 @@ import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.codec.WireTypes;
@@ -39,7 +39,7 @@ public final class RandomRecords {
           "Outcome.id",
           "Execute.id",
           "ReplicaReport.hash",
-          "SnapshotPiece.checksum");
+          "SnapshotChunk.checksum");
 
   private static final Set<String> POSITIVE = Set.of("term", "sequence");
 
@@ -117,7 +117,7 @@ public final class RandomRecords {
     SplittableRandom random = new SplittableRandom(seed);
     Class<?> type = component.getType();
     boolean isNullable = component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-    if (isNullable && type != Operation.class && random.nextInt(4) == 0) {
+    if (isNullable && type != AdminOperation.class && random.nextInt(4) == 0) {
       return null;
     } else if (type == List.class) {
       ParameterizedType list = (ParameterizedType) component.getGenericType();

@@ -87,7 +87,7 @@ class ReloadingCredentialsTest {
 
   /** The node then refuses the certificates of all new clients. */
   @Test
-  void warnsIfTheTimeOfDayWentBack() {
+  void warnsIfTheWallClockWentBack() {
     assertThat(conditions(Instant.now())).isEmpty();
     assertThat(conditions(Instant.EPOCH)).containsExactly(Condition.CERTIFICATE);
   }

@@ -9,17 +9,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * Syncs the log for all groups. One thread at a time syncs. It releases the lock of the log
  * meanwhile, so other threads can read and write. Thread-safe.
  */
-final class SharedSync {
+final class SharedFsync {
   private final SharedLog log;
   private final ReentrantLock lock;
   private final Condition ended;
   private final LogAppender appender;
 
-  /** Whether a sync is in progress. Its thread does not hold the lock. */
+  /** Whether an fsync is in progress. Its thread does not hold the lock. */
   private boolean syncing;
 
-  /** Creates the syncs for a log, whose lock protects the appender. */
-  SharedSync(SharedLog log, ReentrantLock lock, LogAppender appender) {
+  /** Creates the fsyncs for a log, whose lock protects the appender. */
+  SharedFsync(SharedLog log, ReentrantLock lock, LogAppender appender) {
     this.log = log;
     this.lock = lock;
     this.ended = lock.newCondition();
@@ -43,7 +43,7 @@ final class SharedSync {
     }
   }
 
-  /** Waits for a sync that is in progress. The caller holds the lock. */
+  /** Waits for an fsync that is in progress. The caller holds the lock. */
   void awaitEnd() {
     while (syncing) {
       ended.awaitUninterruptibly();

@@ -12,23 +12,23 @@ import java.util.List;
  * The log is closed, because the storage has failed or the node has ended. The node neither votes
  * nor acknowledges entries, and refuses all requests.
  */
-final class ClosedLog extends LogState {
+final class StoppedDriver extends Driver {
   private final NodeContext context;
   private final NodeStatus.Health health;
 
   /** The failure of all requests. After a {@link ClosedException}, the log is not opened again. */
   final RaftException refusal;
 
-  ClosedLog(NodeContext context, NodeStatus.Health health, RaftException refusal) {
+  StoppedDriver(NodeContext context, NodeStatus.Health health, RaftException refusal) {
     this.context = context;
     this.health = health;
     this.refusal = refusal;
   }
 
-  /** Creates the state of a log that may be opened again. */
-  static ClosedLog forNow(NodeContext context, NodeStatus.Health health) {
+  /** Creates the driver for a log that may be opened again. */
+  static StoppedDriver forNow(NodeContext context, NodeStatus.Health health) {
     String reason = "node " + context.settings().id() + " is not available: " + health.problem();
-    return new ClosedLog(context, health, new NotExecutedException(reason));
+    return new StoppedDriver(context, health, new NotExecutedException(reason));
   }
 
   @Override

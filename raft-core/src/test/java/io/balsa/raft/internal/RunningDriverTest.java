@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class OpenLogTest {
+class RunningDriverTest {
   private static final class Echo implements StateMachine {
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
@@ -50,7 +50,7 @@ class OpenLogTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   private static final NodeId LEADER = new NodeId("n2");
@@ -76,7 +76,7 @@ class OpenLogTest {
   private ReadDispatcher reads;
   private final LogStore store = new NoStore();
 
-  private OpenLog start(RecoveredLog restored) {
+  private RunningDriver start(RecoveredLog restored) {
     Raft raft =
         new Raft(
             new NodeId("n1"),
@@ -114,7 +114,7 @@ class OpenLogTest {
             null,
             null);
     reads = new ReadDispatcher(applier, stalenessTracker);
-    return new OpenLog(
+    return new RunningDriver(
         raft,
         store,
         context,
@@ -136,15 +136,15 @@ class OpenLogTest {
   /** The log ends with an uncommitted entry, which the leader replaces after a restart. */
   @Test
   void rp18_readsNoReplacedEntryFromDisk() {
-    OpenLog log = start(restored());
+    RunningDriver driver = start(restored());
     Entry replacement = new Entry(13, 36, EntryType.COMMAND, new byte[] {1});
-    log.step(
+    driver.step(
         new Event.Received(
             LEADER,
             new Message.AppendEntries(
                 13, 1, new LogPosition(10, 35), 36, List.of(replacement), false)));
-    log.perform(0);
-    assertThat(log.raft.commitIndex()).isEqualTo(36);
+    driver.perform(0);
+    assertThat(driver.raft.commitIndex()).isEqualTo(36);
     assertThat(reader.take())
         .singleElement()
         .isInstanceOfSatisfying(
@@ -153,23 +153,23 @@ class OpenLogTest {
 
   @Test
   void sn06_ignoresEntriesReadBeforeSnapshotWasInstalled() {
-    OpenLog log = start(restored());
-    log.perform(0);
+    RunningDriver driver = start(restored());
+    driver.perform(0);
     assertThat(reader.take()).hasOnlyElementsOfType(DiskReader.Read.class);
     SnapshotMetadata snapshot =
         new SnapshotMetadata(new UUID(1, 1), new LogPosition(13, 50), 0, MEMBERS, 10);
-    log.step(new Event.Received(LEADER, new Message.InstallSnapshot(13, 1, snapshot, false)));
-    log.step(new Event.SnapshotReceived(snapshot));
-    log.perform(0);
+    driver.step(new Event.Received(LEADER, new Message.InstallSnapshot(13, 1, snapshot, false)));
+    driver.step(new Event.SnapshotReceived(snapshot));
+    driver.perform(0);
     List<Entry> read = List.of(new Entry(1, 1, EntryType.COMMAND, new byte[] {1}));
-    log.handle(new LoopEvent.ReadForApply(store, read), 0);
+    driver.handle(new LoopEvent.ReadForApply(store, read), 0);
     assertThat(applier.submittedIndex()).isZero();
   }
 
-  private void writeAll(OpenLog log) {
+  private void writeAll(RunningDriver driver) {
     for (LogWriter.Task task : writer.take()) {
       if (task instanceof LogWriter.Task.Write write) {
-        log.step(new Event.Persisted(write.save().token()));
+        driver.step(new Event.Persisted(write.save().token()));
       }
     }
   }
@@ -177,23 +177,23 @@ class OpenLogTest {
   /** Receiving another snapshot would remove the first one, which the algorithm already uses. */
   @Test
   void sn05_receivesLaterSnapshotOnlyAfterFirstIsInstalled() {
-    OpenLog log = start(restored());
-    log.perform(0);
+    RunningDriver driver = start(restored());
+    driver.perform(0);
     SnapshotMetadata first =
         new SnapshotMetadata(new UUID(1, 1), new LogPosition(13, 50), 0, MEMBERS, 10);
-    log.step(new Event.Received(LEADER, new Message.InstallSnapshot(13, 1, first, false)));
-    log.step(new Event.SnapshotReceived(first));
-    log.perform(0);
+    driver.step(new Event.Received(LEADER, new Message.InstallSnapshot(13, 1, first, false)));
+    driver.step(new Event.SnapshotReceived(first));
+    driver.perform(0);
     snapshots.take();
     SnapshotMetadata later =
         new SnapshotMetadata(new UUID(1, 2), new LogPosition(13, 70), 0, MEMBERS, 10);
     Event offer = new Event.Received(LEADER, new Message.InstallSnapshot(13, 2, later, false));
-    log.step(offer);
-    log.perform(0);
+    driver.step(offer);
+    driver.perform(0);
     assertThat(snapshots.take()).isEmpty();
-    writeAll(log);
-    log.step(offer);
-    log.perform(0);
+    writeAll(driver);
+    driver.step(offer);
+    driver.perform(0);
     assertThat(snapshots.take())
         .singleElement()
         .isInstanceOfSatisfying(
@@ -204,12 +204,12 @@ class OpenLogTest {
   /** The applied index changes between the capture and the write. */
   @Test
   void sn09_snapshotHasIndexOfItsCapture() {
-    OpenLog log = start(restored());
-    log.perform(0);
-    log.advanceSnapshots(0);
-    log.handle(new LoopEvent.Captured(store, 30, out -> {}), 0);
-    log.perform(0);
-    log.advanceSnapshots(0);
+    RunningDriver driver = start(restored());
+    driver.perform(0);
+    driver.advanceSnapshots(0);
+    driver.handle(new LoopEvent.Captured(store, 30, out -> {}), 0);
+    driver.perform(0);
+    driver.advanceSnapshots(0);
     assertThat(applier.appliedIndex()).isNotEqualTo(30);
     assertThat(snapshots.take())
         .singleElement()
@@ -221,7 +221,7 @@ class OpenLogTest {
   /** The log contains a commit index before the algorithm has performed a step. */
   @Test
   void rd07_staleReadAfterRestartWaitsForKnownCommitIndex() {
-    OpenLog log = start(restored());
+    RunningDriver driver = start(restored());
     ReadRequest.Stale<String> read =
         new ReadRequest.Stale<>(
             Staleness.ofEntries(0),
@@ -234,7 +234,7 @@ class OpenLogTest {
                 TestSettings.measurements()),
             0);
     reads.add(read, true);
-    reads.route(log, true);
+    reads.route(driver, true);
     applier.poll();
     assertThat(read.future).isNotDone();
   }
@@ -246,13 +246,13 @@ class OpenLogTest {
   }
 
   /** Appends committed entries and applies them. */
-  private void append(OpenLog log, List<Entry> entries) {
-    LogPosition last = log.raft.last();
+  private void append(RunningDriver driver, List<Entry> entries) {
+    LogPosition last = driver.raft.last();
     long committed = last.index() + entries.size();
-    log.step(
+    driver.step(
         new Event.Received(
             LEADER, new Message.AppendEntries(13, 1, last, committed, entries, false)));
-    log.perform(0);
+    driver.perform(0);
     applier.poll();
   }
 
@@ -280,44 +280,44 @@ class OpenLogTest {
   @Test
   void rt16_postponesProposalsWhileDiskIsBehind() {
     limits = Limits.forHeap(1 << 20);
-    OpenLog log = start(restored());
+    RunningDriver driver = start(restored());
     List<Proposal> waiting = proposals(3);
-    assertThat(log.countProposable(waiting)).isEqualTo(3);
-    append(log, entries(37, 46 + limits.cacheBytes() / 1000));
-    assertThat(log.countProposable(waiting)).isZero();
-    writeAll(log);
-    log.perform(0);
-    assertThat(log.countProposable(waiting)).isEqualTo(3);
+    assertThat(driver.countProposable(waiting)).isEqualTo(3);
+    append(driver, entries(37, 46 + limits.cacheBytes() / 1000));
+    assertThat(driver.countProposable(waiting)).isZero();
+    writeAll(driver);
+    driver.perform(0);
+    assertThat(driver.countProposable(waiting)).isEqualTo(3);
   }
 
   /** One large save would look like a disk that hangs, and the leader would step down. */
   @Test
   void st19_splitsLargeBatchOfProposals() {
-    OpenLog log = start(restored());
-    int most = (int) limits.syncBytes() / 1000;
-    assertThat(log.countProposable(proposals(3 * most))).isBetween(most / 2, most);
+    RunningDriver driver = start(restored());
+    int most = (int) limits.fsyncBytes() / 1000;
+    assertThat(driver.countProposable(proposals(3 * most))).isBetween(most / 2, most);
   }
 
   /** The new leader would not respond until it has applied its log. */
   @Test
   void el11_refusesTransferWhileManyEntriesAreUnapplied() {
-    OpenLog log = start(restored());
-    log.perform(0); // reads entries for the state machine
-    log.receive(LEADER, new Packet.Raft(new Message.TimeoutNow(13)), 0);
-    assertThat(log.raft.role()).isEqualTo(Role.FOLLOWER);
-    log.handle(new LoopEvent.ReadForApply(store, entries(1, 36)), 0);
-    log.receive(LEADER, new Packet.Raft(new Message.TimeoutNow(13)), 0);
-    assertThat(log.raft.role()).isEqualTo(Role.CANDIDATE);
+    RunningDriver driver = start(restored());
+    driver.perform(0); // reads entries for the state machine
+    driver.receive(LEADER, new Packet.Raft(new Message.TimeoutNow(13)), 0);
+    assertThat(driver.raft.role()).isEqualTo(Role.FOLLOWER);
+    driver.handle(new LoopEvent.ReadForApply(store, entries(1, 36)), 0);
+    driver.receive(LEADER, new Packet.Raft(new Message.TimeoutNow(13)), 0);
+    assertThat(driver.raft.role()).isEqualTo(Role.CANDIDATE);
   }
 
   @Test
   void cl05_keepsLeaseReadWhenAnotherReadFails() {
-    OpenLog log = start(restored());
+    RunningDriver driver = start(restored());
     Message heartbeat =
         new Message.AppendEntries(13, 1, new LogPosition(10, 36), 34, List.of(), false);
-    log.step(new Event.Received(LEADER, heartbeat));
-    log.perform(0);
-    writeAll(log);
+    driver.step(new Event.Received(LEADER, heartbeat));
+    driver.perform(0);
+    writeAll(driver);
     observer =
         (decision, view) -> {
           throw new IllegalStateException("test");
@@ -343,7 +343,7 @@ class OpenLogTest {
             0),
         true);
     reads.add(byLease, true);
-    assertThatThrownBy(() -> reads.route(log, true)).hasMessage("test");
+    assertThatThrownBy(() -> reads.route(driver, true)).hasMessage("test");
     reads.close(new ClosedException("failed", null));
     applier.poll();
     assertThat(byLease.future).isCompletedExceptionally();

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The only node of a group of a host, which rests while it has no requests. */
-class RestingGroupTest {
+/** The only node of a group of a host, which quiesces while it has no requests. */
+class QuiescentGroupTest {
   private static final ProcessId OTHER_HOST = new ProcessId(new NodeId("h2"), 1);
   private static final int MIB = 1 << 20;
 
@@ -53,7 +53,7 @@ class RestingGroupTest {
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Path directory = disk.root().resolve("h1");
   private Runnable onClock = () -> {};
-  private Duration timeOfDayOffset = Duration.ZERO;
+  private Duration wallClockOffset = Duration.ZERO;
   private Runnable onWait = () -> {};
 
   /** Lets the test do something whenever the host reads the clock. */
@@ -77,8 +77,8 @@ class RestingGroupTest {
         }
 
         @Override
-        public Instant timeOfDay() {
-          return super.timeOfDay().plus(timeOfDayOffset);
+        public Instant wallClock() {
+          return super.wallClock().plus(wallClockOffset);
         }
       };
 
@@ -118,7 +118,7 @@ class RestingGroupTest {
     }
 
     @Override
-    public void restore(InputStream image) {}
+    public void restore(InputStream snapshot) {}
   }
 
   @BeforeEach
@@ -150,7 +150,7 @@ class RestingGroupTest {
     turns.runUntil(node.snapshot()::isDone);
     runFor(10);
     Files.delete(snapshotFiles().get(0));
-    node.read(state -> 0); // a node at rest looks at its files when it wakes
+    node.read(state -> 0); // a quiescent node looks at its files when it wakes
     runFor(10);
     assertThat(snapshotFiles()).hasSize(1);
     assertThat(node.events()).filteredOn(e -> e.text().contains("file is missing")).hasSize(1);
@@ -177,10 +177,10 @@ class RestingGroupTest {
   void timerFiresInTimeAlthoughAnotherHostWasLost() {
     node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(43);
-    assertThat(node.isResting()).isTrue();
+    assertThat(node.isQuiescent()).isTrue();
     loseOtherHost();
     runFor(12);
-    assertThat(node.isResting()).as("the loss of the other host does not matter").isTrue();
+    assertThat(node.isQuiescent()).as("the loss of the other host does not matter").isTrue();
     assertThat(alarm.hasFired).isFalse();
     runFor(10);
     assertThat(alarm.hasFired).isTrue();
@@ -188,16 +188,16 @@ class RestingGroupTest {
 
   /** Otherwise, the status would name the problem for minutes after its end. */
   @Test
-  void doesNotRestWhileSnapshotsFail() {
+  void doesNotQuiesceWhileSnapshotsFail() {
     alarm.isDiskFull = true;
     node.proposeAtMostOnce(new byte[0]);
     node.snapshot();
     runFor(40);
-    assertThat(node.isResting()).isFalse();
+    assertThat(node.isQuiescent()).isFalse();
     assertThat(node.status().health().problem()).contains("No space left on device");
     alarm.isDiskFull = false;
     runFor(40);
-    assertThat(node.isResting()).isTrue();
+    assertThat(node.isQuiescent()).isTrue();
     assertThat(node.status().health().problem()).isEmpty();
   }
 
@@ -230,7 +230,7 @@ class RestingGroupTest {
     disk.beforeForce(() -> {});
     runFor(1);
     assertThat(node.status().health().conditions()).containsExactly(Condition.DISK);
-    runFor(70); // a group with this problem rests for a minute
+    runFor(70); // a group with this problem is quiescent for a minute
     assertThat(node.status().health().problem()).isEmpty();
   }
 
@@ -256,18 +256,19 @@ class RestingGroupTest {
   /** Otherwise, the node would lose its next write, for example a vote. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void noticesThatTheWriteOfAnotherGroupHasFailed(boolean rests) throws IOException {
+  void noticesThatTheWriteOfAnotherGroupHasFailed(boolean isQuiescent) throws IOException {
     RaftNode<Alarm> other = host.createGroup("other", "h1=h1:1");
-    turns.runUntil(() -> rests ? other.isResting() && node.isResting() : other.ready().isDone());
+    turns.runUntil(
+        () -> isQuiescent ? other.isQuiescent() && node.isQuiescent() : other.ready().isDone());
 
     disk.setReadOnly(true);
     other.proposeAtMostOnce(new byte[0]);
-    assertThat(node.isResting()).isEqualTo(rests);
-    runFor(rests ? 3 : 1);
+    assertThat(node.isQuiescent()).isEqualTo(isQuiescent);
+    runFor(isQuiescent ? 3 : 1);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
 
     disk.setReadOnly(false);
-    turns.runUntil(node::isResting);
+    turns.runUntil(node::isQuiescent);
     CompletableFuture<byte[]> first = node.proposeAtMostOnce(new byte[0]);
     turns.runUntil(first::isDone);
     assertThat(first).isCompleted();
@@ -275,7 +276,7 @@ class RestingGroupTest {
 
   @Test
   void failsIfAListenerHasNoThread() {
-    turns.runUntil(node::isResting);
+    turns.runUntil(node::isQuiescent);
     node.addListener(
         new RaftListener() {
           @Override
@@ -295,10 +296,10 @@ class RestingGroupTest {
   }
 
   @Test
-  void timerFiresInTimeAlthoughTheTimeOfDayWentBack() {
+  void timerFiresInTimeAlthoughTheWallClockWentBack() {
     node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(20);
-    timeOfDayOffset = Duration.ofMinutes(-1);
+    wallClockOffset = Duration.ofMinutes(-1);
     runFor(39);
     assertThat(alarm.hasFired).isFalse();
     runFor(4);
@@ -307,7 +308,7 @@ class RestingGroupTest {
 
   @Test
   void namesATaskThatHasFailed() {
-    turns.runUntil(node::isResting);
+    turns.runUntil(node::isQuiescent);
     AtomicBoolean hasFailed = new AtomicBoolean();
     node.addListener(
         new TaskListener() {
@@ -341,7 +342,7 @@ class RestingGroupTest {
   void showsTheStartAndEndOfAConditionOfTheTransport() {
     for (List<Problem> problems :
         List.of(List.of(new Problem(Condition.KEYS, "test")), List.<Problem>of())) {
-      turns.runUntil(node::isResting);
+      turns.runUntil(node::isQuiescent);
       network.problems = problems;
       runFor(3);
       assertThat(node.status().health().problems()).isEqualTo(problems);
@@ -351,7 +352,7 @@ class RestingGroupTest {
   /** Otherwise, listeners would learn that the node no longer leads. */
   @Test
   void nodeIsHealthyWhileItWakes() {
-    turns.runUntil(node::isResting);
+    turns.runUntil(node::isQuiescent);
     runFor(60);
     List<NodeStatus.State> seen = new ArrayList<>();
     onClock =
@@ -379,7 +380,7 @@ class RestingGroupTest {
     assertThat(node.status().configuration().isSimple()).isFalse();
     runFor(60);
     assertThat(node.status().configuration().isSimple()).isTrue();
-    assertThat(node.isResting()).isTrue();
+    assertThat(node.isQuiescent()).isTrue();
   }
 
   private CompletableFuture<ClientResponse> request(ClientRequest request) {
@@ -394,22 +395,22 @@ class RestingGroupTest {
     return type.cast(response.join());
   }
 
-  /** With a low rate, the next piece waits for longer than the group needs to become idle. */
+  /** With a low rate, the next chunk waits for longer than the group needs to become idle. */
   @Test
   void backupEndsAlthoughTheGroupIsIdle() {
     node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(1000).array());
     response(ClientResponse.Done.class, new ClientRequest.LimitSnapshots(MIB));
     SnapshotMetadata snapshot =
         response(ClientResponse.SnapshotTaken.class, new ClientRequest.TakeSnapshot()).snapshot();
-    List<CompletableFuture<ClientResponse>> pieces = new ArrayList<>();
+    List<CompletableFuture<ClientResponse>> chunks = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
-      Packet.SnapshotRequest piece = new Packet.SnapshotRequest(snapshot.id(), (long) i * MIB);
-      pieces.add(request(new ClientRequest.ReadSnapshot(piece)));
+      Packet.SnapshotRequest chunk = new Packet.SnapshotRequest(snapshot.id(), (long) i * MIB);
+      chunks.add(request(new ClientRequest.ReadSnapshot(chunk)));
     }
     runFor(10);
-    assertThat(pieces).allMatch(CompletableFuture::isDone);
+    assertThat(chunks).allMatch(CompletableFuture::isDone);
     runFor(10);
-    assertThat(node.isResting()).isTrue();
+    assertThat(node.isQuiescent()).isTrue();
   }
 
   @Test
@@ -419,7 +420,7 @@ class RestingGroupTest {
       int awakeSeconds = 0;
       for (int second = 0; second < idleSeconds; second++) {
         runFor(1);
-        awakeSeconds += node.isResting() ? 0 : 1;
+        awakeSeconds += node.isQuiescent() ? 0 : 1;
       }
       assertThat(result).isCompleted();
       assertThat(awakeSeconds).isLessThan(12);

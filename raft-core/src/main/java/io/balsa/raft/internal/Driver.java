@@ -9,11 +9,11 @@ import io.balsa.raft.spi.Packet;
 import java.util.List;
 
 /**
- * The behavior of the node while its log is open or closed. The event loop creates a new object
- * when the log is opened or closed, so no state of the earlier one remains. A closed log ignores
- * the events that it does not override, because they are late.
+ * Connects the event loop to the algorithm. The loop creates a new driver when the log is opened or
+ * closed, so no state of the earlier one remains. A {@link StoppedDriver} ignores the events that
+ * it does not override, because they are late.
  */
-abstract sealed class LogState permits OpenLog, ClosedLog {
+abstract sealed class Driver permits RunningDriver, StoppedDriver {
   /** Returns whether the node has ended, so that no request can wait. */
   boolean hasEnded() {
     return false;
@@ -47,7 +47,7 @@ abstract sealed class LogState permits OpenLog, ClosedLog {
     return Configuration.NONE;
   }
 
-  /** Returns whether new proposals should wait, so that they share a message and a sync. */
+  /** Returns whether new proposals should wait, so that they share a message and an fsync. */
   boolean gathers() {
     return false;
   }

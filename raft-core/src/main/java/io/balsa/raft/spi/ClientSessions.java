@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Thread-safe. No method blocks.
  */
-public final class ProcessSessions {
+public final class ClientSessions {
   /** The way from the process to the cluster. Thread-safe. */
   public interface Access {
     /**
@@ -43,7 +43,7 @@ public final class ProcessSessions {
   }
 
   final Access access;
-  final RequestClock clock;
+  final Deadlines clock;
   final Executor callbacks;
   final RequestLimits limits;
   private final RandomGenerator secrets;
@@ -51,9 +51,9 @@ public final class ProcessSessions {
   private final long idleNanos;
 
   /** The sessions that need ticks. */
-  private final List<ProcessSession> sessions = new CopyOnWriteArrayList<>();
+  private final List<ClientSession> sessions = new CopyOnWriteArrayList<>();
 
-  private ProcessSession shared;
+  private ClientSession shared;
   private long sharedUsedAt;
 
   /** The reason why the process sends no more requests, or null. */
@@ -69,9 +69,9 @@ public final class ProcessSessions {
    * @param sharedTimeout the timeout of the shared session
    * @param limits limits the commands
    */
-  public ProcessSessions(
+  public ClientSessions(
       Access access,
-      RequestClock clock,
+      Deadlines clock,
       Executor callbacks,
       RandomGenerator secrets,
       Duration sharedTimeout,
@@ -93,7 +93,7 @@ public final class ProcessSessions {
    * @throws IllegalArgumentException if it is less than 1 second or exceeds 7 days
    */
   public static Duration checkTimeout(Duration timeout) {
-    if (timeout.toMillis() < 1000 || timeout.compareTo(RequestClock.LONGEST) > 0) {
+    if (timeout.toMillis() < 1000 || timeout.compareTo(Deadlines.LONGEST) > 0) {
       throw new IllegalArgumentException("session timeout must be 1 second to 7 days: " + timeout);
     }
     return timeout;
@@ -111,8 +111,8 @@ public final class ProcessSessions {
     return create(checkTimeout(timeout)).openForCaller(deadline);
   }
 
-  private ProcessSession create(Duration timeout) {
-    ProcessSession session = new ProcessSession(timeout, secrets.nextLong() >>> 1, this);
+  private ClientSession create(Duration timeout) {
+    ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, this);
     sessions.add(session);
     if (ended != null) {
       session.end(ended);
@@ -132,7 +132,7 @@ public final class ProcessSessions {
     return shared(clock.now()).propose(command, deadline);
   }
 
-  private synchronized ProcessSession shared(long now) {
+  private synchronized ClientSession shared(long now) {
     closeSharedIfStale(now);
     if (shared == null) {
       shared = create(sharedTimeout);
@@ -150,7 +150,7 @@ public final class ProcessSessions {
   }
 
   /** Ends the ticks for a session. */
-  void remove(ProcessSession session) {
+  void remove(ClientSession session) {
     sessions.remove(session);
   }
 
@@ -169,7 +169,7 @@ public final class ProcessSessions {
    * @return false if the group may quiesce
    */
   public synchronized boolean needsTicks() {
-    for (ProcessSession session : sessions) {
+    for (ClientSession session : sessions) {
       if (session != shared || !session.isIdle()) {
         return true;
       }
@@ -188,7 +188,7 @@ public final class ProcessSessions {
 
   /** Ends the sessions that the cluster may have ended. For the time in which no ticks come. */
   public void endUnconfirmed() {
-    for (ProcessSession session : sessions) {
+    for (ClientSession session : sessions) {
       if (session.wasOpened()) {
         session.isOpen();
       }
@@ -197,7 +197,7 @@ public final class ProcessSessions {
 
   /** Asks the cluster to end all sessions, without waiting for their commands. */
   public void closeInCluster() {
-    sessions.forEach(ProcessSession::closeInCluster);
+    sessions.forEach(ClientSession::closeInCluster);
   }
 
   /**
@@ -206,7 +206,7 @@ public final class ProcessSessions {
    * @param why the failure of their commands
    */
   public void end(RaftException why) {
-    sessions.stream().filter(ProcessSession::wasOpened).forEach(session -> session.end(why));
+    sessions.stream().filter(ClientSession::wasOpened).forEach(session -> session.end(why));
   }
 
   /**
@@ -223,6 +223,6 @@ public final class ProcessSessions {
    * Ends the commands that still have no result after {@link #close} and the end of all requests.
    */
   public void abandon() {
-    sessions.forEach(ProcessSession::abandon);
+    sessions.forEach(ClientSession::abandon);
   }
 }

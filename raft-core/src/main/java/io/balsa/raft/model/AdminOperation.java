@@ -3,7 +3,7 @@ package io.balsa.raft.model;
 import org.jspecify.annotations.Nullable;
 
 /** A request that only the leader can execute, whichever way it arrives. */
-public sealed interface Operation {
+public sealed interface AdminOperation {
 
   /**
    * Changes the members (section 4.3).
@@ -12,7 +12,7 @@ public sealed interface Operation {
    *     one of two concurrent changes succeeds; or {@link #ANY}
    * @param target the new configuration, a simple one
    */
-  record ChangeConfiguration(long expectedIndex, Configuration target) implements Operation {
+  record ChangeConfiguration(long expectedIndex, Configuration target) implements AdminOperation {
     /** An expected index that matches every configuration. */
     public static final long ANY = -1;
 
@@ -28,7 +28,7 @@ public sealed interface Operation {
    *
    * @param target the new leader, or null for the most suitable voter
    */
-  record TransferLeadership(@Nullable NodeId target) implements Operation {}
+  record TransferLeadership(@Nullable NodeId target) implements AdminOperation {}
 
   /**
    * Activates a version of the state machine, or prevents the activation of later versions.
@@ -36,5 +36,5 @@ public sealed interface Operation {
    * @param version the version to activate, or 0 to keep the active one
    * @param held true if no later version becomes active automatically
    */
-  record SetVersion(int version, boolean held) implements Operation {}
+  record SetVersion(int version, boolean held) implements AdminOperation {}
 }

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
  * <ul>
  *   <li>Covers each field of the library that is reachable from a node, so new classes need no
  *       change here.
- *   <li>A field that is not empty at rest must be listed in {@link #RESIDENT}.
+ *   <li>A field that is not empty in an idle node must be listed in {@link #RESIDENT}.
  * </ul>
  */
-final class RestingState {
+final class IdleState {
   /** Fields that hold state and not pending work. Each one has a bound. */
   private static final Set<String> RESIDENT =
       Set.of(
-          // expired turns without a piece, until the next download
+          // expired turns without a chunk, until the next download
           "DownloadTurns.turns",
           // members and their known state
           "ConfigurationHistory.items",
@@ -75,7 +75,7 @@ final class RestingState {
           "RetainedLog.snapshots",
           "RaftLog.termStarts",
           // the actions for the end of open sessions
-          "ProcessSession.notices",
+          "ClientSession.notices",
           // the history of the node
           "EventRecorder.events",
           "EventRecorder.latest",
@@ -83,8 +83,8 @@ final class RestingState {
           "LeaderLease.rounds",
           "StalenessTracker.points",
           // replicated sessions; those of ended clients expire with the next session request
-          "ProcessSessions.sessions", // of propose
-          "ProcessSession.ended",
+          "ClientSessions.sessions", // of propose
+          "ClientSession.ended",
           "SessionTable.results",
           "LargeCommands.commands",
           "SessionTable.sessions",
@@ -117,11 +117,11 @@ final class RestingState {
   private final Deque<Object> open = new ArrayDeque<>();
   private final Set<String> leaks = new TreeSet<>();
 
-  private RestingState() {}
+  private IdleState() {}
 
-  /** Returns the fields that are not at rest. */
+  /** Returns the fields that have not settled. */
   static List<String> leaksOf(Object... roots) {
-    RestingState state = new RestingState();
+    IdleState state = new IdleState();
     for (Object root : roots) {
       state.visit(root);
     }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A leader at rest has no ticks, so nothing that it knows about its followers grows old. */
-class RestingMembersTest {
+/** A quiescent leader has no ticks, so nothing that it knows about its followers grows old. */
+class QuiescentMembersTest {
   private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
 
   private final TurnEnvironment turns = new TurnEnvironment();
@@ -49,9 +49,9 @@ class RestingMembersTest {
     }
     neighbor = hosts.get(1).createGroup("other", "h2=h2:1");
     leader = hosts.get(0).createGroup("g", MEMBERS);
-    turns.runUntil(leader::isResting);
+    turns.runUntil(leader::isQuiescent);
     turns.runUntil(leader.changeConfiguration(c -> c.withPriority("h1", 100))::isDone);
-    turns.runUntil(() -> leader.status().role() == Role.LEADER && leader.isResting());
+    turns.runUntil(() -> leader.status().role() == Role.LEADER && leader.isQuiescent());
   }
 
   @AfterEach
@@ -70,7 +70,7 @@ class RestingMembersTest {
   }
 
   @Test
-  void leaderNoticesAFollowerThatFailsJustBeforeTheRest() {
+  void leaderNoticesAFollowerThatFailsJustBeforeItQuiesces() {
     for (int delay = 0; delay < 3000; delay += 250) {
       leader.proposeAtMostOnce(TestCluster.bytes(1));
       runFor(delay);
@@ -86,7 +86,7 @@ class RestingMembersTest {
   void leaderNoticesTheLossOfItsLastWorkingFollower() throws IOException {
     failSecondDisk();
     runFor(15_000);
-    assertThat(leader.isResting()).isTrue();
+    assertThat(leader.isQuiescent()).isTrue();
     transports.get(2).close();
     runFor(10_000);
     assertThat(leader.status().ready().ok()).isFalse();
@@ -96,7 +96,7 @@ class RestingMembersTest {
   void statusNamesALostHost() throws IOException {
     transports.get(2).close();
     runFor(10_000);
-    assertThat(leader.isResting()).isTrue();
+    assertThat(leader.isQuiescent()).isTrue();
     assertThat(leader.status().followers().get(1).replication())
         .isEqualTo(NodeStatus.Replication.UNREACHABLE);
   }

@@ -15,13 +15,13 @@ import io.balsa.raft.internal.monitor.StopAdvisor;
 import io.balsa.raft.internal.session.LogClock;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.value.NodeStatusRecord;
+import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Message;
 import io.balsa.raft.model.Message.AppendEntries;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Operation;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.model.UnreachablePeer;
@@ -43,7 +43,7 @@ import org.slf4j.event.Level;
  *   <li>Committed entries are submitted to the applier in order, and once for each object.
  * </ul>
  */
-final class OpenLog extends LogState {
+final class RunningDriver extends Driver {
   final Raft raft;
   private final LogStore store;
   private final NodeContext context;
@@ -69,7 +69,7 @@ final class OpenLog extends LogState {
   private boolean readingForApply;
   private boolean diskIsBehind;
 
-  OpenLog(
+  RunningDriver(
       Raft raft,
       LogStore store,
       NodeContext context,
@@ -188,8 +188,8 @@ final class OpenLog extends LogState {
       receive(from, m.message());
     } else if (packet instanceof Packet.SnapshotRequest m) {
       serve(from, m, now);
-    } else if (packet instanceof Packet.SnapshotPiece m) {
-      download.onPiece(from, m);
+    } else if (packet instanceof Packet.SnapshotChunk m) {
+      download.onChunk(from, m);
     } else if (packet instanceof Packet.StopAdvice m) {
       if (from.equals(raft.leader())) {
         stopAdvisor.onAdvice(m, now);
@@ -292,7 +292,7 @@ final class OpenLog extends LogState {
   int countProposable(List<Proposal> waiting) {
     int count = 0;
     long bytes = 0;
-    long room = limits.syncBytes() - (tuning.limitsUncommitted() ? raft.uncommittedBytes() : 0);
+    long room = limits.fsyncBytes() - (tuning.limitsUncommitted() ? raft.uncommittedBytes() : 0);
     while (!diskIsBehind && bytes < room && count < waiting.size()) {
       bytes += waiting.get(count++).command.length + Entry.OVERHEAD;
     }
@@ -328,10 +328,11 @@ final class OpenLog extends LogState {
       request
           .completion()
           .failed(new NotExecutedException("node " + raft.self() + " knows no leader"));
-    } else if (request.operation() instanceof Operation.SetVersion operation) {
+    } else if (request.operation() instanceof AdminOperation.SetVersion operation) {
       replicas.setVersion(this, operation, request.completion());
     } else {
-      if (request.operation() instanceof Operation.TransferLeadership && !raft.refusesTransfers()) {
+      if (request.operation() instanceof AdminOperation.TransferLeadership
+          && !raft.refusesTransfers()) {
         replicas.beforeTransfer(this);
       }
       undecided.execute(request);
@@ -344,7 +345,7 @@ final class OpenLog extends LogState {
       step(new Event.MustLeave());
       // Without another entry, because this node cannot wait until a follower has it.
       undecided.execute(
-          new LoopEvent.Execute(new Operation.TransferLeadership(null), Completion.NONE));
+          new LoopEvent.Execute(new AdminOperation.TransferLeadership(null), Completion.NONE));
       perform(now);
     }
   }
@@ -369,7 +370,7 @@ final class OpenLog extends LogState {
     sendAndSave(effects, now);
     receiveSnapshots(effects, now);
     submitCommitted();
-    if (applier.bytesSinceSnapshot >= context.settings().snapshotBytes()) {
+    if (applier.bytesSinceSnapshot >= context.settings().snapshotThresholdBytes()) {
       advanceSnapshots(now);
     }
     completeReads(effects);
@@ -425,8 +426,8 @@ final class OpenLog extends LogState {
     if (save != null) {
       context.writer().put(new LogWriter.Task.Write(save));
     }
-    if (effects.discardable() > 0) {
-      context.writer().put(new LogWriter.Task.Discard(effects.discardable()));
+    if (effects.compactionIndex() > 0) {
+      context.writer().put(new LogWriter.Task.Compact(effects.compactionIndex()));
     }
   }
 
@@ -554,8 +555,8 @@ final class OpenLog extends LogState {
       snapshotScheduler.onFailed(m.cause(), now);
     } else if (event instanceof LoopEvent.SnapshotCorrupt m) {
       snapshotScheduler.onCorrupt(m);
-    } else if (event instanceof LoopEvent.PieceWanted m) {
-      download.onPieceWanted(m, now);
+    } else if (event instanceof LoopEvent.ChunkWanted m) {
+      download.onChunkWanted(m, now);
     } else if (event instanceof LoopEvent.SnapshotReceived m) {
       snapshotScheduler.recordImage(m.snapshot());
       if (download.onReceived(m.snapshot())) {
@@ -568,7 +569,7 @@ final class OpenLog extends LogState {
     }
   }
 
-  /** A follower requests a piece of a snapshot, or the leader does so for a follower. */
+  /** A follower requests a chunk of a snapshot, or the leader does so for a follower. */
   private void serve(NodeId from, Packet.SnapshotRequest request, long now) {
     NodeId to = request.receiver() == null ? from : request.receiver();
     boolean isNext = snapshotScheduler.loading(to, request, now);

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  *   <li>A tick ends each command at its deadline, because futures swallow errors.
  * </ul>
  */
-final class ProcessSession implements Session {
+final class ClientSession implements Session {
   private static final BackgroundLogger LOG = new BackgroundLogger(Session.class);
 
   private static final String FULL =
@@ -61,7 +61,7 @@ final class ProcessSession implements Session {
 
   private final Duration timeout;
   private final long secret;
-  private final ProcessSessions process;
+  private final ClientSessions process;
 
   /** The service may hold the monitor of the session itself while it waits for a result. */
   private final Object monitor = new Object();
@@ -115,7 +115,7 @@ final class ProcessSession implements Session {
   /** Whether the session is closed, and a caller has found that all commands have a result. */
   private volatile boolean isFinished;
 
-  ProcessSession(Duration timeout, long secret, ProcessSessions process) {
+  ClientSession(Duration timeout, long secret, ClientSessions process) {
     this.timeout = timeout;
     this.secret = secret;
     this.process = process;

@@ -7,7 +7,7 @@ import java.util.Deque;
  * The futures of this node's service that may not be complete. Each fails at its deadline, wherever
  * its request is. Confined to the event loop.
  */
-final class OpenRequests {
+final class RequestTimeouts {
   private static final int FEW = 1024;
 
   /** The largest number of ticks between two checks, a fifth of an election timeout. */

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * @param nanoTime the monotonic clock
  * @param timeout the timeout of requests without an individual timeout
  */
-public record RequestClock(LongSupplier nanoTime, Duration timeout) {
+public record Deadlines(LongSupplier nanoTime, Duration timeout) {
   /** The longest timeout of a request. */
   public static final Duration LONGEST = Duration.ofDays(7);
 

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class OpenRequestsTest {
+class RequestTimeoutsTest {
 
   private static long checksIn100Ticks(int requests) {
-    OpenRequests open = new OpenRequests();
+    RequestTimeouts open = new RequestTimeouts();
     for (int i = 0; i < requests; i++) {
       open.add(new RequestFuture<>(Runnable::run, Long.MAX_VALUE, false));
     }
@@ -42,7 +42,7 @@ class OpenRequestsTest {
 
   @Test
   void completeRequestsDoNotExpire() {
-    OpenRequests open = new OpenRequests();
+    RequestTimeouts open = new RequestTimeouts();
     RequestFuture<Void> timedOut = new RequestFuture<>(Runnable::run, 10, false);
     RequestFuture<Void> successful = new RequestFuture<>(Runnable::run, 10, false);
     open.add(timedOut);
@@ -57,7 +57,7 @@ class OpenRequestsTest {
   /** The thread for callbacks can complete the future within the same tick. */
   @Test
   void countsARequestThatHasJustExpiredWithoutALeader() {
-    OpenRequests open = new OpenRequests();
+    RequestTimeouts open = new RequestTimeouts();
     RequestFuture<Void> future = new RequestFuture<>(Runnable::run, 10, false);
     open.add(future);
     future.expire(10, "no leader", future::failed);

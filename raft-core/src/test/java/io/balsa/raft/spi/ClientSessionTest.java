@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Futures swallow errors, so a session must not rely on a response to each request. */
-class ProcessSessionTest {
+class ClientSessionTest {
   private enum Fault {
     NONE,
     ERROR,
@@ -28,9 +28,9 @@ class ProcessSessionTest {
   private final List<Class<?>> requests = new ArrayList<>();
   private Thread closedBy;
   private Fault fault = Fault.NONE;
-  private final RequestClock clock = new RequestClock(() -> now, Duration.ofSeconds(5));
-  private final ProcessSessions sessions =
-      new ProcessSessions(
+  private final Deadlines clock = new Deadlines(() -> now, Duration.ofSeconds(5));
+  private final ClientSessions sessions =
+      new ClientSessions(
           this::execute,
           clock,
           Runnable::run,

@@ -1,0 +1,222 @@
+package io.balsa.raft.internal;
+
+import io.balsa.raft.core.Event;
+import io.balsa.raft.core.FollowerProgress;
+import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.link.Link;
+import io.balsa.raft.internal.monitor.HealthMonitor;
+import io.balsa.raft.internal.session.LogClock;
+import io.balsa.raft.model.Message;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Packet;
+import java.time.Duration;
+
+/**
+ * Lets an idle group quiesce: its nodes get no ticks, and the leader sends no heartbeats. Confined
+ * to the event loop, except {@link #isQuiescent}.
+ *
+ * <ul>
+ *   <li>A leader whose group is quiet for some election timeouts asks its followers to quiesce, and
+ *       quiesces itself. A follower that is not quiet wakes the leader.
+ *   <li>A quiescent leader has a quorum of connected voters, each with all entries. A member whose
+ *       host is down does not keep the group awake. The leader wakes when that host fails or
+ *       returns.
+ *   <li>Each event wakes a node, except late responses and pre-votes of removed nodes. A node that
+ *       wakes also wakes the others, because the leader may fail before its next heartbeat.
+ *   <li>Votes follow the same rules as ever. If a message is lost, a follower asks for a pre-vote,
+ *       which wakes the group. A learner without a leader asks the group to wake.
+ * </ul>
+ */
+final class Quiescence {
+  /** The time without a change after which a group quiesces, in election timeouts. */
+  private static final int QUIET = 2;
+
+  /** A node wakes after this time, even without an event. */
+  private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
+
+  /** The same for a node whose disk has a problem, which may end during quiescence. */
+  private static final long LONGEST_WITH_PROBLEM = Duration.ofMinutes(1).toNanos();
+
+  private final NodeContext context;
+  private final LogClock clock;
+  private final RequestTimeouts requests;
+  private final HealthMonitor health;
+  private final Membership membership;
+  private final int electionTicks;
+  private final long tickNanos;
+
+  private long quietIndex;
+  private long quietSince;
+  private long wakeOthersAt;
+
+  private volatile boolean quiescent;
+  private long quiescentSince;
+  private long sleepNanos;
+
+  /** Whether this node has woken a leader since its log was open. */
+  private boolean hasObjected;
+
+  private boolean isForbidden;
+
+  Quiescence(
+      NodeContext context,
+      LogClock clock,
+      RequestTimeouts requests,
+      HealthMonitor health,
+      Membership membership) {
+    this.membership = membership;
+    this.context = context;
+    this.clock = clock;
+    this.requests = requests;
+    this.health = health;
+    electionTicks = context.settings().raftOptions().electionTicks();
+    tickNanos = context.settings().tickNanos();
+  }
+
+  /** Returns whether this node needs no ticks; thread-safe. */
+  boolean isQuiescent() {
+    return quiescent;
+  }
+
+  /** Returns the time after which this node wakes without an event. */
+  long nanos() {
+    return sleepNanos - (context.settings().environment().nanoTime() - quiescentSince);
+  }
+
+  /** Lets the group quiesce or wakes it. Called periodically, before the ticks of a poll. */
+  void tick(Driver driver, long now) {
+    if (!context.settings().tuning().canQuiesce() || !(driver instanceof RunningDriver running)) {
+      return;
+    }
+    hasObjected = false;
+    if (running.leads()) {
+      quiesceIfQuiet(running, now);
+    } else if (running.leader() == null && now >= wakeOthersAt) {
+      wakeOthersAt = now + electionTicks;
+      NodeId self = context.settings().id();
+      // A removed node would keep the others awake for ever.
+      if (running.configuration().member(self) != null && !running.configuration().isVoter(self)) {
+        tellOthers(running, new Packet.Quiesce(false));
+      }
+    }
+  }
+
+  private void quiesceIfQuiet(RunningDriver running, long now) {
+    long last = running.raft.lastIndex();
+    if (last != quietIndex
+        || !isQuiet(running)
+        || nanosToWork(running) <= 0
+        || !followersAreReady(running.raft)) {
+      // After a follower has caught up, the members need new advice before quiescence.
+      quietIndex = last;
+      quietSince = now;
+    } else if (now - quietSince >= (long) QUIET * electionTicks) {
+      tellOthers(running, new Packet.Quiesce(true));
+      begin(nanosToWork(running));
+    }
+  }
+
+  /** Keeps a node awake from now on, because it is closing. */
+  void forbid() {
+    isForbidden = true;
+  }
+
+  private boolean isQuiet(RunningDriver driver) {
+    return !isForbidden
+        && driver.isQuiet()
+        && !membership.hasFormerMembers()
+        && requests.needNoTicks()
+        && !context.sessions().needsTicks()
+        && context.callbacks().isIdle()
+        && !health.needsTicks();
+  }
+
+  /**
+   * Returns the time until this leader must write an entry for timers or expired sessions, or
+   * transfer its leadership.
+   */
+  private long nanosToWork(RunningDriver driver) {
+    long ticks = Math.min(driver.raft.ticksToTransfer(), LONGEST_NANOS / tickNanos);
+    return Math.min(Duration.ofMillis(driver.millisToTimer()).toNanos(), ticks * tickNanos);
+  }
+
+  private boolean followersAreReady(Raft raft) {
+    Link link = context.link();
+    for (FollowerProgress follower : raft.followers()) {
+      if (link.isOpen(follower.id()) && follower.matchIndex() != raft.lastIndex()) {
+        return false;
+      }
+    }
+    return raft.configuration().hasQuorum(id -> id.equals(raft.self()) || link.isOpen(id));
+  }
+
+  private void tellOthers(Driver driver, Packet.Quiesce quiesce) {
+    driver.configuration().members().forEach(member -> context.link().send(member.id(), quiesce));
+  }
+
+  /** The leader asks this follower to quiesce. A request to wake has woken this node already. */
+  void receive(NodeId from, Packet.Quiesce m, Driver driver) {
+    if (!(driver instanceof RunningDriver running)) {
+      if (m.begins() && !hasObjected) {
+        hasObjected = true; // once is enough: the leader then notices the silence of this node
+        context.link().send(from, new Packet.Quiesce(false));
+      }
+    } else if (m.begins() && !running.leads() && from.equals(running.leader())) {
+      if (context.settings().tuning().canQuiesce() && isQuiet(running)) {
+        begin(LONGEST_NANOS);
+      } else {
+        context.link().send(from, new Packet.Quiesce(false));
+      }
+    }
+  }
+
+  /** Queries can wait for a change of the state during quiescence, until their deadlines. */
+  private void begin(long nanos) {
+    clock.setQuiescent(true);
+    quiescent = true;
+    quiescentSince = context.settings().environment().nanoTime();
+    long longest = context.disk().problem().isEmpty() ? LONGEST_NANOS : LONGEST_WITH_PROBLEM;
+    sleepNanos = Math.min(Math.min(nanos, longest), requests.nanosToDeadline(quiescentSince));
+  }
+
+  /** Wakes this node if an event needs ticks. Returns whether it has woken. */
+  boolean endsBy(LoopEvent event, Driver driver) {
+    return quiescent && !isLate(event, driver) && end(driver);
+  }
+
+  /** Wakes this node if it has been quiescent for long enough. Returns whether it has woken. */
+  boolean endsByTime(long nanoTime, Driver driver) {
+    return quiescent && nanoTime - quiescentSince >= sleepNanos && end(driver);
+  }
+
+  private boolean end(Driver driver) {
+    quiescent = false;
+    quietIndex = 0; // the group quiesces again after another quiet time
+    long nanos = Math.max(0, context.settings().environment().nanoTime() - quiescentSince);
+    clock.setQuiescent(false);
+    driver.step(new Event.Woke(nanos / tickNanos));
+    tellOthers(driver, new Packet.Quiesce(false));
+    return true;
+  }
+
+  /**
+   * Returns whether an event can follow the last heartbeat, or does not concern a quiescent node.
+   */
+  private boolean isLate(LoopEvent event, Driver driver) {
+    if (event instanceof LoopEvent.PacketReceived m) {
+      return m.packet() instanceof Packet.ReplicaReport
+          || m.packet() instanceof Packet.StopAdvice
+          || m.packet() instanceof Packet.Quiesce quiesce && quiesce.begins()
+          || m.packet() instanceof Packet.Raft raft
+              && (raft.message() instanceof Message.AppendEntriesAccepted
+                  // A removed node campaigns after a restart, for ever if it has missed the commit.
+                  || raft.message() instanceof Message.PreVote
+                      && driver.configuration().member(m.from()) == null);
+    }
+    return event instanceof LoopEvent.Disconnected m
+        && driver instanceof RunningDriver running
+        && (running.leads()
+            ? running.configuration().member(m.peer()) == null
+            : !m.peer().equals(running.leader()));
+  }
+}
