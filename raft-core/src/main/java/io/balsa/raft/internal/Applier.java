@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
@@ -16,6 +17,7 @@ import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.spi.ThreadState;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -311,7 +313,7 @@ final class Applier {
     try {
       SnapshotWriter image = state.capture(withImage);
       if (!loop.put(new LoopEvent.Captured(log, appliedIndex(), image))) {
-        SnapshotWorker.close(image, events);
+        closeCapture(image, events);
       }
     } catch (Exception e) {
       loop.put(new LoopEvent.SnapshotFailed(log, e));
@@ -454,6 +456,18 @@ final class Applier {
                   + failure.getMessage()));
     } else {
       request.failed(new ClosedException(failure.getMessage(), null));
+    }
+  }
+
+  /** Closes a captured state. That runs code of the service, which can block. */
+  static void closeCapture(SnapshotWriter image, EventRecorder events) {
+    ThreadState thread = ThreadState.ofCurrentThread();
+    try {
+      image.close();
+    } catch (Exception e) {
+      events.warn(Kind.SNAPSHOT, "could not close a SnapshotWriter: " + e, e);
+    } finally {
+      thread.restore();
     }
   }
 }

@@ -47,15 +47,6 @@ final class ClusterBootstrap {
     present.put(self.nodeId(), self.incarnation());
   }
 
-  /** Returns the id that all nodes with the same group, members and initial state compute. */
-  static UUID clusterId(String group, Configuration members, long digest) {
-    return named("balsa cluster\n" + group + "\n" + members + digest);
-  }
-
-  private static UUID named(String text) {
-    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
-  }
-
   void onPeerIdentified(NodeId node, UUID incarnation, boolean hasLog) {
     if (!members.isVoter(node) || node.equals(self.nodeId())) {
       return;
@@ -82,7 +73,8 @@ final class ClusterBootstrap {
   /** Returns the first configuration of the cluster. */
   Configuration configuration() {
     Configuration first = Configurations.pinned(members, present);
-    return Configurations.withClusterId(first, named(self.clusterId() + "\n" + first));
+    byte[] name = (self.clusterId() + "\n" + first).getBytes(StandardCharsets.UTF_8);
+    return Configurations.withClusterId(first, UUID.nameUUIDFromBytes(name));
   }
 
   /** Returns the condition that is missing for the bootstrap, as text. */

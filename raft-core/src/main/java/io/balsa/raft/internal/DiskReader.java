@@ -168,7 +168,7 @@ final class DiskReader {
       disk.setReadFailure("");
       return bytes == null
           ? null
-          : new Packet.SnapshotChunk(id, offset, SnapshotDownload.checksum(bytes), bytes);
+          : new Packet.SnapshotChunk(id, offset, Packet.SnapshotChunk.checksumOf(bytes), bytes);
     } catch (CorruptDataException e) {
       if (isLatest) {
         loop.put(new LoopEvent.SnapshotCorrupt(task.log, latest, e));

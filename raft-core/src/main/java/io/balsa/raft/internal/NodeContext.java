@@ -39,4 +39,9 @@ record NodeContext(
     OutcomeBatcher outcomes,
     ByteBudget budget,
     ClientSessions sessions,
-    CallbackExecutor callbacks) {}
+    CallbackExecutor callbacks) {
+
+  SnapshotContext forSnapshots() {
+    return new SnapshotContext(settings, events, disk, link, snapshotRate, snapshots, applier);
+  }
+}

@@ -245,7 +245,7 @@ public final class NodeLoop {
       close();
     } else if (event instanceof LoopEvent.Captured m
         && (driver instanceof StoppedDriver || m.log() != openStore)) {
-      SnapshotWorker.release(m, context);
+      SnapshotWorker.release(m, context.forSnapshots());
     } else {
       Throwable failure = driver.handle(event, now);
       if (failure != null) {

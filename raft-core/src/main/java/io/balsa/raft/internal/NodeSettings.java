@@ -9,6 +9,7 @@ import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.StateModule;
 import io.balsa.raft.spi.Storage;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -78,7 +79,13 @@ public record NodeSettings(
    * zero.
    */
   UUID clusterId() {
-    return joins() ? new UUID(0, 0) : ClusterBootstrap.clusterId(group, members, initialDigest);
+    return joins() ? new UUID(0, 0) : clusterId(group, members, initialDigest);
+  }
+
+  /** Returns the id that all nodes with the same group, members and initial state compute. */
+  static UUID clusterId(String group, Configuration members, long digest) {
+    String text = "balsa cluster\n" + group + "\n" + members + digest;
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
   Limits limits() {

@@ -93,8 +93,8 @@ final class RunningDriver extends Driver {
     replicationTimes = new ReplicationTimes(environment::nanoTime);
     followerMonitor = new FollowerMonitor(context.events(), replicationTimes, settings.tickNanos());
     cache = new EntryCache(limits.cacheBytes(), raft.lastIndex());
-    snapshotScheduler = new SnapshotScheduler(raft, store, context);
-    download = new SnapshotDownload(store, context, raft.electionTicks());
+    snapshotScheduler = new SnapshotScheduler(raft, store, context.forSnapshots());
+    download = new SnapshotDownload(store, context.forSnapshots(), raft.electionTicks());
     stopAdvisor = new StopAdvisor(context.link(), raft.electionTicks());
     applier.resetSubmittedIndex();
     reads.advanceCommitIndex(raft.commitIndex());

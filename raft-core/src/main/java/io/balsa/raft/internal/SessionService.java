@@ -8,7 +8,6 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.ClientSessions;
 import io.balsa.raft.spi.Deadlines;
-import io.balsa.raft.spi.Limits;
 import io.balsa.raft.spi.RequestLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -48,15 +47,6 @@ public final class SessionService implements ClientSessions.Access {
     this.proposer = proposer;
     this.clock = clock;
     this.ownCommands = ownCommands;
-  }
-
-  /** Returns the limits for the commands in the sessions of a process. */
-  static RequestLimits limits(Limits limits) {
-    int maxCommandBytes = limits.largeCommandBytes();
-    return new RequestLimits(
-        maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
-        maxCommandBytes,
-        Math.min(ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
   }
 
   @Override

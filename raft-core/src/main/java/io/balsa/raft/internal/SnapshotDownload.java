@@ -9,7 +9,6 @@ import io.balsa.raft.internal.value.NodeStatusRecord.DownloadProgressRecord;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Packet;
-import java.util.zip.CRC32C;
 
 /**
  * Receives a snapshot in chunks, from the leader or from another follower.
@@ -41,7 +40,7 @@ final class SnapshotDownload {
   private static final long STALL = 10;
 
   private final LogStore log;
-  private final NodeContext context;
+  private final SnapshotContext context;
   private final EventRecorder events;
   private final int minTimeout;
   private Effects.Fetch current;
@@ -82,7 +81,7 @@ final class SnapshotDownload {
    * A chunk is requested again after {@code minTimeout} ticks, or after twice the time of the
    * previous chunk. The time doubles with each repetition, because the link may be slow.
    */
-  SnapshotDownload(LogStore log, NodeContext context, int minTimeout) {
+  SnapshotDownload(LogStore log, SnapshotContext context, int minTimeout) {
     this.log = log;
     this.context = context;
     events = context.events();
@@ -206,7 +205,7 @@ final class SnapshotDownload {
       return; // late, or a duplicate
     }
     sender = from;
-    if (checksum(chunk.bytes()) != chunk.checksum()) {
+    if (!chunk.isIntact()) {
       events.warn(
           Kind.SNAPSHOT,
           "received a corrupt chunk of snapshot %s from node %s"
@@ -217,12 +216,6 @@ final class SnapshotDownload {
         .snapshots()
         .put(new SnapshotWorker.Task.Chunk(log, current.snapshot(), nextOffset, chunk.bytes()));
     nextOffset = UNKNOWN;
-  }
-
-  static int checksum(byte[] bytes) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, bytes.length);
-    return (int) crc.getValue();
   }
 
   /** Returns whether this snapshot is the current one. */

@@ -91,7 +91,7 @@ final class SnapshotScheduler {
 
   private final Raft raft;
   private final LogStore log;
-  private final NodeContext context;
+  private final SnapshotContext context;
   private final EventRecorder events;
   private final Applier applier;
   private final ReplicatedStateMachine state;
@@ -148,7 +148,7 @@ final class SnapshotScheduler {
   /** The reason why the latest snapshot has failed or does not end, or an empty string. */
   private String problem = "";
 
-  SnapshotScheduler(Raft raft, LogStore log, NodeContext context) {
+  SnapshotScheduler(Raft raft, LogStore log, SnapshotContext context) {
     this.raft = raft;
     this.log = log;
     this.context = context;
@@ -399,7 +399,7 @@ final class SnapshotScheduler {
     UUID id = new UUID(random.nextLong(), random.nextLong());
     SnapshotMetadata plan = raft.planSnapshot(id, event.index());
     if (!context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image(), written))) {
-      SnapshotWorker.close(event.image(), events);
+      Applier.closeCapture(event.image(), events);
     }
   }
 

@@ -74,20 +74,9 @@ final class SnapshotWorker {
   }
 
   /** Drops a capture. The event loop must not close it, because that can block. */
-  static void release(LoopEvent.Captured captured, NodeContext context) {
+  static void release(LoopEvent.Captured captured, SnapshotContext context) {
     if (!context.snapshots().put(new Task.Release(captured.log(), captured.image()))) {
-      close(captured.image(), context.events());
-    }
-  }
-
-  static void close(SnapshotWriter image, EventRecorder events) {
-    ThreadState thread = ThreadState.ofCurrentThread();
-    try {
-      image.close();
-    } catch (Exception e) {
-      events.warn(Kind.SNAPSHOT, "could not close a SnapshotWriter: " + e, e);
-    } finally {
-      thread.restore();
+      Applier.closeCapture(captured.image(), context.events());
     }
   }
 
@@ -99,7 +88,7 @@ final class SnapshotWorker {
     if (task instanceof Task.Keep keep) {
       keep(keep);
     } else if (task instanceof Task.Release release) {
-      close(release.image, events);
+      Applier.closeCapture(release.image, events);
     } else {
       loop.put(execute(task));
     }
@@ -158,7 +147,7 @@ final class SnapshotWorker {
       out.flush();
       return image.publish();
     } finally {
-      close(task.image, events);
+      Applier.closeCapture(task.image, events);
     }
   }
 

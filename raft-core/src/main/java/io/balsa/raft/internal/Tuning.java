@@ -38,11 +38,11 @@ public record Tuning(
         false,
         1 << 16,
         4 * limits.snapshotThresholdBytes(),
-        SessionService.limits(limits));
+        RequestLimits.ofSessions(limits));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
   public static Tuning ofHost(Limits limits) {
-    return new Tuning(true, true, true, true, true, 1 << 12, 0, SessionService.limits(limits));
+    return new Tuning(true, true, true, true, true, 1 << 12, 0, RequestLimits.ofSessions(limits));
   }
 }

@@ -12,6 +12,13 @@ public final class Interrupts {
 
   private Interrupts() {}
 
+  /** Sets the interrupt status of this thread again, if the caller has cleared it. */
+  public static void restore(boolean wasInterrupted) {
+    if (wasInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /**
    * Runs an action that interrupts a thread: on a new thread if it may block, otherwise at once.
    *

@@ -10,6 +10,7 @@ import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,6 +167,16 @@ public sealed interface Packet {
   record SnapshotChunk(UUID id, long offset, int checksum, byte[] bytes) implements Packet {
     public SnapshotChunk {
       requireChunk(id, offset, bytes.length);
+    }
+
+    public static int checksumOf(byte[] bytes) {
+      CRC32C crc = new CRC32C();
+      crc.update(bytes);
+      return (int) crc.getValue();
+    }
+
+    public boolean isIntact() {
+      return checksumOf(bytes) == checksum;
     }
   }
 

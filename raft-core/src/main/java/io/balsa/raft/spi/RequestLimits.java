@@ -1,6 +1,7 @@
 package io.balsa.raft.spi;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.internal.session.SessionEntry;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,15 @@ public class RequestLimits {
    */
   public RequestLimits(long limit, int maxCommandBytes, int partBytes) {
     this(limit, maxCommandBytes, partBytes, new AtomicLong(), new AtomicInteger());
+  }
+
+  /** Returns the limits for the commands in the sessions of a process. */
+  public static RequestLimits ofSessions(Limits limits) {
+    int maxCommandBytes = limits.largeCommandBytes();
+    return new RequestLimits(
+        maxCommandBytes + maxCommandBytes / 8L + 512, // room for one large command
+        maxCommandBytes,
+        Math.min(ClientRequest.Propose.PART_BYTES, limits.commandBytes() - SessionEntry.OVERHEAD));
   }
 
   private RequestLimits(

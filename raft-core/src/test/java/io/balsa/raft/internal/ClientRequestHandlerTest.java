@@ -22,6 +22,7 @@ import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.spi.ClientResponse;
 import io.balsa.raft.spi.Failure;
 import io.balsa.raft.spi.Limits;
+import io.balsa.raft.spi.RequestLimits;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class ClientRequestHandlerTest {
               "n1",
               this::propose,
               TestSettings.clock(() -> 0),
-              SessionService.limits(new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0)),
+              RequestLimits.ofSessions(new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0)),
               reason -> {}),
           (name, request) -> {
             if (error != null) {

@@ -37,7 +37,7 @@ class MembershipTest {
   private static final Configuration MEMBERS =
       Configuration.of(List.of(member(SELF, new UUID(1, 1)), member(OTHER, FORMER)));
 
-  private static final UUID CLUSTER = ClusterBootstrap.clusterId("default", MEMBERS, 0);
+  private static final UUID CLUSTER = NodeSettings.clusterId("default", MEMBERS, 0);
 
   private static final List<Entry> LOG =
       List.of(new Entry(1, 1, EntryType.CONFIGURATION, MEMBERS.toBytes()));

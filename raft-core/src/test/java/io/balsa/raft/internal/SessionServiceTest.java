@@ -52,7 +52,7 @@ class SessionServiceTest {
   private ClientSessions newService(Limits limits) {
     SessionService requests =
         new SessionService(
-            "n1", this::propose, clock, SessionService.limits(limits), failures::add);
+            "n1", this::propose, clock, RequestLimits.ofSessions(limits), failures::add);
     return new ClientSessions(
         requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }

@@ -35,21 +35,8 @@ class SnapshotDownloadTest {
   private final SnapshotDownload download =
       new SnapshotDownload(
           new NoStore(),
-          new NodeContext(
-              TestSettings.of(Configuration.NONE),
-              events,
-              TestSettings.measurements(),
-              null,
-              packets,
-              null,
-              null,
-              null,
-              disk,
-              null,
-              null,
-              null,
-              null,
-              null),
+          new SnapshotContext(
+              TestSettings.of(Configuration.NONE), events, null, packets, null, disk, null),
           MIN_TIMEOUT);
 
   /** Requested chunks that are being transferred, one after the other. */
@@ -70,7 +57,7 @@ class SnapshotDownloadTest {
       download.fetch(offer, now);
       if (!link.isEmpty() && now - busySince >= ticksForChunk) {
         busySince = now;
-        int checksum = SnapshotDownload.checksum(CHUNK);
+        int checksum = Packet.SnapshotChunk.checksumOf(CHUNK);
         download.onChunk(
             LEADER, new Packet.SnapshotChunk(SNAPSHOT.id(), link.remove(), checksum, CHUNK));
       }
@@ -186,7 +173,7 @@ class SnapshotDownloadTest {
     assertThat(begins(SNAPSHOT)).isTrue();
     long offset = SNAPSHOT.bytes() - CHUNK.length;
     download.onChunkWanted(new LoopEvent.ChunkWanted(null, SNAPSHOT, offset), now);
-    int checksum = SnapshotDownload.checksum(CHUNK);
+    int checksum = Packet.SnapshotChunk.checksumOf(CHUNK);
     download.onChunk(LEADER, new Packet.SnapshotChunk(SNAPSHOT.id(), offset, checksum, CHUNK));
   }
 

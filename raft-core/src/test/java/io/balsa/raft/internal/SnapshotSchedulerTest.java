@@ -130,21 +130,14 @@ class SnapshotSchedulerTest {
             bound -> 0,
             (decision, view) -> {}),
         new NoStore(),
-        new NodeContext(
+        new SnapshotContext(
             settings,
             events,
-            TestSettings.measurements(),
             diskMonitor,
             null,
-            null,
-            reader,
             new SnapshotRateLimiter(reader, 1, () -> 0),
             disk,
-            applier,
-            null,
-            null,
-            null,
-            null));
+            applier));
   }
 
   private static RecoveredLog restored() {

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ public final class FileHostStorage implements HostStorage {
       found.repair();
       departures = found;
     } finally {
-      restore(interrupted);
+      Interrupts.restore(interrupted);
     }
   }
 
@@ -140,7 +141,7 @@ public final class FileHostStorage implements HostStorage {
     try {
       claimedDepartures().add(departure);
     } finally {
-      restore(interrupted);
+      Interrupts.restore(interrupted);
     }
   }
 
@@ -217,13 +218,7 @@ public final class FileHostStorage implements HostStorage {
         DataDirectory.removeAll(directory.group(deleted));
       }
     } finally {
-      restore(interrupted);
-    }
-  }
-
-  static void restore(boolean interrupted) {
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      Interrupts.restore(interrupted);
     }
   }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ public final class FileStorage implements Storage {
       store = host.open(name, identity, store != null);
       return store;
     } finally {
-      FileHostStorage.restore(interrupted);
+      Interrupts.restore(interrupted);
     }
   }
 

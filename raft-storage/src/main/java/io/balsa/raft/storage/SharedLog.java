@@ -11,6 +11,7 @@ import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.BackgroundLogger;
 import io.balsa.raft.spi.Environment;
+import io.balsa.raft.spi.Interrupts;
 import io.balsa.raft.spi.Runner;
 import java.io.Closeable;
 import java.io.IOException;
@@ -519,7 +520,7 @@ final class SharedLog implements HostLog {
           });
       return runs;
     } finally {
-      FileHostStorage.restore(interrupted);
+      Interrupts.restore(interrupted);
     }
   }
 

@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -327,9 +326,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   }
 
   private static byte[] checked(Packet.SnapshotChunk chunk) {
-    CRC32C crc = new CRC32C();
-    crc.update(chunk.bytes());
-    if ((int) crc.getValue() != chunk.checksum()) {
+    if (!chunk.isIntact()) {
       throw new NotExecutedException(
           "a chunk of the snapshot was corrupted on its way: read it again");
     }

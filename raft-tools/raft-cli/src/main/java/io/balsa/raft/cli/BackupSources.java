@@ -53,7 +53,7 @@ final class BackupSources implements AutoCloseable {
   void find(String only) {
     named = ask(connection.nodes(), failures);
     if (failures.size() == admins.size()) {
-      throw Connection.noResponse(failures.values());
+      throw Failures.noResponse(failures.values());
     } else if (named.isEmpty()) {
       throw new NotExecutedException("the nodes run no group. Check --nodes");
     } else if (only != null && !named.containsKey(only)) {

@@ -70,7 +70,7 @@ final class CanStopCommand implements Callable<Integer> {
     try {
       return checkClusterOrHosts(id);
     } catch (RaftException e) {
-      if (Connection.isPermanent(e)) {
+      if (Failures.isPermanent(e)) {
         throw e;
       }
       return new NodeStatus.Check(false, e.getMessage());

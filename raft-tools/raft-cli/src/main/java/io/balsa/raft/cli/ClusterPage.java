@@ -140,10 +140,7 @@ public final class ClusterPage implements AutoCloseable {
       return onlyGroup != null
           ? data(onlyGroup) // its watch has the last facts of the nodes
           : Map.of(
-              "verdict",
-              "no node responds",
-              "problems",
-              List.of(Connection.failure(e).getMessage()));
+              "verdict", "no node responds", "problems", List.of(Failures.failure(e).getMessage()));
     }
     onlyGroup = view.onlyGroup();
     if (onlyGroup != null) {

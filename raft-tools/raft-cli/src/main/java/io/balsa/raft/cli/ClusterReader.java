@@ -78,7 +78,7 @@ final class ClusterReader {
   /** Asks the members that are not at the given addresses. */
   private ClusterView complete() {
     if (nodes.isEmpty()) {
-      throw Connection.noResponse(failures.values());
+      throw Failures.noResponse(failures.values());
     }
     List<String> others = new ArrayList<>();
     for (Member member : configuration().members()) {
@@ -182,7 +182,7 @@ final class ClusterReader {
       events.put(status.id(), history);
       addresses.put(status.id(), address);
     } catch (CompletionException e) {
-      failures.put(address, Connection.failure(e));
+      failures.put(address, Failures.failure(e));
     }
   }
 }

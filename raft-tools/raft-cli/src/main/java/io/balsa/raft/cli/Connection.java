@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -19,7 +18,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
@@ -89,11 +87,7 @@ final class Connection {
 
   /** Returns the addresses. A list of members is accepted, too: n1=host1:7001. */
   List<String> nodes() {
-    return nodes.stream().map(Connection::address).toList();
-  }
-
-  static String address(String node) {
-    return node.substring(node.indexOf('=') + 1).strip();
+    return nodes.stream().map(HostsView::address).toList();
   }
 
   /** Returns the group that the user has named, or null. */
@@ -130,7 +124,7 @@ final class Connection {
       onlyGroup = hosts.onlyGroup();
       return hosts;
     } catch (RaftException e) {
-      throw isPermanent(e)
+      throw Failures.isPermanent(e)
           ? NotExecutedException.permanent(
               e.getMessage() + ". With a permission for one group, add --group NAME")
           : e;
@@ -217,7 +211,7 @@ final class Connection {
         }
       }
     }
-    throw noResponse(failures);
+    throw Failures.noResponse(failures);
   }
 
   /** Returns null and adds the failure if the node does not respond. */
@@ -225,43 +219,8 @@ final class Connection {
     try {
       return admin.status().join();
     } catch (CompletionException e) {
-      failures.add(failure(e));
+      failures.add(Failures.failure(e));
       return null;
     }
-  }
-
-  /** Returns the failure of a request. Any other cause is a bug, and is thrown. */
-  static RaftException failure(CompletionException e) {
-    if (e.getCause() instanceof RaftException failure) {
-      return failure;
-    }
-    throw e;
-  }
-
-  /** Returns the exception for a request that no node could execute, with the next step. */
-  static RaftException noResponse(Collection<RaftException> failures) {
-    for (RaftException failure : failures) {
-      if (isPermanent(failure)) {
-        return failure;
-      }
-    }
-    String all = failures.stream().map(Throwable::getMessage).collect(Collectors.joining("\n"));
-    boolean hasNextStep = all.contains(". ");
-    String separator = failures.size() == 1 ? ". " : "\n";
-    return new NotExecutedException(hasNextStep ? all : all + separator + nextStep(all));
-  }
-
-  /** Returns whether it is useless to try again, for example without a permission. */
-  static boolean isPermanent(RaftException failure) {
-    return failure instanceof NotExecutedException refused && refused.isPermanent();
-  }
-
-  private static String nextStep(String reasons) {
-    if (reasons.contains("expected a certificate for")) {
-      return "Check --certificate, --key and --node-name";
-    }
-    return reasons.contains("TLS handshake failed")
-        ? "Check --authorities, and the certificates of the nodes"
-        : "Check --nodes and --group, and that the nodes run";
   }
 }

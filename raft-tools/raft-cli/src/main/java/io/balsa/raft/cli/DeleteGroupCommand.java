@@ -96,7 +96,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
       hosts.group(host.address(), name).deleteGroup().join();
       deleted.add(host.name());
     } catch (CompletionException e) {
-      absent.put(host.name(), Connection.failure(e));
+      absent.put(host.name(), Failures.failure(e));
     }
   }
 

@@ -121,7 +121,7 @@ final class GroupMove {
           best = new Contact(replica.address(), status);
         }
       } catch (CompletionException e) {
-        failure = Connection.failure(e);
+        failure = Failures.failure(e);
       }
     }
     if (best == null) {

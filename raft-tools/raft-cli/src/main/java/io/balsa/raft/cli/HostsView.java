@@ -60,12 +60,12 @@ final class HostsView {
     do { // the wait for a silent host makes the other responses old
       before = asked.size();
       Map<String, CompletableFuture<List<GroupSummary>>> responses = new LinkedHashMap<>();
-      asked.forEach(node -> responses.put(node, groupsAt.apply(Connection.address(node))));
+      asked.forEach(node -> responses.put(node, groupsAt.apply(address(node))));
       responses.forEach((node, response) -> hosts.put(node, await(node, response)));
       asked = asked.stream().filter(node -> hosts.get(node).responds()).toList();
     } while (asked.size() < before);
     if (asked.isEmpty()) {
-      throw Connection.noResponse(hosts.values().stream().map(HostView::failure).toList());
+      throw Failures.noResponse(hosts.values().stream().map(HostView::failure).toList());
     }
     return new HostsView(hosts.values().stream().map(h -> identified(h, hosts.values())).toList());
   }
@@ -101,14 +101,14 @@ final class HostsView {
   }
 
   private static HostView await(String node, CompletableFuture<List<GroupSummary>> response) {
-    String address = Connection.address(node);
+    String address = address(node);
     NodeId given = node.contains("=") ? new NodeId(node.split("=")[0].strip()) : null;
     try {
       List<GroupSummary> groups = response.join();
       return new HostView(groups.isEmpty() ? given : groups.get(0).node(), address, groups, null);
     } catch (CompletionException e) {
-      RaftException failure = Connection.failure(e);
-      if (Connection.isPermanent(failure)) {
+      RaftException failure = Failures.failure(e);
+      if (Failures.isPermanent(failure)) {
         throw failure;
       }
       return new HostView(given, address, List.of(), failure);
@@ -227,5 +227,10 @@ final class HostsView {
       }
     }
     return new NodeStatus.Check(true, "each group of this host has a majority without it");
+  }
+
+  /** Returns the address in an item of {@code --nodes}, which may begin with an id. */
+  static String address(String node) {
+    return node.substring(node.indexOf('=') + 1).strip();
   }
 }

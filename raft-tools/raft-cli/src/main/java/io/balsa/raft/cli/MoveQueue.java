@@ -57,7 +57,7 @@ final class MoveQueue {
       } catch (CompletionException e) {
         finish(
             group,
-            e.getCause() instanceof IllegalArgumentException bad ? bad : Connection.failure(e));
+            e.getCause() instanceof IllegalArgumentException bad ? bad : Failures.failure(e));
       } catch (RaftException e) {
         finish(group, e);
       }

@@ -130,7 +130,7 @@ final class RebuildCommand implements Callable<Integer> {
           status.configuration().isSimple() && !status.configuration().isRejoining(host);
       return isBack ? null : "it does not vote yet";
     } catch (CompletionException e) {
-      return Connection.failure(e).getMessage();
+      return Failures.failure(e).getMessage();
     }
   }
 }

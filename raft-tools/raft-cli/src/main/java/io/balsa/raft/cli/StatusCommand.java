@@ -63,7 +63,7 @@ final class StatusCommand implements Callable<Integer> {
     try {
       return readHealth();
     } catch (RaftException e) {
-      if (Connection.isPermanent(e)) {
+      if (Failures.isPermanent(e)) {
         throw e;
       }
       return false;
