@@ -43,18 +43,22 @@
     <module>raft-core</module>
     <module>raft-storage</module>
     <module>raft-transport-netty</module>
-    <module>raft-tools/raft-coordination</module>
-    <module>raft-tools/raft-cli</module>
+
+    <module>raft-extensions/coordination</module>
+    <module>raft-extensions/cli</module>
+    <module>raft-extensions/micrometer</module>
+    <module>raft-extensions/spring-boot-starter</module>
+    <module>raft-extensions/testkit</module>
+    <module>raft-extensions/bom</module>
+
     <module>raft-examples</module>
-    <module>raft-tools/raft-micrometer</module>
-    <module>raft-tools/raft-spring-boot-starter</module>
-    <module>raft-tools/raft-spring-example</module>
-    <module>raft-testkit</module>
+    <module>raft-examples/spring</module>
     <module>raft-examples/plug-ins</module>
-    <module>raft-benchmarks</module>
-    <module>raft-tools/raft-bom</module>
-    <module>raft-tools/raft-install-test</module>
-    <module>raft-tools/raft-page</module>
+    <module>raft-examples/lecture</module>
+
+    <module>raft-tests/integration</module>
+    <module>raft-tests/benchmarks</module>
+    <module>raft-tests/install</module>
   </modules>
 
   <properties>
@@ -139,6 +143,12 @@
         <groupId>io.balsa</groupId>
         <artifactId>raft-transport-netty</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-transport-netty</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.balsa</groupId>
@@ -513,7 +523,7 @@
   </build>
 
   <profiles>
-    <!-- mvn verify -Pfull: adds the slow tests, the integration tests and the page of raft-page. -->
+    <!-- mvn verify -Pfull: adds the slow tests, the integration tests and the page of raft-lecture. -->
     <profile>
       <id>full</id>
       <properties>

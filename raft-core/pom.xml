@@ -44,7 +44,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The cluster that the transcripts of raft-testkit are played on. -->
+        <!-- A file channel that hangs, for the integration tests. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -52,6 +52,9 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <includes>**/HangingFileChannel*</includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

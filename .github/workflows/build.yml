@@ -31,7 +31,7 @@ jobs:
           path: '**/target/*-reports'
       # The page "See consensus", which this build has tested.
       - if: matrix.java == 17
-        run: install -D raft-tools/raft-page/target/index.html site/index.html
+        run: install -D raft-examples/lecture/target/index.html site/index.html
       - if: matrix.java == 17
         uses: actions/upload-pages-artifact@v4
         with:

@@ -18,7 +18,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: mvn -B verify -Pfull -pl raft-testkit -am -Dgroups=timing -Dtest.excluded.groups= -Dtest.forks=1
+      - run: mvn -B verify -Pfull -pl raft-tests/integration -am -Dgroups=timing -Dtest.excluded.groups= -Dtest.forks=1
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -39,4 +39,4 @@ jobs:
           java-version: 17
           cache: maven
       # Each run uses new seeds.
-      - run: raft-testkit/campaign.sh --minutes 60 --workload ${{ matrix.workload }} --first ${{ github.run_number }}000000
+      - run: raft-tests/integration/campaign.sh --minutes 60 --workload ${{ matrix.workload }} --first ${{ github.run_number }}000000

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.status.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package io.balsa.raft;
 
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Interrupts;
-import io.balsa.raft.spi.TaskListener;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.internal.support.TaskListener;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,14 +1,14 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.Tuning;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.link.GroupEndpoint;
 import io.balsa.raft.internal.link.HostLink;
+import io.balsa.raft.internal.settings.Tuning;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
@@ -524,6 +524,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
      *
      * @param environment default {@link Environment#system()}
      * @return this
+     * @hidden
      */
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");

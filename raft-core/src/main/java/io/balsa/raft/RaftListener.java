@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,23 +1,26 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.Call;
-import io.balsa.raft.internal.Decorators;
+import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.internal.NodeRuntime;
-import io.balsa.raft.internal.NodeSettings;
-import io.balsa.raft.internal.ReadRequest;
-import io.balsa.raft.internal.Tuning;
+import io.balsa.raft.internal.apply.Decorators;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.link.Endpoint;
 import io.balsa.raft.internal.link.NodeEndpoint;
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.internal.request.ReadRequest;
+import io.balsa.raft.internal.settings.Call;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.settings.Tuning;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.internal.support.ServiceFuture;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Deadlines;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.ServiceFuture;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.status.NodeEvent;
+import io.balsa.raft.status.NodeMetrics;
+import io.balsa.raft.status.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -851,6 +854,7 @@ public final class RaftNode<M extends StateMachine>
      *
      * @param environment default {@link Environment#system()}
      * @return this
+     * @hidden
      */
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.status.NodeStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.status.NodeStatus;
+
 /**
  * Thrown by {@link StateMachine#apply} for an unknown type of command, which a newer version of the
  * service has proposed.

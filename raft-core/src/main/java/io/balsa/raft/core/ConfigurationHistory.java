@@ -1,9 +1,9 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.RaftObserver;
-import io.balsa.raft.model.RaftView;
 import java.util.ArrayList;
 import java.util.List;
 

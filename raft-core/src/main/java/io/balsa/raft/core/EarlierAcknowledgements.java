@@ -1,7 +1,6 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,7 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
-import io.balsa.raft.model.Message;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;

@@ -3,10 +3,8 @@ package io.balsa.raft.core;
 import static java.util.Collections.emptyList;
 
 import io.balsa.raft.core.Effects.Envelope;
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
-import io.balsa.raft.model.Message;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayDeque;

@@ -1,9 +1,7 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Entry;
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;

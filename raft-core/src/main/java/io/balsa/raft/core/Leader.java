@@ -1,11 +1,9 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.Message.AppendEntries;
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.model.Message.AppendEntries;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;

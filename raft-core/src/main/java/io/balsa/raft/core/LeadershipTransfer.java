@@ -2,7 +2,6 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 
 /**

@@ -1,16 +1,12 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RaftObserver;
-import io.balsa.raft.model.RaftView;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Entry;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import java.util.ArrayList;
 import java.util.List;
 

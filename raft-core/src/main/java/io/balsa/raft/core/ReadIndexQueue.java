@@ -1,6 +1,5 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 
 /**

@@ -7,7 +7,7 @@
  *
  * <p>{@link io.balsa.raft.core.Raft} takes {@link io.balsa.raft.core.Event events} and returns
  * {@link io.balsa.raft.core.Effects effects}. Each role has a class: {@code Follower}, {@code
- * Candidate} and {@code Leader}. {@link io.balsa.raft.model.Configuration} defines a quorum. {@code
+ * Candidate} and {@code Leader}. {@link io.balsa.raft.core.Configurations} defines a quorum. {@code
  * EffectsBuilder} holds messages back until their promises are durable.
  *
  * <p>Section and figure numbers refer to Diego Ongaro's dissertation, "Consensus: Bridging Theory

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
 import java.util.HashSet;
 import java.util.Set;
 

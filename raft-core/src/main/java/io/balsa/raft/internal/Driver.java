@@ -1,11 +1,14 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.core.Event;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.request.ReadRequest;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.status.NodeStatus;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.support.TaskListener;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.TaskListener;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.settings.NodeSettings;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
@@ -13,6 +13,7 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,21 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.environment.CallbackExecutor;
+import io.balsa.raft.internal.event.Mailbox;
+import io.balsa.raft.internal.event.OutcomeBatcher;
 import io.balsa.raft.internal.link.Link;
+import io.balsa.raft.internal.log.DiskReader;
+import io.balsa.raft.internal.log.LogWriter;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
-import io.balsa.raft.spi.CallbackExecutor;
-import io.balsa.raft.spi.ClientSessions;
+import io.balsa.raft.internal.session.ClientSessions;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.snapshot.SnapshotContext;
+import io.balsa.raft.internal.snapshot.SnapshotRateLimiter;
+import io.balsa.raft.internal.snapshot.SnapshotWorker;
+import io.balsa.raft.internal.support.ByteBudget;
 
 /**
  * The parts of a node that its event loop uses.

@@ -2,13 +2,15 @@ package io.balsa.raft.internal;
 
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.FollowerProgress;
+import io.balsa.raft.core.Message;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.HealthMonitor;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.request.RequestTimeouts;
 import io.balsa.raft.internal.session.LogClock;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,10 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.request.LeaderLease;
+import io.balsa.raft.internal.request.ReadRequest;
+import io.balsa.raft.internal.request.StalenessTracker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

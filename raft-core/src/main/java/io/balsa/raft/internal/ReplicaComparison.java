@@ -1,9 +1,10 @@
 package io.balsa.raft.internal;
 
+import io.balsa.raft.internal.apply.Checkpoints;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.protocol.Packet.Checkpoint;
+import io.balsa.raft.internal.protocol.Packet.ReplicaReport;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet.Checkpoint;
-import io.balsa.raft.spi.Packet.ReplicaReport;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,18 +1,22 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.apply.ReplicatedStateMachine;
+import io.balsa.raft.internal.event.Completion;
 import io.balsa.raft.internal.monitor.EventRecorder;
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.Packet.Checkpoint;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.snapshot.SnapshotSources;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Packet.Checkpoint;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

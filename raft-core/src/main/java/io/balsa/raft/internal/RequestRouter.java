@@ -1,13 +1,21 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.RaftException;
+import io.balsa.raft.core.AdminOperation;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.event.Completion;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.request.ForwardedRequests;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.request.ReadRequest;
+import io.balsa.raft.internal.request.RequestFuture;
+import io.balsa.raft.internal.request.RequestTimeouts;
 import io.balsa.raft.internal.session.SessionEntry;
-import io.balsa.raft.model.AdminOperation;
-import io.balsa.raft.model.EntryType;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.support.Deadlines;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Deadlines;
-import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,13 +1,15 @@
 package io.balsa.raft.internal;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeStatus;
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Health;
-import io.balsa.raft.NodeStatus.Problem;
-import io.balsa.raft.NodeStatus.State;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.event.Mailbox;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Health;
+import io.balsa.raft.status.NodeStatus.Problem;
+import io.balsa.raft.status.NodeStatus.State;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,11 +1,14 @@
 package io.balsa.raft.internal;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.request.ReadRequest;
 import io.balsa.raft.internal.value.NodeStatusRecord;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
 import java.util.List;
 
 /**

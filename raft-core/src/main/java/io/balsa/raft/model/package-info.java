@@ -1,6 +1,6 @@
 /**
- * Values shared by the algorithm, the API and the extension points: node ids, configurations, log
- * entries and messages. This package depends on no other package of the library.
+ * Values shared by the algorithm and the API: node ids, members and configurations. This package
+ * depends on no other package of the library.
  *
  * <p>Section and chapter numbers refer to Diego Ongaro's dissertation, "Consensus: Bridging Theory
  * and Practice" (2014).

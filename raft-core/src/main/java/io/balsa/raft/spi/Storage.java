@@ -2,6 +2,7 @@ package io.balsa.raft.spi;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import java.io.IOException;

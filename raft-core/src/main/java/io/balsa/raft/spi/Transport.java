@@ -1,9 +1,18 @@
 package io.balsa.raft.spi;
 
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.LinkUsage;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.UnreachablePeer;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.UnreachablePeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -11,25 +20,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Delivers packets between processes. A service creates a transport and passes it to the builder of
- * a node or host, which alone calls its methods. Thread-safe.
- *
- * <p>To use another network, implement the smaller interface {@code Network} of {@code
- * raft-transport-netty}, and not this one.
- *
- * <ul>
- *   <li>A transport knows neither groups nor clusters. The nodes check each other's identities
- *       themselves, and keep their packets apart by channels.
- *   <li>A transport may drop, delay and reorder packets. It never blocks its caller, and limits the
- *       memory that it uses.
- *   <li>A {@link Packet.Raft} may arrive more than once. A packet of any other type must arrive at
- *       most once, because the cluster would execute a duplicate proposal twice.
- * </ul>
+ * The network of a node or host. A service gets one from {@code NettyTransport}, and passes it to
+ * the builder. Do not implement this interface: an own network implements {@code Network}.
  */
 public interface Transport extends AutoCloseable {
   /**
    * Begins to accept connections of other processes and of clients. Called once, before the other
-   * methods except {@link #runner} and {@link #close}.
+   * methods except {@link #runner} and {@link #close}. All methods are thread-safe.
+   *
+   * <ul>
+   *   <li>A transport knows neither groups nor clusters. The nodes check each other's identities
+   *       themselves, and keep their packets apart by channels.
+   *   <li>A transport may drop, delay and reorder packets. It never blocks its caller, and limits
+   *       the memory that it uses.
+   *   <li>A {@link Packet.Raft} may arrive more than once. A packet of any other type must arrive
+   *       at most once, because the cluster would execute a duplicate proposal twice.
+   * </ul>
    *
    * @param self this process
    * @param scope the group for which peers, and operators that list the groups, need a permission:
@@ -38,6 +44,7 @@ public interface Transport extends AutoCloseable {
    * @throws IllegalArgumentException if the transport cannot act as this node
    * @throws IllegalStateException if the transport has been started before, or is closed
    * @throws IOException if the network fails
+   * @hidden
    */
   void start(ProcessId self, String scope, Receiver receiver) throws IOException;
 
@@ -49,6 +56,7 @@ public interface Transport extends AutoCloseable {
    * @param peers ids and addresses. An id occurs several times if groups disagree about its
    *     address. The transport does not connect to its own id
    * @throws IllegalArgumentException if the transport does not support an address
+   * @hidden
    */
   void setPeers(Collection<Member> peers);
 
@@ -63,6 +71,7 @@ public interface Transport extends AutoCloseable {
    *     allowed, up to {@link Limits#commandBytes} plus metadata
    * @return false if the packet was certainly dropped: no connection, queue full, or closed. True
    *     does not mean that the packet arrives
+   * @hidden
    */
   boolean send(ProcessId to, long channel, Packet packet);
 
@@ -71,6 +80,7 @@ public interface Transport extends AutoCloseable {
    * peer has connected to this process, they can still exchange packets.
    *
    * @return the peers without an outbound connection; empty if the transport does not know them
+   * @hidden
    */
   default List<UnreachablePeer> unreachablePeers() {
     return List.of();
@@ -81,6 +91,7 @@ public interface Transport extends AutoCloseable {
    * block, because the event loops call it at each tick.
    *
    * @return at most one problem for each condition; by default none
+   * @hidden
    */
   default List<NodeStatus.Problem> problems() {
     return List.of();
@@ -90,6 +101,7 @@ public interface Transport extends AutoCloseable {
    * Returns measurements of the connections.
    *
    * @return the present usage
+   * @hidden
    */
   default LinkUsage usage() {
     return LinkUsage.UNKNOWN;
@@ -103,6 +115,7 @@ public interface Transport extends AutoCloseable {
    * @param name the name of a runner with its own thread
    * @param period the longest time between two polls
    * @return a runner that has not been started; by default, a runner of the environment
+   * @hidden
    */
   default Runner runner(Environment environment, String name, Duration period) {
     return environment.runner(name, period.toNanos());
@@ -121,6 +134,8 @@ public interface Transport extends AutoCloseable {
    * Receives packets and events on threads of the transport. The methods return quickly and throw
    * no exceptions. For each process, {@link #connected} and {@link #disconnected} alternate, and
    * its packets arrive only in between.
+   *
+   * @hidden
    */
   interface Receiver {
     /**

@@ -1,12 +1,10 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RaftObserver;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;

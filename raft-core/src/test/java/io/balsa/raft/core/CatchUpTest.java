@@ -4,9 +4,8 @@ import static io.balsa.raft.core.Cluster.configuration;
 import static io.balsa.raft.core.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.Message;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

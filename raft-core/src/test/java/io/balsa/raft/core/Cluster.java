@@ -2,16 +2,12 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayList;
@@ -35,7 +31,7 @@ import java.util.function.Predicate;
  */
 public final class Cluster {
   /** A message in flight. */
-  record Packet(NodeId from, NodeId to, Message message) {
+  public record Packet(NodeId from, NodeId to, Message message) {
     @Override
     public String toString() {
       return Notation.packet(from, "→", to, message);
@@ -44,7 +40,7 @@ public final class Cluster {
 
   private record Link(NodeId from, NodeId to) {}
 
-  static final RaftOptions OPTIONS =
+  public static final RaftOptions OPTIONS =
       new RaftOptions(10, 3, 1 << 20, 64, 8 << 20, 1 << 16, false, false);
   static final RaftOptions SPREADING =
       new RaftOptions(10, 3, 1 << 20, 64, 8 << 20, 1 << 12, true, false);
@@ -64,7 +60,7 @@ public final class Cluster {
   private BiConsumer<Packet, Boolean> listener = (packet, leaves) -> {};
   private long lastId;
 
-  Cluster(
+  public Cluster(
       RaftOptions options,
       Function<NodeId, RandomSource> randoms,
       BiConsumer<NodeId, Decision> observer) {
@@ -74,7 +70,7 @@ public final class Cluster {
   }
 
   /** Creates a cluster of voters with timeouts from a seed. */
-  static Cluster of(long seed, String... voters) {
+  public static Cluster of(long seed, String... voters) {
     SplittableRandom random = new SplittableRandom(seed);
     Cluster cluster = new Cluster(OPTIONS, id -> random.split()::nextInt, null);
     cluster.form(configuration(voters), voters);
@@ -82,44 +78,44 @@ public final class Cluster {
   }
 
   /** Creates a cluster in which the timeouts rise with the node number, so n1 has the shortest. */
-  static Cluster ofFixedTimeouts(String... voters) {
+  public static Cluster ofFixedTimeouts(String... voters) {
     Cluster cluster = new Cluster(OPTIONS, Cluster::fixedRandom, null);
     cluster.form(configuration(voters), voters);
     return cluster;
   }
 
   /** Timeouts of 10, 12, 14 ... ticks for n1, n2, n3 ... with election ticks of 10. */
-  static RandomSource fixedRandom(NodeId id) {
+  public static RandomSource fixedRandom(NodeId id) {
     int place = Integer.parseInt(id.value().substring(1)) - 1;
     return bound -> bound == Integer.MAX_VALUE ? 0 : Math.min(2 * place, bound - 1);
   }
 
-  static NodeId id(String name) {
+  public static NodeId id(String name) {
     return new NodeId(name);
   }
 
-  static Member member(String name) {
+  public static Member member(String name) {
     return new Member(id(name), name + ":7000");
   }
 
-  static Configuration configuration(String... voters) {
+  public static Configuration configuration(String... voters) {
     return Configuration.of(Arrays.stream(voters).map(Cluster::member).toList());
   }
 
-  static Configuration configuration(List<String> voters, List<String> learners) {
+  public static Configuration configuration(List<String> voters, List<String> learners) {
     return Configuration.of(
         voters.stream().map(Cluster::member).toList(),
         learners.stream().map(Cluster::member).toList());
   }
 
-  Cluster form(Configuration initial, String... names) {
+  public Cluster form(Configuration initial, String... names) {
     for (String name : names) {
       add(name, initial);
     }
     return this;
   }
 
-  TestNode add(String name, Configuration initial) {
+  public TestNode add(String name, Configuration initial) {
     NodeId id = id(name);
     RaftObserver tell = observer == null ? null : (d, view) -> observer.accept(id, d);
     TestNode node = new TestNode(id, options, initial, randoms.apply(id), tell, safety.committed());
@@ -129,7 +125,7 @@ public final class Cluster {
   }
 
   /** Gives a new node a log, by the terms of its entries. */
-  Cluster restore(String name, long term, long commitIndex, long... terms) {
+  public Cluster restore(String name, long term, long commitIndex, long... terms) {
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < terms.length; i++) {
       byte[] data = (terms[i] + "." + i).getBytes(java.nio.charset.StandardCharsets.UTF_8);
@@ -145,19 +141,19 @@ public final class Cluster {
   }
 
   /** Receives every message, and whether its link works. */
-  void onSend(BiConsumer<Packet, Boolean> newListener) {
+  public void onSend(BiConsumer<Packet, Boolean> newListener) {
     listener = newListener;
   }
 
-  TestNode node(String name) {
+  public TestNode node(String name) {
     return nodes.get(id(name));
   }
 
-  Raft raft(String name) {
+  public Raft raft(String name) {
     return node(name).raft();
   }
 
-  Map<NodeId, TestNode> nodes() {
+  public Map<NodeId, TestNode> nodes() {
     return nodes;
   }
 
@@ -165,34 +161,34 @@ public final class Cluster {
     return safety;
   }
 
-  List<Packet> wires() {
+  public List<Packet> wires() {
     return wires;
   }
 
   /** All messages ever sent, delivered or not. */
-  List<Packet> sent() {
+  public List<Packet> sent() {
     return sent;
   }
 
-  List<Effects.Readable> readable() {
+  public List<Effects.Readable> readable() {
     return readable;
   }
 
-  List<Long> unreadable() {
+  public List<Long> unreadable() {
     return unreadable;
   }
 
-  List<Effects.Completed> completed() {
+  public List<Effects.Completed> completed() {
     return completed;
   }
 
   /** Returns the operations that have succeeded. */
-  List<Long> succeeded() {
+  public List<Long> succeeded() {
     return completed.stream().filter(c -> c.failure() == null).map(c -> c.id()).toList();
   }
 
   /** Returns the operations that do not take place. */
-  List<Effects.Completed> refused() {
+  public List<Effects.Completed> refused() {
     return completed.stream().filter(c -> c.failure() != null && !c.mayBeExecuted()).toList();
   }
 
@@ -203,11 +199,11 @@ public final class Cluster {
 
   // ---- events of nodes
 
-  Effects step(String name, Event event) {
+  public Effects step(String name, Event event) {
     return step(node(name), event);
   }
 
-  Effects step(TestNode node, Event event) {
+  public Effects step(TestNode node, Event event) {
     node.raft().step(event);
     Effects effects = node.takeEffects();
     safety.check(node, effects, true);
@@ -247,14 +243,14 @@ public final class Cluster {
     }
   }
 
-  void tick(String name, int ticks) {
+  public void tick(String name, int ticks) {
     for (int i = 0; i < ticks; i++) {
       step(name, new Event.Tick());
     }
   }
 
   /** Lets time pass for one node until it requests votes. */
-  Cluster timeout(String name) {
+  public Cluster timeout(String name) {
     for (int i = 0; i < 2 * options.electionTicks(); i++) {
       tick(name, 1);
       if (raft(name).role() != Role.FOLLOWER) {
@@ -265,7 +261,7 @@ public final class Cluster {
   }
 
   /** Returns whether the log of the node contains the commands. */
-  boolean propose(String name, String... commands) {
+  public boolean propose(String name, String... commands) {
     long before = raft(name).lastIndex();
     step(
         name,
@@ -277,28 +273,28 @@ public final class Cluster {
   }
 
   /** Returns a proposal of commands without a log time. */
-  static Event.Propose commands(List<byte[]> commands) {
+  public static Event.Propose commands(List<byte[]> commands) {
     return new Event.Propose(EntryType.COMMAND, 0, commands);
   }
 
-  long read(String name) {
+  public long read(String name) {
     safety.readAsked(++lastId);
     step(name, new Event.Read(lastId, false));
     return lastId;
   }
 
   /** A lease read; the test reports the result of the lease check. */
-  long leaseRead(String name) {
+  public long leaseRead(String name) {
     safety.readAsked(++lastId);
     step(name, new Event.Read(lastId, true));
     return lastId;
   }
 
-  long change(String name, Configuration target) {
+  public long change(String name, Configuration target) {
     return change(name, AdminOperation.ChangeConfiguration.ANY, target);
   }
 
-  long change(String name, long expectedIndex, Configuration target) {
+  public long change(String name, long expectedIndex, Configuration target) {
     step(
         name,
         new Event.Execute(++lastId, new AdminOperation.ChangeConfiguration(expectedIndex, target)));
@@ -306,7 +302,7 @@ public final class Cluster {
   }
 
   /** Takes a durable snapshot and compacts the log. */
-  SnapshotMetadata snapshot(String name) {
+  public SnapshotMetadata snapshot(String name) {
     SnapshotMetadata snapshot = node(name).takeSnapshot(++lastId);
     assertThat(snapshot).as("something new to snapshot on %s", name).isNotNull();
     step(name, new Event.SnapshotTaken(snapshot));
@@ -315,21 +311,21 @@ public final class Cluster {
   }
 
   /** Completes the snapshot download of a node. */
-  void receive(String name) {
+  public void receive(String name) {
     Effects.Fetch fetch = node(name).fetch();
     assertThat(fetch).as("a snapshot that %s wants", name).isNotNull();
     step(name, new Event.SnapshotReceived(fetch.snapshot()));
   }
 
   /** To any voter if the target is null. */
-  long transfer(String name, String target) {
+  public long transfer(String name, String target) {
     NodeId to = target == null ? null : id(target);
     step(name, new Event.Execute(++lastId, new AdminOperation.TransferLeadership(to)));
     return lastId;
   }
 
   /** Connects two nodes, which identify their incarnations. */
-  void meet(String name, String other, int incarnation) {
+  public void meet(String name, String other, int incarnation) {
     step(name, new Event.PeerIdentified(id(other), incarnation(other, incarnation)));
   }
 
@@ -339,7 +335,7 @@ public final class Cluster {
   }
 
   /** Replaces a node by one with an empty disk, which joins the cluster. */
-  Cluster wipe(String name, Configuration initial) {
+  public Cluster wipe(String name, Configuration initial) {
     wires.removeIf(p -> p.to.equals(id(name)) || p.from.equals(id(name)));
     heldDisks.remove(id(name));
     safety.wiped(id(name));
@@ -353,19 +349,19 @@ public final class Cluster {
     return !cut.contains(new Link(from, to));
   }
 
-  Cluster cut(String from, String to) {
+  public Cluster cut(String from, String to) {
     cutOneWay(from, to);
     return cutOneWay(to, from);
   }
 
-  Cluster cutOneWay(String from, String to) {
+  public Cluster cutOneWay(String from, String to) {
     cut.add(new Link(id(from), id(to)));
     wires.removeIf(p -> !isLinked(p.from, p.to));
     return this;
   }
 
   /** Isolates the nodes from all others, but not from each other. */
-  Cluster partition(String... names) {
+  public Cluster partition(String... names) {
     List<String> inside = List.of(names);
     for (String name : names) {
       for (NodeId other : nodes.keySet()) {
@@ -377,26 +373,26 @@ public final class Cluster {
     return this;
   }
 
-  Cluster heal() {
+  public Cluster heal() {
     cut.clear();
     return this;
   }
 
-  List<Packet> drop(Predicate<Packet> which) {
+  public List<Packet> drop(Predicate<Packet> which) {
     List<Packet> dropped = wires.stream().filter(which).toList();
     wires.removeAll(dropped);
     return dropped;
   }
 
   /** Delivers the messages in flight, but not those sent meanwhile. */
-  void deliver() {
+  public void deliver() {
     List<Packet> now = List.copyOf(wires);
     wires.clear();
     now.forEach(this::deliver);
   }
 
   /** Delivers until a node has a configuration of a kind. */
-  Cluster deliverUntil(String name, Predicate<Configuration> kind) {
+  public Cluster deliverUntil(String name, Predicate<Configuration> kind) {
     for (int waves = 0; !kind.test(raft(name).configuration()); waves++) {
       assertThat(waves).as("waves of messages, %s", node(name)).isLessThan(20);
       deliver();
@@ -404,7 +400,7 @@ public final class Cluster {
     return this;
   }
 
-  void deliver(Packet packet) {
+  public void deliver(Packet packet) {
     TestNode to = nodes.get(packet.to);
     if (to != null && to.isUp()) {
       step(to, new Event.Received(packet.from, packet.message));
@@ -412,7 +408,7 @@ public final class Cluster {
   }
 
   /** Delivers until no message is in flight. */
-  Cluster stabilize() {
+  public Cluster stabilize() {
     for (int waves = 0; !wires.isEmpty(); waves++) {
       assertThat(waves).as("waves of messages without an end").isLessThan(1000);
       deliver();
@@ -422,34 +418,34 @@ public final class Cluster {
 
   // ---- disks and crashes
 
-  Cluster holdDisk(String name) {
+  public Cluster holdDisk(String name) {
     heldDisks.add(id(name));
     return this;
   }
 
-  boolean isDiskHeld(NodeId id) {
+  public boolean isDiskHeld(NodeId id) {
     return heldDisks.contains(id);
   }
 
-  Cluster releaseDisk(String name) {
+  public Cluster releaseDisk(String name) {
     heldDisks.remove(id(name));
     persist(node(name));
     return this;
   }
 
   /** Completes the oldest save of a held disk. */
-  void persistOne(String name) {
+  public void persistOne(String name) {
     step(name, new Event.Persisted(node(name).disk.complete(1)));
   }
 
-  Cluster crash(String name) {
+  public Cluster crash(String name) {
     node(name).crash(0, -1);
     wires.removeIf(p -> p.to.equals(id(name)));
     heldDisks.remove(id(name));
     return this;
   }
 
-  Cluster restart(String name) {
+  public Cluster restart(String name) {
     node(name).start();
     safety.started(node(name));
     return this;
@@ -458,7 +454,7 @@ public final class Cluster {
   // ---- time
 
   /** One tick for every node, then all messages. */
-  void round() {
+  public void round() {
     for (TestNode node : nodes.values()) {
       if (node.isUp()) {
         step(node, new Event.Tick());
@@ -467,7 +463,7 @@ public final class Cluster {
     stabilize();
   }
 
-  Cluster rounds(int count) {
+  public Cluster rounds(int count) {
     for (int i = 0; i < count; i++) {
       round();
     }
@@ -475,7 +471,7 @@ public final class Cluster {
   }
 
   /** Returns the number of rounds. */
-  int roundsUntil(int atMost, BooleanSupplier condition) {
+  public int roundsUntil(int atMost, BooleanSupplier condition) {
     for (int i = 0; i <= atMost; i++) {
       if (condition.getAsBoolean()) {
         return i;
@@ -486,7 +482,7 @@ public final class Cluster {
   }
 
   /** Lets every node forget its leader without starting a campaign. */
-  Cluster forgetLeader(String... names) {
+  public Cluster forgetLeader(String... names) {
     for (String name : names) {
       tick(name, options.electionTicks());
       assertThat(raft(name).role()).isEqualTo(Role.FOLLOWER);
@@ -495,13 +491,13 @@ public final class Cluster {
   }
 
   /** Elects a node of a new cluster. */
-  Cluster elect(String name) {
+  public Cluster elect(String name) {
     timeout(name).stabilize();
     assertThat(node(name).leads()).as("%s leads", name).isTrue();
     return this;
   }
 
-  TestNode leader() {
+  public TestNode leader() {
     TestNode leader = null;
     for (TestNode node : nodes.values()) {
       if (node.leads() && (leader == null || leader.raft().term() < node.raft().term())) {
@@ -512,7 +508,7 @@ public final class Cluster {
   }
 
   /** Whether all running nodes follow one leader and have committed its whole log. */
-  boolean hasConverged() {
+  public boolean hasConverged() {
     TestNode leader = leader();
     return leader != null
         && nodes.values().stream()

@@ -1,10 +1,10 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,17 +15,17 @@ import java.util.List;
  * The completed saves of a node, as a restart would find them. It also keeps the entries that a
  * snapshot covers, in place of the image of a state machine.
  */
-final class Disk {
+public final class Disk {
   private HardState hardState = HardState.INITIAL;
   private final List<Entry> entries = new ArrayList<>();
   private long commitIndex;
   private final Deque<Effects.Save> underWay = new ArrayDeque<>();
   private final List<Entry> committed;
-  SnapshotMetadata snapshot;
+  public SnapshotMetadata snapshot;
   private LogPosition start = LogPosition.ZERO;
 
   /** A disk of a cluster that has committed these entries, including later additions. */
-  Disk(List<Entry> committed) {
+  public Disk(List<Entry> committed) {
     this.committed = committed;
   }
 
@@ -46,7 +46,7 @@ final class Disk {
     return image;
   }
 
-  HardState hardState() {
+  public HardState hardState() {
     return hardState;
   }
 
@@ -70,7 +70,7 @@ final class Disk {
   }
 
   /** Completes the oldest saves; returns the token of the last of them. */
-  long complete(int saves) {
+  public long complete(int saves) {
     long token = 0;
     for (int i = 0; i < saves; i++) {
       Effects.Save save = underWay.removeFirst();
@@ -118,14 +118,14 @@ final class Disk {
     }
   }
 
-  void put(HardState newHardState, List<Entry> newEntries, long newCommitIndex) {
+  public void put(HardState newHardState, List<Entry> newEntries, long newCommitIndex) {
     hardState = newHardState;
     entries.clear();
     entries.addAll(newEntries);
     commitIndex = newCommitIndex;
   }
 
-  RecoveredLog restore() {
+  public RecoveredLog restore() {
     List<LogPosition> termStarts = new ArrayList<>();
     List<Entry> configurations = new ArrayList<>();
     long term = 0;

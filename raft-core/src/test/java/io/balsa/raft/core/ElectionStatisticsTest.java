@@ -3,7 +3,6 @@ package io.balsa.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.model.Entry;
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;

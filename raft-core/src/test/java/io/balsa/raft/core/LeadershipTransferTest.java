@@ -5,7 +5,6 @@ import static io.balsa.raft.core.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;

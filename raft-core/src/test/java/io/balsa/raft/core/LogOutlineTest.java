@@ -3,10 +3,10 @@ package io.balsa.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

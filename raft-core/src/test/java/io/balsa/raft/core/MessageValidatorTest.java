@@ -3,13 +3,10 @@ package io.balsa.raft.core;
 import static io.balsa.raft.core.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Decision;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;

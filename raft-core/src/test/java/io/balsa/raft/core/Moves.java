@@ -1,16 +1,13 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.core.Cluster.Packet;
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,10 +1,8 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Decision;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.List;
@@ -13,11 +11,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** The notation of decisions and messages in transcripts. */
-final class Notation {
+public final class Notation {
   private Notation() {}
 
   /** Returns a line, or null for decisions that the transcript shows in another way. */
-  static String decision(NodeId node, Decision decision) {
+  public static String decision(NodeId node, Decision decision) {
     if (decision instanceof Decision.RoleChanged d) {
       return node
           + "  "
@@ -141,7 +139,7 @@ final class Notation {
   }
 
   /** One node on one line: {@code n1 leader term=2 vote=n1 commit=3 log=1 2 2}. */
-  static String status(TestNode node) {
+  public static String status(TestNode node) {
     if (!node.isUp()) {
       return node.id + "  down";
     }

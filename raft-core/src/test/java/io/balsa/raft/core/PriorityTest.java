@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,11 +2,10 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;

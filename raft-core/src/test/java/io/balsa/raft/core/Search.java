@@ -1,8 +1,7 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.core.Cluster.Packet;
-import io.balsa.raft.model.HardState;
-import io.balsa.raft.model.Message;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.Role;
 import java.util.EnumMap;
 import java.util.Map;

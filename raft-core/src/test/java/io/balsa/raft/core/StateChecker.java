@@ -1,8 +1,7 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.core.Cluster.Packet;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.Message;
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.NodeId;
 import java.util.List;
 

@@ -3,10 +3,8 @@ package io.balsa.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Cluster.Packet;
-import io.balsa.raft.model.AdminOperation;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.nio.charset.StandardCharsets;

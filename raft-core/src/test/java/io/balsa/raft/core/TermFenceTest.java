@@ -2,13 +2,12 @@ package io.balsa.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,9 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RaftObserver;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayList;
@@ -13,9 +11,9 @@ import java.util.List;
 import java.util.UUID;
 
 /** A node with its driver: the algorithm, the log entries and a disk. */
-final class TestNode {
-  final NodeId id;
-  final Disk disk;
+public final class TestNode {
+  public final NodeId id;
+  public final Disk disk;
 
   private final RaftOptions options;
   private final Configuration initial;
@@ -46,12 +44,12 @@ final class TestNode {
     return raft != null;
   }
 
-  Raft raft() {
+  public Raft raft() {
     return raft;
   }
 
   /** The entries of this node's log, durable or not. */
-  List<Entry> log() {
+  public List<Entry> log() {
     return log;
   }
 
@@ -89,7 +87,7 @@ final class TestNode {
     }
   }
 
-  boolean leads() {
+  public boolean leads() {
     return isUp() && raft.role() == Role.LEADER;
   }
 

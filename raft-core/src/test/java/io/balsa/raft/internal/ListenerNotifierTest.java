@@ -3,13 +3,15 @@ package io.balsa.raft.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.RaftListener;
+import io.balsa.raft.internal.fakes.TestStatus;
 import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.settings.TestSettings;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,19 +3,24 @@ package io.balsa.raft.storage;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.protocol.SnapshotContent;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Environment;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.SnapshotContent;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.file.NewerFormatException;
+import io.balsa.raft.storage.snapshot.SnapshotHeader;
+import io.balsa.raft.storage.snapshot.SnapshotReader;
+import io.balsa.raft.storage.wal.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,17 +45,8 @@ import java.util.function.BiConsumer;
  *
  * <p>The file is a snapshot, as nodes store it and send it to each other. A backup file gets its
  * final name only when all its bytes are verified and synced.
- *
- * @param file the path of the file
- * @param time the time at which the node took the snapshot
- * @param group the name of the group
- * @param version the active version of the state machine; a node with an earlier version cannot use
- *     the backup
- * @param snapshot position, members and size of the state
  */
-public record Backup(
-    Path file, Instant time, String group, int version, SnapshotMetadata snapshot) {
-
+public final class Backup {
   private static final String PART_SUFFIX = ".part";
 
   /**
@@ -58,6 +54,48 @@ public record Backup(
    * wrong.
    */
   private static final LogPosition DISTANCE = new LogPosition(1_000_000, 1_000_000_000_000L);
+
+  private final Path file;
+  private final Instant time;
+  private final String group;
+  private final int version;
+  private final SnapshotMetadata snapshot;
+
+  private Backup(Path file, Instant time, String group, int version, SnapshotMetadata snapshot) {
+    this.file = file;
+    this.time = time;
+    this.group = group;
+    this.version = version;
+    this.snapshot = snapshot;
+  }
+
+  /** Returns the path of the file. */
+  public Path file() {
+    return file;
+  }
+
+  /** Returns the time at which the node took the snapshot. */
+  public Instant time() {
+    return time;
+  }
+
+  /** Returns the name of the group. */
+  public String group() {
+    return group;
+  }
+
+  /**
+   * Returns the active version of the state machine. A node with an earlier version cannot use the
+   * backup.
+   */
+  public int version() {
+    return version;
+  }
+
+  /** Returns the position, the members and the size of the state. */
+  public SnapshotMetadata snapshot() {
+    return snapshot;
+  }
 
   /**
    * Writes a snapshot of a running node to a new file. The name of an unfinished backup ends in

@@ -2,6 +2,8 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.file.NewerFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,13 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.storage.file.DirectoryLock;
+import io.balsa.raft.storage.file.NewerFormatException;
+import io.balsa.raft.storage.wal.DataDirectory;
+import io.balsa.raft.storage.wal.GroupLog;
+import io.balsa.raft.storage.wal.GroupLogs;
+import io.balsa.raft.storage.wal.LogRecovery;
+import io.balsa.raft.storage.wal.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,11 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.storage.wal.LogExtent;
 import java.util.ArrayList;
 import java.util.List;
 

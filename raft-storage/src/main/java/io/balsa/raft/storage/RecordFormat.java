@@ -1,10 +1,13 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.storage.LogStorage.Key;
+import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.file.NewerFormatException;
+import io.balsa.raft.storage.wal.WalFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,11 +2,15 @@ package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.spi.Environment;
 import io.balsa.raft.storage.LogStorage.Key;
 import io.balsa.raft.storage.RecordFormat.Group;
 import io.balsa.raft.storage.RecordFormat.Root;
+import io.balsa.raft.storage.wal.DataDirectory;
+import io.balsa.raft.storage.wal.GroupStore;
+import io.balsa.raft.storage.wal.HostLog;
+import io.balsa.raft.storage.wal.Owner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

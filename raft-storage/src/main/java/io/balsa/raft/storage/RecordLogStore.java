@@ -1,15 +1,18 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.StorageUsage;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Environment;
 import io.balsa.raft.storage.LogStorage.Key;
+import io.balsa.raft.storage.wal.DataDirectory;
+import io.balsa.raft.storage.wal.GroupLogValidator;
+import io.balsa.raft.storage.wal.GroupStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,11 +1,12 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entry;
+import static io.balsa.raft.storage.wal.StorageFixture.entry;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
-import io.balsa.raft.spi.Environment;
+import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,23 +1,28 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.protocol.SnapshotContent;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.SnapshotContent;
 import io.balsa.raft.spi.Storage;
+import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.snapshot.SnapshotFormat;
+import io.balsa.raft.storage.snapshot.SnapshotHeader;
+import io.balsa.raft.storage.wal.StorageFixture;
+import io.balsa.raft.storage.wal.WalFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The files of a directory at one moment, to be changed and written elsewhere. */
-record DirectoryImage(Map<String, byte[]> files) {
-  static DirectoryImage of(Path directory) throws IOException {
+public record DirectoryImage(Map<String, byte[]> files) {
+  public static DirectoryImage of(Path directory) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path path : paths.filter(Files::isRegularFile).toList()) {
@@ -25,36 +25,36 @@ record DirectoryImage(Map<String, byte[]> files) {
   }
 
   /** Returns the name of a file as messages report it: with backslashes on Windows. */
-  static String platformPath(String name) {
+  public static String platformPath(String name) {
     return name.replace('/', File.separatorChar);
   }
 
-  DirectoryImage with(String name, byte[] content) {
+  public DirectoryImage with(String name, byte[] content) {
     Map<String, byte[]> changed = new TreeMap<>(files);
     changed.put(name, content);
     return new DirectoryImage(changed);
   }
 
-  DirectoryImage without(String name) {
+  public DirectoryImage without(String name) {
     Map<String, byte[]> changed = new TreeMap<>(files);
     changed.remove(name);
     return new DirectoryImage(changed);
   }
 
-  DirectoryImage withFlippedBit(String name, int offset, Random random) {
+  public DirectoryImage withFlippedBit(String name, int offset, Random random) {
     byte[] content = files.get(name).clone();
     content[offset] ^= (byte) (1 << random.nextInt(8));
     return with(name, content);
   }
 
-  DirectoryImage withZeros(String name, int from, int to) {
+  public DirectoryImage withZeros(String name, int from, int to) {
     byte[] content = files.get(name).clone();
     java.util.Arrays.fill(content, from, to, (byte) 0);
     return with(name, content);
   }
 
   /** Returns the offset after the last byte that is not zero, rounded up to a multiple of 8. */
-  int endOfContent(String name) {
+  public int endOfContent(String name) {
     byte[] content = files.get(name);
     int end = content.length;
     while (end > 0 && content[end - 1] == 0) {
@@ -63,7 +63,7 @@ record DirectoryImage(Map<String, byte[]> files) {
     return end + 7 & ~7;
   }
 
-  void layOut(Path directory) throws IOException {
+  public void layOut(Path directory) throws IOException {
     clear(directory);
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Path path = directory.resolve(file.getKey());

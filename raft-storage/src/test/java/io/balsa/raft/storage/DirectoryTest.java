@@ -1,16 +1,20 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Environment;
+import io.balsa.raft.storage.file.DirectoryLock;
+import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.wal.StorageFixture;
+import io.balsa.raft.storage.wal.WalFormat;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;

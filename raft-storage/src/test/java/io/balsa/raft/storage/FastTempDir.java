@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Creates directories in memory where possible, for tests that open a log thousands of times. */
-final class FastTempDir implements TempDirFactory {
+public final class FastTempDir implements TempDirFactory {
   private static final Path MEMORY = Path.of("/dev/shm");
 
   @Override

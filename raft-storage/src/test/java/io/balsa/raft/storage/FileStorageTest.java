@@ -1,17 +1,22 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entries;
-import static io.balsa.raft.storage.StorageFixture.entry;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Environment;
+import io.balsa.raft.storage.wal.RecordBuffer;
+import io.balsa.raft.storage.wal.StorageFixture;
+import io.balsa.raft.storage.wal.WalFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,5 +160,13 @@ class FileStorageTest {
       assertThat(Files.size(path.resolve("wal").resolve(WalFormat.fileName(1))))
           .isEqualTo(64L << 20);
     }
+  }
+
+  @Test
+  void limitsTheNameOfTheGroup() {
+    assertThatCode(() -> FileHostStorage.checkName("g".repeat(255))).doesNotThrowAnyException();
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> FileHostStorage.checkName("g".repeat(256)))
+        .withMessageContainingAll("255", "256");
   }
 }

@@ -1,17 +1,17 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.StorageException;
+import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Inspects a directory, and keeps a description of the result. */
-final class InspectRun {
+public final class InspectRun {
   /** The result of an inspection. */
-  enum Result {
+  public enum Result {
     VALID,
     CORRUPT,
     UNREADABLE
@@ -21,12 +21,12 @@ final class InspectRun {
   private String output = "";
   private String error = "";
 
-  Result verify(Path directory) throws IOException {
+  public Result verify(Path directory) throws IOException {
     return log(directory, 1, 0);
   }
 
   /** Verifies a directory, and reads entries. */
-  Result log(Path directory, long from, long to) throws IOException {
+  public Result log(Path directory, long from, long to) throws IOException {
     entries.clear();
     output = "";
     error = "";
@@ -56,16 +56,16 @@ final class InspectRun {
   }
 
   /** Returns facts about the directory, and the problem. */
-  String output() {
+  public String output() {
     return output;
   }
 
   /** Returns why the directory is unreadable. */
-  String error() {
+  public String error() {
     return error;
   }
 
-  List<Entry> entries() {
+  public List<Entry> entries() {
     return entries;
   }
 }

@@ -1,21 +1,23 @@
 package io.balsa.raft.storage;
 
 import static io.balsa.raft.storage.DirectoryImage.platformPath;
-import static io.balsa.raft.storage.StorageFixture.entries;
-import static io.balsa.raft.storage.StorageFixture.entry;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.storage.InspectRun.Result;
+import io.balsa.raft.storage.wal.StorageFixture;
+import io.balsa.raft.storage.wal.WalFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,15 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Runner;
+import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

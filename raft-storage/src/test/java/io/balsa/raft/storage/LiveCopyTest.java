@@ -3,13 +3,14 @@ package io.balsa.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,17 +1,17 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Runner;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
 import java.time.Instant;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** An environment with small segments and without background threads. */
-record QuietEnvironment(long segmentBytes, long seed) implements Environment {
+public record QuietEnvironment(long segmentBytes, long seed) implements Environment {
   static final Instant TIME = Instant.parse("2026-01-02T03:04:05Z");
 
-  QuietEnvironment(long segmentBytes) {
+  public QuietEnvironment(long segmentBytes) {
     this(segmentBytes, 1);
   }
 

@@ -1,21 +1,22 @@
 package io.balsa.raft.storage;
 
-import static io.balsa.raft.storage.StorageFixture.entries;
+import static io.balsa.raft.storage.wal.StorageFixture.entries;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.model.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.RecoveredLog;
+import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

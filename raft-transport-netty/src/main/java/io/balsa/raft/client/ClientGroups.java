@@ -1,8 +1,8 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.spi.Deadlines;
-import io.balsa.raft.spi.RequestLimits;
+import io.balsa.raft.internal.session.RequestLimits;
+import io.balsa.raft.internal.support.Deadlines;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

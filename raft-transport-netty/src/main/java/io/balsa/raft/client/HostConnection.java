@@ -1,6 +1,6 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;

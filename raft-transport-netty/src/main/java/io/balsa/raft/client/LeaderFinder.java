@@ -1,8 +1,8 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientResponse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

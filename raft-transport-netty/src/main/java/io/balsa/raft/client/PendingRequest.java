@@ -1,8 +1,8 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.ServiceFuture;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.support.ServiceFuture;
 import java.util.Comparator;
 
 /** A request that has no response yet. Confined to the client's thread. */

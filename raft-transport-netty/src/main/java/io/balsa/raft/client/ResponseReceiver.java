@@ -1,6 +1,6 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.internal.protocol.ClientResponse;
 
 /** Receives the responses to the requests of a client, and the other events of its connection. */
 interface ResponseReceiver {

@@ -2,10 +2,10 @@ package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.Hello;
 import java.io.IOException;

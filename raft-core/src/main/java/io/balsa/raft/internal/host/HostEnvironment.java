@@ -1,12 +1,12 @@
 package io.balsa.raft.internal.host;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.RaftObserver;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.link.HostLink;
-import io.balsa.raft.model.RaftObserver;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.LogLimiter;
-import io.balsa.raft.spi.Runner;
+import io.balsa.raft.internal.support.LogLimiter;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;

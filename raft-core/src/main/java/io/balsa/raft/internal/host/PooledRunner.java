@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.spi.Runner;
+import io.balsa.raft.internal.environment.Runner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.link.HostLink;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Runner;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,16 +1,16 @@
 package io.balsa.raft.internal.link;
 
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.Packet.HostedGroup;
+import io.balsa.raft.internal.protocol.Packet.Standing;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Packet.HostedGroup;
-import io.balsa.raft.spi.Packet.Standing;
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.balsa.raft.internal.link;
 
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.LinkUsage;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.UnreachablePeer;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.link;
 
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.link;
 
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.link;
 
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.internal.protocol.Packet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

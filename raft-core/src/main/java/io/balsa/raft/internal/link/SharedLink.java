@@ -1,17 +1,17 @@
 package io.balsa.raft.internal.link;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.protocol.LinkUsage;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.Packet.HostedGroup;
+import io.balsa.raft.internal.protocol.Packet.Standing;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.Packet.HostedGroup;
-import io.balsa.raft.spi.Packet.Standing;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
+import io.balsa.raft.status.UnreachablePeer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

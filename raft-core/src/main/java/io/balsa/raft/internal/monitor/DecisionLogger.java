@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.model.Decision;
+import io.balsa.raft.core.Decision;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.util.Locale;
 import org.slf4j.event.Level;
 

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent;
-import io.balsa.raft.NodeEvent.Kind;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.status.NodeEvent;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeStatus;
-import io.balsa.raft.NodeStatus.Replication;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.value.NodeStatusRecord.FollowerRecord;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.NodeStatus.Replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

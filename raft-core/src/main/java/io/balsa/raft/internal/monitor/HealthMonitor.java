@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeStatus;
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;

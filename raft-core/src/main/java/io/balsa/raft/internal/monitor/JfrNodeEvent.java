@@ -6,8 +6,8 @@ import jdk.jfr.Event;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** A {@link io.balsa.raft.NodeEvent} in a recording of Java Flight Recorder. */
-@Name("io.balsa.raft.NodeEvent")
+/** A {@link io.balsa.raft.status.NodeEvent} in a recording of Java Flight Recorder. */
+@Name("io.balsa.raft.status.NodeEvent")
 @Description("An event in the history of a node")
 @Category("Balsa")
 @StackTrace(false)

@@ -9,7 +9,7 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
 /** The main figures of a node in a recording of Java Flight Recorder. */
-@Name("io.balsa.raft.NodeMetrics")
+@Name("io.balsa.raft.status.NodeMetrics")
 @Description("The state of a node, and its latencies since the previous event")
 @Category("Balsa")
 @StackTrace(false)

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.LatencyHistogram;
-import io.balsa.raft.NodeEvent;
-import io.balsa.raft.NodeMetrics;
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.status.LatencyHistogram;
+import io.balsa.raft.status.NodeEvent;
+import io.balsa.raft.status.NodeMetrics;
+import io.balsa.raft.status.NodeStatus;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.LatencyHistogram;
+import io.balsa.raft.status.LatencyHistogram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;

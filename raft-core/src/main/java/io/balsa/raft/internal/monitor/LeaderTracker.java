@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeEvent.Kind;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.NodeEvent.Kind;
 import java.util.Objects;
 
 /** Notices changes of the leader, and records their causes. Confined to the event loop. */

@@ -2,17 +2,17 @@ package io.balsa.raft.internal.monitor;
 
 import static io.balsa.raft.internal.monitor.LatencyRecorder.histogram;
 
-import io.balsa.raft.NodeEvent.Kind;
-import io.balsa.raft.NodeMetrics;
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.internal.protocol.LinkUsage;
 import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.internal.support.LogLimiter;
 import io.balsa.raft.internal.value.NodeMetricsRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord.LeaderChangesRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord.SendQueue;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.LogLimiter;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeMetrics;
+import io.balsa.raft.status.NodeStatus;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;

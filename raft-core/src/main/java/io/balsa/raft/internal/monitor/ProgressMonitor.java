@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
 import java.time.Duration;
 import java.util.stream.Collectors;
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.Raft;
+import io.balsa.raft.status.NodeStatus;
 
 /**
  * Measures how far the state of this node is behind the leader. From time to time, it remembers the

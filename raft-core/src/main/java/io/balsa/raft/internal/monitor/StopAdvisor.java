@@ -1,13 +1,13 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.core.FollowerProgress;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.internal.link.Link;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.status.NodeStatus;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.balsa.raft.internal.monitor;
 
-import io.balsa.raft.spi.ThreadState;
+import io.balsa.raft.internal.support.ThreadState;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.session;
 
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.session.SessionTable.Executed;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.Failure;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

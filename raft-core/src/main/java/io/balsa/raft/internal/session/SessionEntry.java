@@ -1,13 +1,13 @@
 package io.balsa.raft.internal.session;
 
-import io.balsa.raft.model.SessionKey;
-import io.balsa.raft.spi.ClientRequest.CloseSession;
-import io.balsa.raft.spi.ClientRequest.EndSessions;
-import io.balsa.raft.spi.ClientRequest.KeepAlive;
-import io.balsa.raft.spi.ClientRequest.OpenSession;
-import io.balsa.raft.spi.ClientRequest.Propose;
-import io.balsa.raft.spi.ClientRequest.SessionRequest;
-import io.balsa.raft.spi.Limits;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.protocol.ClientRequest.CloseSession;
+import io.balsa.raft.internal.protocol.ClientRequest.EndSessions;
+import io.balsa.raft.internal.protocol.ClientRequest.KeepAlive;
+import io.balsa.raft.internal.protocol.ClientRequest.OpenSession;
+import io.balsa.raft.internal.protocol.ClientRequest.Propose;
+import io.balsa.raft.internal.protocol.ClientRequest.SessionRequest;
+import io.balsa.raft.internal.protocol.SessionKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

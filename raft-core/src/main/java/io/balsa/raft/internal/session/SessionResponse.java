@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.session;
 
 import io.balsa.raft.RaftException;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Failure;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.session;
 
 import io.balsa.raft.CommandRejectedException;
-import io.balsa.raft.model.SessionKey;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.Failure;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.SessionKey;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.balsa.raft.internal.store;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import java.io.IOException;
 import java.util.List;
 

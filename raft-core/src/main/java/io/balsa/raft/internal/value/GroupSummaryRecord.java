@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.value;
 
-import io.balsa.raft.GroupSummary;
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.status.GroupSummary;
+import io.balsa.raft.status.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link GroupSummary}. */

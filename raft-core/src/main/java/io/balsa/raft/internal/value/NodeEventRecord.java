@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.value;
 
-import io.balsa.raft.NodeEvent;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.NodeEvent;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 

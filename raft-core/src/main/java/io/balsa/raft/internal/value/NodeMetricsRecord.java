@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.value;
 
-import io.balsa.raft.LatencyHistogram;
-import io.balsa.raft.NodeMetrics;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.LatencyHistogram;
+import io.balsa.raft.status.NodeMetrics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.balsa.raft.internal.value;
 
-import io.balsa.raft.NodeStatus;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.model.UnreachablePeer;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.UnreachablePeer;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

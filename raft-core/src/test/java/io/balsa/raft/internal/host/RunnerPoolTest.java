@@ -2,10 +2,10 @@ package io.balsa.raft.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.link.HostLink;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

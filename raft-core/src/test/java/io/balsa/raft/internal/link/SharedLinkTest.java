@@ -2,16 +2,16 @@ package io.balsa.raft.internal.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.LatencyHistogram;
+import io.balsa.raft.status.LatencyHistogram;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.protocol.LinkUsage;
+import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.internal.NameLookup;
@@ -110,12 +110,18 @@ public final class NettyTransport extends NetworkTransport {
     return network.address().toString();
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public void start(ProcessId self, String scope, Receiver receiver) {
     security.checkOwn(self.node());
     super.start(self, scope, receiver);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public void setPeers(Collection<Member> peers) {
     NodeId self = started().id().node();
@@ -136,6 +142,9 @@ public final class NettyTransport extends NetworkTransport {
     super.setPeers(peers);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(security.problems());
@@ -143,6 +152,9 @@ public final class NettyTransport extends NetworkTransport {
     return List.copyOf(problems);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public LinkUsage usage() {
     LinkUsage usage = super.usage();

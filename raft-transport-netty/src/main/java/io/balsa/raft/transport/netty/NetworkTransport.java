@@ -1,15 +1,15 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.LinkUsage;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Environment;
-import io.balsa.raft.spi.LinkUsage;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
-import io.balsa.raft.spi.Runner;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.status.NodeStatus.Problem;
+import io.balsa.raft.status.UnreachablePeer;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.internal.ConnectionLimiter;
 import io.balsa.raft.transport.netty.internal.LocalProcess;
@@ -91,6 +91,9 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
         new Reactor(network.getClass().getSimpleName(), limits), network, rules);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public synchronized void start(ProcessId self, String scope, Receiver receiver) {
     if (process != null) {
@@ -102,6 +105,9 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
     process = new LocalProcess(context, self, scope, Objects.requireNonNull(receiver, "receiver"));
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public void setPeers(Collection<Member> peers) {
     LocalProcess started = started();
@@ -117,21 +123,33 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
     return started;
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public boolean send(ProcessId to, long channel, Packet packet) {
     return reactor.isRunning() && started().peers().send(to, channel, packet);
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public List<UnreachablePeer> unreachablePeers() {
     return started().peers().unreachable();
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public List<Problem> problems() {
     return reactor.problems();
   }
 
+  /**
+   * @hidden
+   */
   @Override
   public LinkUsage usage() {
     return new LinkUsage(started().peers().queuedBytes(), started().clientCount(), null);

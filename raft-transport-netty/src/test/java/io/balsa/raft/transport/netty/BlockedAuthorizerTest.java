@@ -2,9 +2,9 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.model.AdminOperation;
-import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.core.AdminOperation;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.TransportLimits;

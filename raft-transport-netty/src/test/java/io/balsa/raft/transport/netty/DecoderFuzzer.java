@@ -1,10 +1,10 @@
 package io.balsa.raft.transport.netty;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.FrameSequence;

@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;

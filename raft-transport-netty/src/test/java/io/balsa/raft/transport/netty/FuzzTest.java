@@ -3,8 +3,8 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.raft.model.EntryType;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.Packet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;

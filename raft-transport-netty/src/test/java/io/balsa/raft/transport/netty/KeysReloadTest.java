@@ -2,7 +2,7 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -3,9 +3,9 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.ClientRequest;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import java.util.ArrayList;
 import java.util.Locale;
 import org.slf4j.event.Level;

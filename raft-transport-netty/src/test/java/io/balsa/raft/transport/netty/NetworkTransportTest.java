@@ -3,12 +3,12 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.balsa.raft.model.EntryType;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Limits;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.records.RandomRecords;

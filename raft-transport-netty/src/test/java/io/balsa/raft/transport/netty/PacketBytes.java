@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.OutboundPacket;
 import io.balsa.raft.transport.netty.codec.PacketDecoder;

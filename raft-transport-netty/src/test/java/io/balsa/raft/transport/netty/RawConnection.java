@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.MessageAssembler;

@@ -2,12 +2,12 @@ package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.util.NavigableSet;
 import java.util.Queue;

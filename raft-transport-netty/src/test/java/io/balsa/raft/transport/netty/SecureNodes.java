@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.PemFile;

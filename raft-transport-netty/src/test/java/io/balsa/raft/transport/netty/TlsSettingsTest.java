@@ -3,8 +3,8 @@ package io.balsa.raft.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ProcessId;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;
 import java.nio.file.Files;

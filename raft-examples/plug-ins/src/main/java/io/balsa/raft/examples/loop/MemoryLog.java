@@ -1,10 +1,10 @@
 package io.balsa.raft.examples.loop;
 
 import io.balsa.raft.core.Effects;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.HardState;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.RecoveredLog;
 import java.util.ArrayList;
 import java.util.List;
 

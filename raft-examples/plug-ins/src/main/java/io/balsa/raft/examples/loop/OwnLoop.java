@@ -2,14 +2,14 @@ package io.balsa.raft.examples.loop;
 
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
+import io.balsa.raft.core.Message;
 import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.RaftOptions;
 import io.balsa.raft.core.RandomSource;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.Comparator;

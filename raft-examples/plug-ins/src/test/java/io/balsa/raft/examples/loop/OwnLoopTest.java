@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.Effects;
+import io.balsa.raft.core.Message;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.balsa.raft.examples.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.FreePorts;
+import io.balsa.raft.examples.demo.FreePorts;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

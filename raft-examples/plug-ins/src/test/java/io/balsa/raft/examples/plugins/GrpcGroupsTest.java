@@ -7,7 +7,7 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.examples.FreePorts;
+import io.balsa.raft.examples.demo.FreePorts;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.transport.netty.NetworkTransport;
 import java.io.IOException;

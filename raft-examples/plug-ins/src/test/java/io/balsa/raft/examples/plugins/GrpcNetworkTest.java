@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.plugins;
 
-import io.balsa.raft.examples.FreePorts;
+import io.balsa.raft.examples.demo.FreePorts;
 import io.balsa.raft.testkit.NetworkContract;
 import io.balsa.raft.transport.netty.Network;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.netty.codec;
 
 import com.google.protobuf.CodedInputStream;
-import io.balsa.raft.model.SessionKey;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.SessionKey;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;

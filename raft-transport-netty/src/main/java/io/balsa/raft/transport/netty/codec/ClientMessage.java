@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.codec;
 
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Failure;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
 import java.nio.charset.StandardCharsets;
 
 /** The messages between a client and a node. {@link ClientCodec} encodes them. */

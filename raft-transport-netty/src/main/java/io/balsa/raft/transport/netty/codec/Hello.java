@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.codec;
 
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ProcessId;
 
 /**
  * The first message of the side that opens a connection. The {@code Hello} of a client contains

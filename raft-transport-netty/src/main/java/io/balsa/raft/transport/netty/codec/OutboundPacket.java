@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.codec;
 
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.internal.protocol.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;

@@ -3,12 +3,12 @@ package io.balsa.raft.transport.netty.codec;
 import static io.balsa.raft.transport.netty.codec.MalformedDataException.require;
 
 import com.google.protobuf.CodedInputStream;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Packet;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.util.ArrayList;

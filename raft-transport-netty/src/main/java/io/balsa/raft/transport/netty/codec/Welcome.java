@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.codec;
 
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ProcessId;
 
 /**
  * The response of a node to the {@link Hello} of a new connection: its process, or a refusal.

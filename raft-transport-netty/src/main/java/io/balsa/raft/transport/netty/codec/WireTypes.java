@@ -1,18 +1,18 @@
 package io.balsa.raft.transport.netty.codec;
 
-import io.balsa.raft.GroupSummary;
-import io.balsa.raft.NodeEvent;
-import io.balsa.raft.NodeMetrics;
-import io.balsa.raft.NodeStatus;
+import io.balsa.raft.core.AdminOperation;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.internal.value.NodeEventRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord;
 import io.balsa.raft.internal.value.NodeStatusRecord;
-import io.balsa.raft.model.AdminOperation;
-import io.balsa.raft.model.Message;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Packet;
+import io.balsa.raft.status.GroupSummary;
+import io.balsa.raft.status.NodeEvent;
+import io.balsa.raft.status.NodeMetrics;
+import io.balsa.raft.status.NodeStatus;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.Interrupts;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.concurrent.BlockingCalls;

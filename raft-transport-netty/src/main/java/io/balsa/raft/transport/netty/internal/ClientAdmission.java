@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.spi.Shares;
+import io.balsa.raft.internal.support.Shares;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.codec.Hello;
 import java.util.concurrent.atomic.AtomicInteger;
 

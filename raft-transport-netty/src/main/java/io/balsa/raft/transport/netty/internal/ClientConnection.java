@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.model.AdminOperation;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Failure;
+import io.balsa.raft.core.AdminOperation;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.ClientCodec;

@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import java.util.HashMap;

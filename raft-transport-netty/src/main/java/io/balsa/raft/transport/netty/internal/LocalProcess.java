@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.spi.Transport;
 import java.util.function.Consumer;
 

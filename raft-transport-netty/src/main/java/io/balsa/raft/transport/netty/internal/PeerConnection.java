@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
 import io.balsa.raft.transport.netty.codec.OutboundPacket;

@@ -1,10 +1,10 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.NodeStatus.Condition;
+import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.BackgroundLogger;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.UnreachablePeer;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;

@@ -1,10 +1,10 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.UnreachablePeer;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.UnreachablePeer;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.OutboundPacket;

@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.Runner;
+import io.balsa.raft.internal.environment.Runner;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

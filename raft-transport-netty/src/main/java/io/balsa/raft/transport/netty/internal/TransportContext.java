@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.tls.AccessRules;
 

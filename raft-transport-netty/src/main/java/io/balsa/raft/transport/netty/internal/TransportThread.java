@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       end, and end their requests.
  * </ol>
  */
-class TransportThread {
+public class TransportThread {
   private static final BackgroundLogger LOG = new BackgroundLogger(TransportThread.class);
 
   /** The pause between two rounds after the end of the event loop. */

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.tls;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.tls;
 
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Wire;

@@ -7,16 +7,16 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.balsa.raft.NodeStatus;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientRequest;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Failure;
-import io.balsa.raft.spi.Packet;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.transport.netty.PacketBytes;
 import io.balsa.raft.transport.netty.generated.PeerMessage;
 import io.balsa.raft.transport.netty.records.RandomRecords;
@@ -135,7 +135,7 @@ class CodecTest {
     Entry entry = new Entry(1, 3, EntryType.COMMAND, new byte[1]);
     Packet gap =
         new Packet.Raft(
-            new io.balsa.raft.model.Message.AppendEntries(
+            new io.balsa.raft.core.Message.AppendEntries(
                 1, 1, LogPosition.ZERO, 0, List.of(entry), false));
     assertThatThrownBy(() -> new OutboundPacket(0, gap))
         .isInstanceOf(IllegalArgumentException.class)

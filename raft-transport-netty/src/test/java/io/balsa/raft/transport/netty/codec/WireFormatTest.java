@@ -9,11 +9,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ClientResponse;
-import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.PacketBytes;
 import io.balsa.raft.transport.netty.generated.Hello;
 import io.balsa.raft.transport.netty.generated.Outcomes;
@@ -49,7 +49,7 @@ class WireFormatTest {
     compare(ClientMessage.Request.class, RequestMessage.getDescriptor());
     compare(ClientMessage.Response.class, ResponseMessage.getDescriptor());
     compare(
-        io.balsa.raft.model.Message.class,
+        io.balsa.raft.core.Message.class,
         field(PeerMessage.getDescriptor(), OutboundPacket.MESSAGE));
     compare(Packet.class, field(PeerMessage.getDescriptor(), OutboundPacket.PACKET));
     compare(Packet.Proposals.class, Proposals.getDescriptor());
@@ -72,7 +72,7 @@ class WireFormatTest {
         }
         assertThat(field).as("%s in %s", choice, message.getFullName()).isNotNull();
         assertThat(field.getName()).isEqualTo(snakeCase(choice.getSimpleName()));
-        if (choice != io.balsa.raft.model.Message.AppendEntries.class) { // has special code
+        if (choice != io.balsa.raft.core.Message.AppendEntries.class) { // has special code
           compare(choice, field.getMessageType());
         }
       }

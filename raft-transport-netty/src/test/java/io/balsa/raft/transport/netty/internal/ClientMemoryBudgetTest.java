@@ -2,10 +2,10 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus.Condition;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.model.SessionKey;
-import io.balsa.raft.spi.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.SessionKey;
+import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.BadInput;
 import io.balsa.raft.transport.netty.EchoService;
 import io.balsa.raft.transport.netty.RawConnection;

@@ -2,10 +2,10 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.ProcessId;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.BadInput;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.LogLines;

@@ -2,8 +2,8 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
 import org.junit.jupiter.api.Test;
 
 class RecentProblemsTest {

@@ -1,15 +1,15 @@
 package io.balsa.raft.transport.netty.records;
 
-import io.balsa.raft.model.AdminOperation;
+import io.balsa.raft.core.AdminOperation;
+import io.balsa.raft.core.Message;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Configuration;
-import io.balsa.raft.model.Entry;
-import io.balsa.raft.model.EntryType;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.model.Message;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Packet;
 import io.balsa.raft.transport.netty.codec.WireTypes;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;

@@ -3,9 +3,9 @@ package io.balsa.raft.transport.netty.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.NodeStatus.Condition;
-import io.balsa.raft.NodeStatus.Problem;
-import io.balsa.raft.spi.BackgroundLogger;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.KeyDirectory;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;

@@ -1,0 +1,481 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.core.log.RecoveredLog;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.event.Mailbox;
+import io.balsa.raft.internal.event.OutcomeBatcher;
+import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.monitor.UserCodeMonitor;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.request.ReadRequest;
+import io.balsa.raft.internal.settings.Call;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.snapshot.SnapshotScheduler;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.support.ThreadState;
+import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.status.NodeEvent.Kind;
+import io.balsa.raft.status.NodeStatus;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Applies committed entries to the state machine. Queries run on the same thread, so that each sees
+ * the state between two commands.
+ *
+ * <ul>
+ *   <li>Entries are applied in order and exactly once; {@code appliedIndex} never decreases.
+ *       Entries that were applied before are skipped. So are entries behind a snapshot that could
+ *       not be opened, until a snapshot is restored.
+ *   <li>A read runs when its index has been applied. If it waits for a change, it runs again after
+ *       the entries that have changed its topic.
+ *   <li>After an exception of the state machine other than a rejection, nothing is applied or read.
+ * </ul>
+ */
+public final class Applier {
+  /** Set first after an exception of the state machine, because a better text needs memory. */
+  private static final OutcomeUnknownException FAILED =
+      new OutcomeUnknownException("the state machine has failed; see the status of this node");
+
+  private static final RaftException SKIPPED =
+      new OutcomeUnknownException(
+          "the result of the command is unknown, because this node has installed a snapshot of"
+              + " another node");
+
+  /** Queries that run after an index has been applied. */
+  private record Read(long index, List<? extends ReadRequest<?>> requests) {}
+
+  public final ReplicatedStateMachine state;
+  private final String group;
+  private final long maxBytesAhead;
+  private final Mailbox<Runnable> tasks;
+  private final Mailbox<LoopEvent> loop;
+  private final OutcomeBatcher outcomes;
+  private final EventRecorder events;
+  private final Measurements measurements;
+  private final AtomicLong bytesAhead = new AtomicLong();
+  private final List<Read> reads = new ArrayList<>();
+
+  /** The barriers that wait for the end of the batch. */
+  private final List<ReadRequest<?>> barriers = new ArrayList<>();
+
+  public final WaitingQueries waitingQueries = new WaitingQueries();
+
+  /** The monitor of the calls of the state machine. */
+  public final UserCodeMonitor userCode;
+
+  /** The query that runs now, or null. */
+  public volatile ReadRequest<?> running;
+
+  /**
+   * The size of the entries that were submitted after the latest snapshot, also before a failure of
+   * the storage. Used by {@link SnapshotScheduler}.
+   */
+  public long bytesSinceSnapshot;
+
+  /**
+   * The latest snapshot with an image that the state contains, because it was taken or restored.
+   */
+  public volatile UUID containedImage;
+
+  /** The time that the entries after the latest capture or restored snapshot have taken. */
+  private volatile long replayNanos;
+
+  private long submittedIndex; // confined to the event loop
+  private volatile boolean loopWaits;
+
+  /** The last index that this process has applied or restored. */
+  private volatile long doneIndex;
+
+  /** The last applied entry, or null. */
+  private volatile Entry lastApplied;
+
+  private volatile RaftException failure;
+
+  /** The health of a replica that applies no commands while its node remains a member, or null. */
+  private volatile NodeStatus.State suspension;
+
+  /** The index of the last command at the latest end of a batch, also of an earlier process. */
+  private long lastBatch;
+
+  public Applier(
+      NodeSettings settings,
+      Mailbox<Runnable> tasks,
+      Mailbox<LoopEvent> loop,
+      OutcomeBatcher outcomes,
+      EventRecorder events,
+      Measurements measurements) {
+    maxBytesAhead = settings.limits().applyBytes();
+    state =
+        new ReplicatedStateMachine(
+            settings.stateMachine(),
+            settings.modules(),
+            settings.version(),
+            settings.skipped(),
+            maxBytesAhead,
+            topic -> readAgain(waitingQueries.take(topic)),
+            measurements::failed);
+    group = settings.group();
+    lastBatch = Math.max(0, state.keptIndex);
+    userCode =
+        new UserCodeMonitor(
+            settings.stateMachine().getClass().getClassLoader(), () -> !tasks.isEmpty());
+    this.tasks = tasks;
+    this.loop = loop;
+    this.outcomes = outcomes;
+    this.events = events;
+    this.measurements = measurements;
+  }
+
+  /** Returns the last index that the state contains; thread-safe. */
+  public long appliedIndex() {
+    return Math.max(doneIndex, state.keptIndex);
+  }
+
+  /**
+   * Returns the commit index of a log that was opened. It covers the applied entries if the log
+   * contains them, because the stored hint may be older. A leader with a lower commit index would
+   * wait for a commit before it stores the snapshot of the applied state, and that commit may need
+   * the snapshot.
+   */
+  public long committed(RecoveredLog log) {
+    long known = Math.max(log.commitIndex(), state.keptIndex);
+    Entry last = lastApplied;
+    return last != null && log.contains(last.position()) ? Math.max(known, last.index()) : known;
+  }
+
+  /**
+   * Returns whether this replica has stopped applying commands, while the node remains a member.
+   */
+  public boolean isSuspended() {
+    return suspension != null;
+  }
+
+  public boolean isDiverged() {
+    return suspension == NodeStatus.State.DIVERGED;
+  }
+
+  /** Returns the size of the entries that wait for the state machine. */
+  public long bytesAhead() {
+    return bytesAhead.get();
+  }
+
+  /** Returns the time in which a restart would apply the entries after the latest snapshot. */
+  public long replayNanos() {
+    return replayNanos;
+  }
+
+  /** Returns the last index that was submitted; for the event loop. */
+  public long submittedIndex() {
+    return submittedIndex;
+  }
+
+  /**
+   * Returns true if the event loop may submit more entries. If not, the applier wakes the event
+   * loop when there is room.
+   */
+  public boolean hasRoom() {
+    if (bytesAhead.get() < maxBytesAhead) {
+      return true;
+    }
+    loopWaits = true;
+    return bytesAhead.get() < maxBytesAhead;
+  }
+
+  /**
+   * Submits entries and returns their size. {@code waiting} has the proposal of each entry, or null
+   * for entries without one. It is null if no entry has a proposal.
+   */
+  public long apply(List<Entry> entries, Proposal[] waiting) {
+    long bytes = Entry.size(entries);
+    bytesAhead.addAndGet(bytes);
+    submittedIndex += entries.size();
+    tasks.put(() -> applyAll(entries, waiting, bytes));
+    return bytes;
+  }
+
+  /** Submits a snapshot. The entries that it covers need not be submitted. */
+  public void restore(LogStore log, SnapshotMetadata snapshot) {
+    submittedIndex = snapshot.index();
+    tasks.put(() -> restoreFrom(log, snapshot));
+  }
+
+  /**
+   * Resets the submitted index to the applied index, so that the event loop submits unfinished
+   * tasks again. The unfinished tasks may contain a snapshot that can no longer be opened.
+   */
+  public void resetSubmittedIndex() {
+    submittedIndex = doneIndex;
+  }
+
+  /** Captures the state, or only the sessions. */
+  public void capture(LogStore log, boolean withImage) {
+    tasks.put(() -> captureFor(log, withImage));
+  }
+
+  public void read(long index, List<? extends ReadRequest<?>> requests) {
+    tasks.put(() -> reads.add(new Read(index, requests)));
+  }
+
+  public void poll() {
+    for (Runnable task : tasks.take()) {
+      task.run();
+      runReads();
+    }
+    endBatch();
+    barriers.forEach(this::run);
+    barriers.clear();
+    outcomes.send();
+  }
+
+  private void endBatch() {
+    long last = state.lastCall();
+    if (failure != null || last <= lastBatch) {
+      return;
+    }
+    lastBatch = last;
+    userCode.begin("batchApplied", last);
+    try {
+      state.batchApplied(last);
+    } catch (Throwable thrown) {
+      failure = FAILED;
+      failWith("threw an exception at index " + last, thrown);
+      runReads();
+    } finally {
+      userCode.end();
+    }
+  }
+
+  private void failWith(String problem, Throwable e) {
+    failure =
+        new OutcomeUnknownException("the state machine " + problem + ": " + e + adviceToSkip());
+    loop.put(new LoopEvent.Failed(failure.getMessage(), e));
+  }
+
+  private String adviceToSkip() {
+    Call call = state.failedCall();
+    return call == null
+        ? ""
+        : (". If this command stops all nodes and no release can execute it, start each node with"
+                + " %s (see \"A command stops all nodes\" in docs/operations.md)")
+            .formatted(call.skipOption(group));
+  }
+
+  /** Does nothing if a later snapshot has replaced this snapshot. */
+  private void restoreFrom(LogStore log, SnapshotMetadata snapshot) {
+    endBatch(); // otherwise, its commands could be written over the restored state
+    if (failure != null || snapshot.index() <= doneIndex) {
+      return;
+    }
+    try (InputStream image = log.snapshots().open(snapshot)) {
+      if (image != null) {
+        restoreFrom(snapshot, image);
+      }
+    } catch (Exception e) {
+      loop.put(new LoopEvent.StorageFailed(log, e));
+    }
+  }
+
+  private void restoreFrom(SnapshotMetadata snapshot, InputStream image) {
+    userCode.begin("restore", snapshot.index());
+    try {
+      if (state.restore(snapshot, image)) {
+        containedImage = snapshot.id();
+      }
+      doneIndex = snapshot.index();
+      replayNanos = 0;
+      readAgain(waitingQueries.takeAll());
+    } catch (SuspendedException e) {
+      suspendAndReport(e);
+    } catch (Throwable e) {
+      failure = FAILED;
+      failWith("could not restore " + snapshot, e);
+    } finally {
+      userCode.end();
+    }
+  }
+
+  private void captureFor(LogStore log, boolean withImage) {
+    endBatch(); // a state machine may hold an open transaction
+    if (isSuspended()) { // the event loop continues, so the requests for a snapshot need a result
+      loop.put(new LoopEvent.SnapshotFailed(log, failure));
+    }
+    if (failure != null) {
+      return;
+    }
+    replayNanos = 0;
+    userCode.begin("snapshot", appliedIndex());
+    try {
+      SnapshotWriter image = state.capture(withImage);
+      if (!loop.put(new LoopEvent.Captured(log, appliedIndex(), image))) {
+        closeCapture(image, events);
+      }
+    } catch (Exception e) {
+      loop.put(new LoopEvent.SnapshotFailed(log, e));
+    } finally {
+      userCode.end();
+    }
+  }
+
+  private void applyAll(List<Entry> entries, Proposal[] waiting, long bytes) {
+    long start = measurements.now();
+    for (int i = 0; i < entries.size(); i++) {
+      apply(entries.get(i), waiting == null ? null : waiting[i]);
+    }
+    replayNanos = replayNanos + measurements.now() - start;
+    bytesAhead.addAndGet(-bytes);
+    if (loopWaits) {
+      loopWaits = false;
+      loop.wakeReader();
+    }
+  }
+
+  private void apply(Entry entry, Proposal waiting) {
+    boolean isNext = entry.index() == doneIndex + 1;
+    if (failure == null && isNext) {
+      call(entry, waiting);
+    } else if (waiting != null) {
+      waiting.failed(failure == null ? SKIPPED : failure);
+    }
+  }
+
+  private void call(Entry entry, Proposal waiting) {
+    byte[] response = null;
+    RaftException why = null;
+    userCode.begin("apply", entry.index());
+    try {
+      response = state.apply(entry);
+    } catch (Throwable thrown) {
+      why = onThrown(entry, thrown);
+    } finally {
+      userCode.end();
+    }
+    if (failure == null) {
+      doneIndex = entry.index();
+      lastApplied = entry;
+      if (entry.type() == EntryType.TIMER && state.hasOverdueTimers()) {
+        loop.put(new LoopEvent.TimersLeft());
+      }
+    }
+    if (waiting != null && why == null) {
+      boolean isOwn = waiting.future != null;
+      measurements.executed(isOwn, waiting.startedAt, waiting.times, entry.index());
+      waiting.executed(entry.index(), response);
+    } else if (waiting != null) {
+      waiting.failed(why);
+    }
+  }
+
+  /** Stops this replica unless a command was rejected. Returns the failure of the proposal. */
+  private RaftException onThrown(Entry entry, Throwable thrown) {
+    if (thrown instanceof CommandRejectedException rejection && entry.type() == EntryType.COMMAND) {
+      return rejection;
+    }
+    failure = FAILED;
+    if (thrown instanceof SuspendedException e) {
+      suspendAndReport(e);
+    } else if (thrown instanceof UnknownCommandException) {
+      suspendAndReport(
+          SuspendedException.outdated(
+              ("the state machine does not know the command at index %d (%s): restart this node"
+                      + " with a newer version of the service%s")
+                  .formatted(entry.index(), thrown.getMessage(), adviceToSkip())));
+    } else {
+      failWith("threw an exception at index " + entry.index(), thrown);
+    }
+    return failure;
+  }
+
+  /** Applies no more commands. Called on the apply thread, or before it starts. */
+  public void suspend(NodeStatus.Health health) {
+    suspension = health.state();
+    failure = FAILED;
+    failure = new OutcomeUnknownException("this node does not apply commands: " + health.problem());
+  }
+
+  private void suspendAndReport(SuspendedException why) {
+    suspend(why.health());
+    loop.put(new LoopEvent.Suspended(why.health(), why.needsMark));
+  }
+
+  /** Runs the queries whose index has been applied, and those whose topic has changed. */
+  private void runReads() {
+    if (failure != null) {
+      readAgain(waitingQueries.takeAll());
+    }
+    reads.removeIf(
+        read -> {
+          boolean isDue = failure != null || read.index <= appliedIndex();
+          if (isDue) {
+            read.requests.forEach(this::runOrDefer);
+          }
+          return isDue;
+        });
+  }
+
+  private void readAgain(List<ReadRequest.When<?>> queries) {
+    if (!queries.isEmpty()) {
+      reads.add(new Read(0, queries));
+    }
+  }
+
+  /** Other threads see the commands of a batch only when its transaction is committed. */
+  private void runOrDefer(ReadRequest<?> request) {
+    if (request instanceof ReadRequest.Barrier && failure == null && state.lastCall() > lastBatch) {
+      barriers.add(request);
+    } else {
+      run(request);
+    }
+  }
+
+  private void run(ReadRequest<?> request) {
+    if (failure == null) {
+      userCode.begin("query", appliedIndex());
+      running = request;
+      boolean isComplete;
+      try {
+        isComplete = request.execute(appliedIndex());
+      } finally {
+        running = null;
+        userCode.end();
+      }
+      if (!isComplete && request instanceof ReadRequest.When<?> when) {
+        waitingQueries.add(when);
+      } else if (!isComplete) {
+        loop.put(request);
+      }
+    } else if (suspension != null) {
+      request.failed(
+          new NotExecutedException(
+              "this node refuses reads, so send the request to another node: "
+                  + failure.getMessage()));
+    } else {
+      request.failed(new ClosedException(failure.getMessage(), null));
+    }
+  }
+
+  /** Closes a captured state. That runs code of the service, which can block. */
+  public static void closeCapture(SnapshotWriter image, EventRecorder events) {
+    ThreadState thread = ThreadState.ofCurrentThread();
+    try {
+      image.close();
+    } catch (Exception e) {
+      events.warn(Kind.SNAPSHOT, "could not close a SnapshotWriter: " + e, e);
+    } finally {
+      thread.restore();
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.support.StateModule;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Wraps a state machine in its decorators. */
+public final class Decorators {
+  private Decorators() {}
+
+  /**
+   * Returns the state machine of the service and the result of each decorator, the outermost last.
+   *
+   * @throws IllegalArgumentException if a decorator hides a method. Without {@code appliedIndex},
+   *     for example, each restart would apply commands again.
+   */
+  public static List<StateMachine> apply(
+      List<UnaryOperator<StateMachine>> decorators, StateMachine service) {
+    List<StateMachine> modules = new ArrayList<>(List.of(service));
+    for (UnaryOperator<StateMachine> decorator : decorators) {
+      StateMachine inner = modules.get(modules.size() - 1);
+      StateMachine outer = decorator.apply(inner);
+      checkHidesNothing(outer, inner);
+      modules.add(outer);
+    }
+    return modules;
+  }
+
+  /** Returns those results of {@link #apply} that add a state of their own to snapshots. */
+  public static List<StateModule> withState(List<StateMachine> modules) {
+    return modules.stream()
+        .filter(StateModule.class::isInstance)
+        .map(StateModule.class::cast)
+        .toList();
+  }
+
+  private static void checkHidesNothing(StateMachine outer, StateMachine inner) {
+    List<String> hidden =
+        notOverridden(outer).stream().filter(name -> !notOverridden(inner).contains(name)).toList();
+    if (!hidden.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the decorator %s must override these methods, and pass their calls to %s: %s"
+              .formatted(outer.getClass().getName(), inner.getClass().getName(), hidden));
+    }
+  }
+
+  private static List<String> notOverridden(StateMachine machine) {
+    return Arrays.stream(machine.getClass().getMethods())
+        .filter(method -> method.getDeclaringClass() == StateMachine.class)
+        .map(Method::getName)
+        .sorted()
+        .toList();
+  }
+}

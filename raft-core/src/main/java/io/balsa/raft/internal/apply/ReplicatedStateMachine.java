@@ -1,0 +1,504 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.Configurations;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.protocol.Packet.Checkpoint;
+import io.balsa.raft.internal.protocol.SnapshotContent;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionTable;
+import io.balsa.raft.internal.session.SessionTableCodec;
+import io.balsa.raft.internal.settings.Call;
+import io.balsa.raft.internal.support.StateModule;
+import io.balsa.raft.internal.support.Throwables;
+import io.balsa.raft.internal.value.CommandContextRecord;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.SnapshotMetadata;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * The target of committed entries: the sessions of clients and the state machine. A snapshot
+ * contains both.
+ *
+ * <ul>
+ *   <li>A state machine with a durable state receives only new entries. The sessions are not
+ *       durable, so they are restored from the latest snapshot and the log behind it.
+ * </ul>
+ */
+public final class ReplicatedStateMachine {
+  private static final byte[] NOTHING = {};
+
+  /** The precondition is part of each advice to delete data. */
+  public static final String REBUILD =
+      "If a healthy majority has the data, start this node with an empty directory and an empty"
+          + " state";
+
+  /** The last executed command, the last call, the hold of the version, checkpoints, digest. */
+  private static final int PROGRESS_BYTES = 2 * Long.BYTES + 1 + Checkpoints.BYTES + Long.BYTES;
+
+  private static final int VERSION_BYTES = Integer.BYTES + 1;
+  private static final int CHECKPOINT_BYTES = 3 * Long.BYTES;
+
+  /** A timer entry follows after this part of the time until the next timer, within the limits. */
+  private static final int STEPS = 4;
+
+  private static final long FIRST_STEP_MILLIS = 1000;
+  private static final long MIN_STEP_MILLIS = 10_000;
+  private static final long MAX_STEP_MILLIS = 600_000;
+
+  private final StateMachine machine;
+  private final List<StateModule> modules;
+  private final SessionTable.Commands commands = this::execute;
+  private final long maxResultBytes;
+
+  /** The index that the state machine had applied when this process started. */
+  public final long keptIndex;
+
+  private final int ownVersion;
+
+  /** Other threads may only call {@link Checkpoints#latest()}. */
+  public final Checkpoints checkpoints = new Checkpoints();
+
+  private final Set<Call> skipped;
+  private final Consumer<String> warnings;
+  private final TimerQueue timers;
+  private final Consumer<String> topics;
+  private final AtomicReference<String> problem = new AtomicReference<>();
+  private final Consumer<String> problems = problem::set;
+  private volatile SessionTable sessions;
+  private volatile long lastExecuted;
+  private volatile long lastCall;
+
+  /** The number of calls for the present entry. */
+  private int calls;
+
+  private boolean isInCall;
+  private volatile int version = 1;
+  private volatile boolean versionHeld;
+  private volatile long logTime;
+  private Instant instant = Instant.EPOCH;
+
+  /**
+   * Creates the target.
+   *
+   * @param skipped the calls that count as rejected without a call of the state machine
+   * @param topics gets each topic that the state machine reports as changed
+   * @param warnings gets the rejections that an operator should know of
+   */
+  public ReplicatedStateMachine(
+      StateMachine machine,
+      List<StateModule> modules,
+      int ownVersion,
+      Set<Call> skipped,
+      long maxResultBytes,
+      Consumer<String> topics,
+      Consumer<String> warnings) {
+    this.skipped = skipped;
+    this.warnings = warnings;
+    this.topics = topics;
+    this.machine = machine;
+    this.modules = modules;
+    this.ownVersion = ownVersion;
+    this.maxResultBytes = maxResultBytes;
+    keptIndex = machine.appliedIndex();
+    lastCall = Math.max(0, keptIndex);
+    sessions = new SessionTable(maxResultBytes);
+    timers = new TimerQueue(!isOnDisk(), () -> instant);
+  }
+
+  /** Returns the log time of the last applied entry, in milliseconds; thread-safe. */
+  public long logTime() {
+    return logTime;
+  }
+
+  /** Returns the index of the last call, which may have been rejected; thread-safe. */
+  public long lastCall() {
+    return lastCall;
+  }
+
+  /** Returns the call that has thrown an exception, or null if the exception has another source. */
+  Call failedCall() {
+    return isInCall ? new Call(lastCall, calls) : null;
+  }
+
+  /** Returns the sessions. Other threads may call only the methods that permit it. */
+  public SessionTable sessions() {
+    return sessions;
+  }
+
+  /** Returns the active version of the state machine; thread-safe. */
+  public int version() {
+    return version;
+  }
+
+  /** Returns true if an operator has prevented the activation of later versions; thread-safe. */
+  public boolean isVersionHeld() {
+    return versionHeld;
+  }
+
+  /** Returns the data of an entry of type VERSION. */
+  public static byte[] version(int version, boolean held) {
+    return ByteBuffer.allocate(VERSION_BYTES).putInt(version).put((byte) (held ? 1 : 0)).array();
+  }
+
+  /** Returns the data of an entry of type CHECKPOINT: the majority's values at the one before. */
+  public static byte[] checkpoint(long index, long digest, long rejections) {
+    ByteBuffer data = ByteBuffer.allocate(CHECKPOINT_BYTES);
+    return data.putLong(index).putLong(digest).putLong(rejections).array();
+  }
+
+  /**
+   * Applies an entry, and returns its response.
+   *
+   * @throws CommandRejectedException for a rejected entry of type COMMAND, which counts as applied
+   */
+  public byte[] apply(Entry entry) {
+    boolean isKept = entry.index() <= keptIndex;
+    if (isKept) {
+      checkpoints.missed();
+    }
+    calls = 0;
+    byte[] response = null;
+    if (entry.time() > logTime) {
+      sessions.advanceTo(entry.time());
+      setLogTime(entry.time());
+    }
+    if (!isKnown(entry)) {
+      throw ofLaterRelease("the %s entry at index %d".formatted(entry.type(), entry.index()));
+    }
+    if (entry.type() == EntryType.SESSION) {
+      response = sessions.apply(entry.index(), entry.data(), isKept ? null : commands);
+    } else if (entry.type() == EntryType.COMMAND && !isKept) {
+      response = execute(entry.index(), 0, entry.data());
+    } else if (entry.type() == EntryType.TIMER) {
+      sessions.endExpiredSessions();
+      reportEndedSessions(entry.index()); // first, so that no timer gives them something
+      fireTimers(entry.index());
+    } else if (entry.type() == EntryType.VERSION) {
+      ByteBuffer data = ByteBuffer.wrap(entry.data());
+      setVersion(data.getInt(), data.get() != 0);
+    } else if (entry.type() == EntryType.CHECKPOINT) {
+      ByteBuffer data = ByteBuffer.wrap(entry.data());
+      compare(data.getLong(), data.getLong(), data.getLong());
+      checkpoints.end(entry.index(), isKept ? Checkpoint.UNKNOWN : digest());
+    }
+    reportEndedSessions(entry.index());
+    return response == null ? NOTHING : response;
+  }
+
+  /**
+   * Returns whether this release knows the content of an entry. If it ignored an unknown one, its
+   * state would differ from that of later releases.
+   */
+  private static boolean isKnown(Entry entry) {
+    return switch (entry.type()) {
+      case CONFIGURATION -> Configurations.isKnown(Configuration.fromBytes(entry.data()));
+      case SESSION -> SessionEntry.isKnown(entry.data());
+      case VERSION -> entry.data().length == VERSION_BYTES;
+      case CHECKPOINT -> entry.data().length == CHECKPOINT_BYTES;
+      default -> true;
+    };
+  }
+
+  private static SuspendedException ofLaterRelease(String what) {
+    return SuspendedException.outdated(
+        what + " belongs to a later release of the library: restart this node with that release");
+  }
+
+  private void reportEndedSessions(long index) {
+    List<Long> ended = sessions.takeEnded();
+    if (!ended.isEmpty() && index > keptIndex) {
+      try {
+        beginCall(index);
+        machine.sessionsEnded(context(index, 0), ended);
+        onExecuted(index, null);
+      } catch (CommandRejectedException e) {
+        onRejected(index, e);
+        modules.forEach(module -> module.endSessions(context(index, 0), ended));
+      }
+    }
+  }
+
+  void batchApplied(long lastIndex) {
+    machine.batchApplied(lastIndex);
+  }
+
+  boolean hasOverdueTimers() {
+    return timers.nextDue() < logTime;
+  }
+
+  /** Returns the latest problem that a command has reported since the last call, or null. */
+  public String takeProblem() {
+    return problem.getAndSet(null);
+  }
+
+  /** Returns the log time for which the first timer has been due; thread-safe. */
+  public Duration timerDelay() {
+    return Duration.ofMillis(Math.max(0, logTime - timers.nextDue()));
+  }
+
+  private void fireTimers(long index) {
+    for (TimerQueue.Timer timer : timers.due(logTime)) {
+      if (timers.take(timer) && index > keptIndex) {
+        try {
+          beginCall(index);
+          onExecuted(index, machine.apply(context(index, 0), timer.command()));
+        } catch (CommandRejectedException e) {
+          onRejected(index, e);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the log time at which a timer entry is due, in milliseconds; thread-safe. An idle
+   * leader also writes such entries earlier, because the next leader continues from the last one.
+   * While a timer or session waits, the first intervals of a leader grow from one second. So they
+   * end although each leader fails soon.
+   *
+   * @param ledSince the log time at which the leader began
+   */
+  public long nextTimer(long ledSince) {
+    long expiry = sessions.nextExpiry();
+    long due = timers.nextDue();
+    long time = logTime;
+    long step = Math.max(MIN_STEP_MILLIS, Math.min((due - time) / STEPS, MAX_STEP_MILLIS));
+    if (Math.min(due, expiry) != TimerQueue.NEVER) {
+      step = Math.min(step, Math.max(FIRST_STEP_MILLIS, time - ledSince));
+    }
+    return Math.min(Math.min(due, time + step), expiry == TimerQueue.NEVER ? expiry : expiry + 1);
+  }
+
+  private CommandContext context(long index, long session) {
+    return new CommandContextRecord(index, instant, session, version, timers, topics, problems);
+  }
+
+  private void setLogTime(long millis) {
+    logTime = millis;
+    instant = Instant.ofEpochMilli(millis);
+  }
+
+  private void setVersion(int active, boolean held) {
+    if (active > ownVersion) {
+      throw SuspendedException.outdated(
+          ("the cluster uses version %d of the state machine, and this node has version %d: restart"
+                  + " it with a newer version of the service")
+              .formatted(active, ownVersion));
+    }
+    version = Math.max(version, active);
+    versionHeld = held;
+  }
+
+  /** Returns {@link Checkpoint#UNKNOWN} for no digest, but not for 0, which an empty state has. */
+  private long digest() {
+    return machine.digest() ^ StateMachine.NO_DIGEST;
+  }
+
+  /** Compares the latest checkpoint of this replica with the values of the majority. */
+  private void compare(long index, long digest, long rejections) {
+    Checkpoint own = checkpoints.latest();
+    if (own.index() != index) {
+      return;
+    }
+    if (checkpoints.hasOtherRejections(rejections)) {
+      String first = checkpoints.coveredRejection();
+      throw diverged(
+          "this node and the majority have rejected different commands of index %d to %d%s"
+              .formatted(
+                  own.after() + 1, index, first == null ? "" : "; this node has rejected " + first),
+          isOnDisk()); // a restart would not apply these commands again
+    }
+    if (Checkpoint.differ(own.digest(), digest)) {
+      throw diverged(
+          "the digest() at index " + index + " differs from that of the majority", false);
+    }
+  }
+
+  private static SuspendedException diverged(String evidence, boolean isLasting) {
+    String remedy =
+        isLasting
+            ? ". Its state on disk is wrong now. "
+            : ". If a new release has caused this, go back to the previous release. Otherwise, the"
+                + " replica must be rebuilt. ";
+    return SuspendedException.diverged(
+        (evidence + remedy + REBUILD)
+            + ". A deliberate change of digest() or of the validation must wait for a new active"
+            + " version. See \"Diverged replicas\" in docs/upgrading.md",
+        isLasting);
+  }
+
+  private byte[] execute(long index, long session, byte[] command) {
+    try {
+      beginCall(index);
+      byte[] response = machine.apply(context(index, session), command);
+      onExecuted(index, response);
+      return response;
+    } catch (CommandRejectedException e) {
+      onRejected(index, e);
+      throw e;
+    }
+  }
+
+  private void beginCall(long index) {
+    lastCall = index;
+    calls++;
+    isInCall = true;
+    if (!skipped.isEmpty() && skipped.contains(new Call(index, calls))) {
+      String reason = "the command at index " + index + " was skipped by an option of the start";
+      warnings.accept(reason);
+      throw new CommandRejectedException(reason);
+    }
+  }
+
+  private void onExecuted(long index, byte[] response) {
+    isInCall = false;
+    lastExecuted = index;
+    checkpoints.executed(index, response);
+  }
+
+  private void onRejected(long index, CommandRejectedException rejection) {
+    isInCall = false;
+    String reason = Throwables.brief(rejection.getMessage());
+    checkpoints.rejected(new Call(index, calls), reason);
+    if (rejection.getCause() != null) {
+      warnings.accept("the state machine has rejected index " + index + ": " + reason);
+    }
+  }
+
+  /**
+   * Returns whether the state machine has a durable state, so that this node needs no image of it.
+   */
+  public boolean isOnDisk() {
+    return keptIndex != StateMachine.IN_MEMORY;
+  }
+
+  /** Returns whether the state contains a command. Thread-safe. */
+  public boolean hasCommands() {
+    return lastExecuted > 0;
+  }
+
+  /** Captures the sessions and, if requested, the state machine. */
+  SnapshotWriter capture(boolean withImage) {
+    long last = Math.max(lastExecuted, keptIndex);
+    if (!withImage) {
+      checkIsDurable(last);
+    }
+    SnapshotContent content = new SnapshotContent(version, withImage);
+    SnapshotWriter table = SessionTableCodec.capture(sessions);
+    ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
+    progress.putLong(last).putLong(lastCall).put((byte) (versionHeld ? 1 : 0));
+    checkpoints.write(progress);
+    progress.putLong(withImage ? digest() : Checkpoint.UNKNOWN);
+    SnapshotWriter scheduled = timers.capture();
+    SnapshotWriter needed = SnapshotModules.capture(modules);
+    SnapshotWriter image =
+        withImage ? Objects.requireNonNull(machine.snapshot(), "snapshot()") : out -> {};
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        content.writeTo(out);
+        table.writeTo(out);
+        out.write(progress.array());
+        scheduled.writeTo(out);
+        needed.writeTo(out);
+        image.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        image.close();
+      }
+    };
+  }
+
+  /**
+   * The log is compacted after a snapshot without an image, so the state machine must not lose its
+   * commands.
+   */
+  private void checkIsDurable(long last) {
+    long kept = machine.appliedIndex();
+    if (kept < last) {
+      throw new IllegalStateException(
+          "the state machine has executed commands up to index "
+              + last
+              + ", but appliedIndex() returns "
+              + kept
+              + ". Make the effects of all commands durable before appliedIndex() returns");
+    }
+  }
+
+  /**
+   * Replaces the state by a snapshot. A state machine on disk keeps its state if that lacks no
+   * command. Returns whether the snapshot has an image.
+   */
+  boolean restore(SnapshotMetadata metadata, InputStream snapshot) throws IOException {
+    if (!Configurations.isKnown(metadata.configuration())) {
+      throw ofLaterRelease("the configuration in " + metadata);
+    }
+    SnapshotContent content = SnapshotContent.read(snapshot);
+    sessions = SessionTableCodec.read(snapshot, maxResultBytes);
+    setLogTime(sessions.time());
+    ByteBuffer progress = ByteBuffer.allocate(PROGRESS_BYTES);
+    new DataInputStream(snapshot).readFully(progress.array());
+    long contained = Math.max(lastExecuted, keptIndex);
+    lastExecuted = progress.getLong();
+    long called = progress.getLong();
+    lastCall = Math.max(called, keptIndex);
+    setVersion(content.version(), progress.get() != 0);
+    checkpoints.read(progress);
+    timers.read(snapshot);
+    SnapshotModules.check(snapshot, modules);
+    if (keptIndex > called && keptIndex <= metadata.index()) {
+      throw new IOException(
+          ("the state machine has applied index %d, but this log has no command with that index."
+                  + " If you have restored a backup, move the old state away, and start the node"
+                  + " with an empty state")
+              .formatted(keptIndex));
+    }
+    boolean mayLackInitialState = contained == 0 && content.hasState();
+    if (isOnDisk() && contained >= lastExecuted && !mayLackInitialState) {
+      return content.hasState();
+    }
+    if (!content.hasState()) {
+      throw new IOException(
+          ("the state machine contains the commands up to index %d, but the log no longer contains"
+                  + " the next commands, up to index %d. Restore the state that belongs to this"
+                  + " log. %s")
+              .formatted(keptIndex, lastExecuted, REBUILD));
+    }
+    restoreMachine(new SnapshotInput(snapshot));
+    if (Checkpoint.differ(progress.getLong(), digest())) {
+      throw diverged(
+          "after restore(...), the digest() differs from that of the state in " + metadata,
+          isOnDisk()); // a restart would continue with this state
+    }
+    return true;
+  }
+
+  private void restoreMachine(SnapshotInput image) throws IOException {
+    machine.restore(image);
+    if (image.failure() == null) {
+      return;
+    }
+    String problem = "restore(...) has ignored a failed read, so the state is incomplete: ";
+    if (isOnDisk()) { // a restart would continue with this state
+      throw SuspendedException.diverged(problem + image.failure() + ". " + REBUILD, true);
+    }
+    throw new IOException(problem + image.failure(), image.failure());
+  }
+}

@@ -1,0 +1,163 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.Timers;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * The timers of the state machine, ordered by time and then by name. Used by the apply thread only,
+ * except for {@link #nextDue}.
+ */
+final class TimerQueue implements Timers {
+  static final long NEVER = Long.MAX_VALUE;
+  private static final Instant LAST = Instant.ofEpochMilli(NEVER);
+  private static final int MAX_NAME = 1000;
+
+  /** Commands and keep-alives run between the timer entries. A part of the format of the log. */
+  private static final int MAX_AT_ONCE = 500;
+
+  /** A scheduled command; the time is in milliseconds of log time. */
+  record Timer(String name, long time, byte[] command) {}
+
+  private final boolean isSupported;
+  private final Supplier<Instant> logTime;
+  private final Map<String, Timer> byName = new HashMap<>();
+  private final TreeSet<Timer> inOrder =
+      new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::name));
+  private volatile long nextDue = NEVER;
+
+  TimerQueue(boolean isSupported, Supplier<Instant> logTime) {
+    this.logTime = logTime;
+    this.isSupported = isSupported;
+  }
+
+  /** Returns the time of the first timer, or {@link #NEVER}; thread-safe. */
+  long nextDue() {
+    return nextDue;
+  }
+
+  @Override
+  public void schedule(String name, Instant time, byte[] command) {
+    Objects.requireNonNull(command, "command");
+    if (name.length() > MAX_NAME) {
+      throw new IllegalArgumentException(
+          "the name of a timer must have at most " + MAX_NAME + " characters: " + name.length());
+    }
+    if (!isSupported) {
+      throw new UnsupportedOperationException(
+          "a state machine that keeps its state on disk cannot use timers. Store each deadline in"
+              + " the state, and compare it with the time of the next command");
+    }
+    // Timers that repeat with a past time would otherwise stay in front of all others.
+    Instant due = time.isBefore(logTime.get()) ? logTime.get() : time;
+    Timer timer = new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command);
+    if (!exists(timer)) {
+      add(timer);
+    }
+  }
+
+  /**
+   * Returns whether an equal timer is scheduled, where all past times count as the present. That
+   * timer keeps its place, because a restored state machine may repeat a call on one replica only.
+   */
+  private boolean exists(Timer timer) {
+    Timer before = byName.get(timer.name);
+    return before != null
+        && Math.max(before.time, logTime.get().toEpochMilli()) == timer.time
+        && Arrays.equals(before.command, timer.command);
+  }
+
+  private static long roundedUp(Instant time) {
+    return time.plusMillis(1).minusNanos(1).toEpochMilli();
+  }
+
+  private void add(Timer timer) {
+    remove(timer.name);
+    byName.put(timer.name, timer);
+    inOrder.add(timer);
+    updateNextDue();
+  }
+
+  @Override
+  public void cancel(String name) {
+    remove(name);
+    updateNextDue();
+  }
+
+  private void remove(String name) {
+    Timer timer = byName.remove(name);
+    if (timer != null) {
+      inOrder.remove(timer);
+    }
+  }
+
+  private void updateNextDue() {
+    nextDue = inOrder.isEmpty() ? NEVER : inOrder.first().time;
+  }
+
+  /** Returns the timers that are due, in order. Each must then be {@linkplain #take taken}. */
+  List<Timer> due(long time) {
+    List<Timer> due = new ArrayList<>();
+    for (Timer timer : inOrder) {
+      if (timer.time > time || due.size() == MAX_AT_ONCE) {
+        break;
+      }
+      due.add(timer);
+    }
+    return due;
+  }
+
+  /**
+   * Removes a due timer. Returns false if an earlier timer has cancelled or replaced this timer.
+   */
+  boolean take(Timer timer) {
+    boolean isScheduled = byName.get(timer.name) == timer;
+    if (isScheduled) {
+      cancel(timer.name);
+    }
+    return isScheduled;
+  }
+
+  // ---- snapshots; docs/formats.md has the format
+
+  SnapshotWriter capture() {
+    List<Timer> captured = List.copyOf(inOrder);
+    return out -> {
+      DataOutputStream data = new DataOutputStream(out);
+      data.writeInt(captured.size());
+      for (Timer timer : captured) {
+        data.writeUTF(timer.name);
+        data.writeLong(timer.time);
+        data.writeInt(timer.command.length);
+        data.write(timer.command);
+      }
+    };
+  }
+
+  void read(InputStream image) throws IOException {
+    byName.clear();
+    inOrder.clear();
+    DataInputStream in = new DataInputStream(image);
+    for (int count = in.readInt(); count > 0; count--) {
+      String name = in.readUTF();
+      long time = in.readLong();
+      byte[] command = new byte[in.readInt()];
+      in.readFully(command);
+      add(new Timer(name, time, command));
+    }
+    updateNextDue();
+  }
+}

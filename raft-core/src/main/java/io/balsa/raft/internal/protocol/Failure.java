@@ -1,0 +1,75 @@
+package io.balsa.raft.internal.protocol;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.ResponseLostException;
+import io.balsa.raft.SessionLostException;
+
+/**
+ * The kinds of failure of a request. A kind and a reason replace an exception in messages between
+ * processes. The order of the constants is part of the wire format.
+ */
+public enum Failure {
+  /** The request may have been executed, or may be executed later. */
+  UNKNOWN,
+  /** The request was not executed, because the node is overloaded. Retry later. */
+  BUSY,
+  /** The request was not executed, because this node is unavailable. Try another node. */
+  UNAVAILABLE,
+  /** The request was not executed. The refusal is permanent: a retry fails on every node. */
+  REFUSED,
+  /**
+   * The command was not executed, because its session has ended. Earlier commands of the session
+   * may have been executed.
+   */
+  SESSION_LOST,
+  /** The command was executed, but its result is not available. */
+  RESPONSE_LOST,
+  /** The request was not executed for another reason, for example without a leader. Retry later. */
+  NOT_EXECUTED,
+  /** The state machine has rejected the command. No earlier attempt has executed it. */
+  REJECTED;
+
+  /**
+   * Returns the kind of failure of an exception.
+   *
+   * @param why the exception that ended a request
+   * @return the failure, from which {@link #exception} creates the same type of exception
+   */
+  public static Failure of(RaftException why) {
+    if (why instanceof CommandRejectedException) {
+      return REJECTED;
+    } else if (why instanceof NotExecutedException refusal) {
+      return refusal.isPermanent() ? REFUSED : refusal.isOverload() ? BUSY : NOT_EXECUTED;
+    } else if (why instanceof ClosedException) {
+      return UNAVAILABLE;
+    } else if (why instanceof SessionLostException) {
+      return SESSION_LOST;
+    } else if (why instanceof ResponseLostException) {
+      return RESPONSE_LOST;
+    }
+    return UNKNOWN;
+  }
+
+  /**
+   * Returns the exception with which the request fails.
+   *
+   * @param reason the message of the exception
+   * @return a new exception
+   */
+  public RaftException exception(String reason) {
+    return switch (this) {
+      case UNKNOWN -> new OutcomeUnknownException(reason);
+      case BUSY -> NotExecutedException.overload(reason);
+      case UNAVAILABLE -> new ClosedException(reason, null);
+      case REFUSED -> NotExecutedException.permanent(reason);
+      case SESSION_LOST -> new SessionLostException(reason);
+      case RESPONSE_LOST -> new ResponseLostException(reason);
+      case NOT_EXECUTED -> new NotExecutedException(reason);
+      case REJECTED -> new CommandRejectedException(reason);
+    };
+  }
+}

@@ -1,0 +1,147 @@
+package io.balsa.raft.internal.request;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.event.Completion;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.monitor.CommitTimes;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.support.ByteBudget;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A proposed command.
+ *
+ * <ul>
+ *   <li>Any thread may complete it. Only the first outcome counts.
+ *   <li>Its bytes were taken from the budget before it was created. They are released when it is
+ *       completed.
+ * </ul>
+ */
+public final class Proposal implements Completion, LoopEvent.Request {
+  /** The memory of a proposal without its command, in bytes. */
+  private static final int OVERHEAD = 128;
+
+  private static final int LARGE = 4096;
+
+  /** COMMAND, SESSION for a {@link SessionEntry}, or a type of the runtime. */
+  public final EntryType type;
+
+  public final byte[] command;
+
+  /** The time of the call or of the arrival from another node, on the monotonic clock. */
+  public final long startedAt;
+
+  /** The future of this node's caller. Null for an entry of another node or of the runtime. */
+  public final RequestFuture.OfCommand future;
+
+  /** The progress of the command on this node, or null while its log does not contain it. */
+  public CommitTimes times;
+
+  private final Completion completion;
+  private final ByteBudget budget;
+  private boolean isComplete;
+
+  public Proposal(
+      EntryType type, byte[] command, Completion completion, ByteBudget budget, long startedAt) {
+    this.type = type;
+    this.command = command;
+    this.completion = completion;
+    this.budget = budget;
+    this.startedAt = startedAt;
+    future = completion instanceof RequestFuture.OfCommand own ? own : null;
+  }
+
+  /** Creates a proposal of this node's service, or of a remote client. */
+  public Proposal(EntryType type, byte[] command, RequestContext context, long deadline) {
+    this(
+        type,
+        command,
+        new RequestFuture.OfCommand(context, deadline),
+        context.budget(),
+        context.measurements().now());
+  }
+
+  public static long bytes(byte[] command) {
+    return command.length + OVERHEAD;
+  }
+
+  /**
+   * Takes the bytes of a proposal from the budget, if it has enough. Keep-alives and entries of the
+   * runtime may use the reserve.
+   */
+  public static boolean fits(EntryType type, byte[] command, ByteBudget budget) {
+    return isRoutine(type, command)
+        ? budget.takeReserved(bytes(command))
+        : budget.take(bytes(command));
+  }
+
+  private static boolean isRoutine(EntryType type, byte[] command) {
+    return type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
+        || type == EntryType.VERSION
+        || type == EntryType.CHECKPOINT
+        || type == EntryType.TIMER;
+  }
+
+  /**
+   * Returns the proposals of this node, which can wait for a leader. The others fail, because other
+   * nodes retry their proposals themselves.
+   */
+  public static List<Proposal> ofThisNode(List<Proposal> all) {
+    List<Proposal> own = new ArrayList<>(all.size());
+    for (Proposal proposal : all) {
+      if (proposal.future != null) {
+        own.add(proposal);
+      } else {
+        proposal.failed(new NotExecutedException("this node is no longer the leader"));
+      }
+    }
+    return own;
+  }
+
+  /**
+   * The command was committed and applied. A node that is closing waits until the budget is unused,
+   * so a part of the budget is released last.
+   */
+  @Override
+  public void executed(long index, byte[] response) {
+    if (isFirst()) {
+      int early = command.length < LARGE ? 0 : command.length;
+      try {
+        if (early > 0) {
+          budget.release(early); // the caller's next command may need the room
+        }
+        completion.executed(index, response);
+      } finally {
+        budget.release(bytes(command) - early);
+      }
+    }
+  }
+
+  @Override
+  public void failed(RaftException why) {
+    if (isFirst()) {
+      try {
+        completion.failed(why);
+      } finally {
+        budget.release(bytes(command));
+      }
+    }
+  }
+
+  private synchronized boolean isFirst() {
+    boolean isFirst = !isComplete;
+    isComplete = true;
+    return isFirst;
+  }
+
+  /**
+   * Ends a proposal that is in no log if its deadline has passed. Returns whether it has. Proposals
+   * of other nodes have their deadline there.
+   */
+  public boolean expire(long nanoTime, String reason) {
+    return future != null && future.expire(nanoTime, reason, this::failed);
+  }
+}

@@ -1,0 +1,102 @@
+package io.balsa.raft.internal.request;
+
+import io.balsa.raft.RaftException;
+import io.balsa.raft.ResponseLostException;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.session.ClientSessions;
+import io.balsa.raft.internal.session.RequestLimits;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionResponse;
+import io.balsa.raft.internal.support.Deadlines;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Executes session requests of this node's service and of remote clients. */
+public final class SessionService implements ClientSessions.Access {
+  /** Proposes the data of an entry of type SESSION. */
+  public interface Proposer {
+    RequestFuture.OfCommand propose(byte[] data, long deadline);
+  }
+
+  private final String node;
+  private final Proposer proposer;
+  private final Deadlines clock;
+  private final Consumer<Throwable> failures;
+
+  /** Limits the commands of this node's service. */
+  public final RequestLimits ownCommands;
+
+  /**
+   * Creates the service.
+   *
+   * @param node the owner of the sessions of this node's service
+   * @param proposer proposes the requests
+   * @param clock the clock of the node
+   * @param ownCommands limits the commands of the sessions of this node
+   * @param failures receives each failure of a request, except those of the proposer
+   */
+  public SessionService(
+      String node,
+      Proposer proposer,
+      Deadlines clock,
+      RequestLimits ownCommands,
+      Consumer<Throwable> failures) {
+    this.failures = failures;
+    this.node = node;
+    this.proposer = proposer;
+    this.clock = clock;
+    this.ownCommands = ownCommands;
+  }
+
+  @Override
+  public void onFailed(Throwable failure) {
+    failures.accept(failure);
+  }
+
+  private void fail(CompletableFuture<ClientResponse> future, RaftException why) {
+    future.completeExceptionally(why);
+    onFailed(why);
+  }
+
+  /** Executes a request of this node's service. */
+  @Override
+  public CompletableFuture<ClientResponse> execute(
+      ClientRequest.SessionRequest request, long deadline) {
+    return execute(node, request, deadline);
+  }
+
+  /** Executes a request of a remote client. */
+  CompletableFuture<ClientResponse> execute(String client, ClientRequest.SessionRequest request) {
+    return execute(client, request, clock.deadline());
+  }
+
+  private CompletableFuture<ClientResponse> execute(
+      String client, ClientRequest.SessionRequest request, long deadline) {
+    CompletableFuture<ClientResponse> future = new CompletableFuture<>();
+    ClientRequest.SessionRequest owned =
+        request instanceof ClientRequest.OpenSession open
+            ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
+            : request;
+    RequestFuture.OfCommand proposed =
+        proposer.propose(SessionEntry.of(owned, ownCommands.maxCommandBytes()), deadline);
+    proposed.whenComplete(
+        (response, failure) -> {
+          if (failure != null) {
+            future.completeExceptionally(failure);
+            return;
+          }
+          try {
+            future.complete(SessionResponse.decode(proposed.index(), response));
+          } catch (RaftException e) {
+            fail(future, e);
+          } catch (Throwable e) { // for example an OutOfMemoryError
+            fail(
+                future,
+                new ResponseLostException(
+                    "the command was executed, but its result was lost: " + e));
+          }
+        });
+    return future;
+  }
+}

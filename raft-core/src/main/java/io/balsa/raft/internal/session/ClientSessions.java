@@ -1,0 +1,231 @@
+package io.balsa.raft.internal.session;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.Session;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.support.Deadlines;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+
+/**
+ * The sessions of a process with a cluster. A node and a client use them in the same way.
+ *
+ * <p>The commands that name no session share one, which the first of them opens. The shared session
+ * is closed when it would need a keep-alive, or when the cluster may have ended it. Its pending
+ * commands stay in it, and the next command opens another one. While a group is quiescent, no ticks
+ * come, and the cluster ends the shared session at its timeout.
+ *
+ * <p>Thread-safe. No method blocks.
+ */
+public final class ClientSessions {
+  /** The way from the process to the cluster. Thread-safe. */
+  public interface Access {
+    /**
+     * Sends a request to the leader. Throws nothing, because a command without a response would
+     * fill its session for ever.
+     *
+     * @param request the request
+     * @param deadline the value of the monotonic clock at which the future fails
+     * @return a future that completes on a thread that must not block
+     */
+    CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
+
+    /**
+     * Receives a failure of a request before {@link #execute}, for the status or the log. Must not
+     * block.
+     *
+     * @param failure a refusal
+     */
+    default void onFailed(Throwable failure) {}
+  }
+
+  final Access access;
+  final Deadlines clock;
+  final Executor callbacks;
+  final RequestLimits limits;
+  private final RandomGenerator secrets;
+  private final Duration sharedTimeout;
+  private final long idleNanos;
+
+  /** The sessions that need ticks. */
+  private final List<ClientSession> sessions = new CopyOnWriteArrayList<>();
+
+  private ClientSession shared;
+  private long sharedUsedAt;
+
+  /** The reason why the process sends no more requests, or null. */
+  private volatile RaftException ended;
+
+  /**
+   * Creates the sessions of a process, which has none yet.
+   *
+   * @param access sends the requests
+   * @param clock the clock of the process
+   * @param callbacks completes the futures of callers
+   * @param secrets creates the secrets of sessions
+   * @param sharedTimeout the timeout of the shared session
+   * @param limits limits the commands
+   */
+  public ClientSessions(
+      Access access,
+      Deadlines clock,
+      Executor callbacks,
+      RandomGenerator secrets,
+      Duration sharedTimeout,
+      RequestLimits limits) {
+    this.access = access;
+    this.clock = clock;
+    this.callbacks = callbacks;
+    this.secrets = secrets;
+    this.sharedTimeout = sharedTimeout;
+    idleNanos = KeepAliveSchedule.intervalNanos(sharedTimeout);
+    this.limits = limits;
+  }
+
+  /**
+   * Returns the timeout of a session if it is valid.
+   *
+   * @param timeout the timeout of a session
+   * @return the same timeout
+   * @throws IllegalArgumentException if it is less than 1 second or exceeds 7 days
+   */
+  public static Duration checkTimeout(Duration timeout) {
+    if (timeout.toMillis() < 1000 || timeout.compareTo(Deadlines.LONGEST) > 0) {
+      throw new IllegalArgumentException("session timeout must be 1 second to 7 days: " + timeout);
+    }
+    return timeout;
+  }
+
+  /**
+   * Opens a session.
+   *
+   * @param timeout the timeout of the session
+   * @param deadline the value of the monotonic clock at which the future fails
+   * @return the session; the future completes on a thread that must not block
+   * @throws IllegalArgumentException if the timeout is less than 1 second or exceeds 7 days
+   */
+  public CompletableFuture<Session> open(Duration timeout, long deadline) {
+    return create(checkTimeout(timeout)).openForCaller(deadline);
+  }
+
+  private ClientSession create(Duration timeout) {
+    ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, this);
+    sessions.add(session);
+    if (ended != null) {
+      session.end(ended);
+    }
+    return session;
+  }
+
+  /**
+   * Proposes a command in the shared session.
+   *
+   * @param command the command; copied
+   * @param deadline the value of the monotonic clock at which the future fails
+   * @return see {@link Session#propose(byte[])}
+   * @throws IllegalArgumentException if the command is too large
+   */
+  public CompletableFuture<byte[]> propose(byte[] command, long deadline) {
+    return shared(clock.now()).propose(command, deadline);
+  }
+
+  private synchronized ClientSession shared(long now) {
+    closeSharedIfStale(now);
+    if (shared == null) {
+      shared = create(sharedTimeout);
+    }
+    sharedUsedAt = now;
+    return shared;
+  }
+
+  private synchronized void closeSharedIfStale(long now) {
+    if (shared != null && (now - sharedUsedAt >= idleNanos || !shared.acceptsCommands(now))) {
+      shared.close(
+          new NotExecutedException("the shared session was replaced: propose the command again"));
+      shared = null;
+    }
+  }
+
+  /** Ends the ticks for a session. */
+  void remove(ClientSession session) {
+    sessions.remove(session);
+  }
+
+  /**
+   * Returns whether this process has no session.
+   *
+   * @return true if all sessions are closed
+   */
+  public boolean isEmpty() {
+    return sessions.isEmpty();
+  }
+
+  /**
+   * Returns whether a session must be kept alive, or has pending commands.
+   *
+   * @return false if the group may quiesce
+   */
+  public synchronized boolean needsTicks() {
+    for (ClientSession session : sessions) {
+      if (session != shared || !session.isIdle()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Sends keep-alives and repeats commands. Called periodically. */
+  public void tick() {
+    if (!sessions.isEmpty()) {
+      long now = clock.now();
+      closeSharedIfStale(now);
+      sessions.forEach(session -> session.tick(now));
+    }
+  }
+
+  /** Ends the sessions that the cluster may have ended. For the time in which no ticks come. */
+  public void endUnconfirmed() {
+    for (ClientSession session : sessions) {
+      if (session.wasOpened()) {
+        session.isOpen();
+      }
+    }
+  }
+
+  /** Asks the cluster to end all sessions, without waiting for their commands. */
+  public void closeInCluster() {
+    sessions.forEach(ClientSession::closeInCluster);
+  }
+
+  /**
+   * Ends the sessions that the cluster had opened, because another cluster has replaced it.
+   *
+   * @param why the failure of their commands
+   */
+  public void end(RaftException why) {
+    sessions.stream().filter(ClientSession::wasOpened).forEach(session -> session.end(why));
+  }
+
+  /**
+   * Ends all present and future sessions in this process, which sends no more requests.
+   *
+   * @param why the failure of their commands
+   */
+  public void close(RaftException why) {
+    ended = why;
+    sessions.forEach(session -> session.end(why));
+  }
+
+  /**
+   * Ends the commands that still have no result after {@link #close} and the end of all requests.
+   */
+  public void abandon() {
+    sessions.forEach(ClientSession::abandon);
+  }
+}

@@ -1,0 +1,48 @@
+package io.balsa.raft.internal.settings;
+
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.session.RequestLimits;
+
+/**
+ * The settings in which a single node differs from a group that shares its process with many.
+ *
+ * @param canQuiesce whether an idle group stops its heartbeats. The link must then report a silent
+ *     process
+ * @param batchesTicks whether ticks, status, members and snapshots wait for the next heartbeat
+ *     while the node only replicates. Their data for all groups exceeds the caches of a processor
+ * @param limitsUncommitted whether the uncommitted entries fill at most one fsync. An overload then
+ *     waits in its group, and not in the connections and the log of all groups
+ * @param trimsCache whether entries leave the cache as soon as no follower needs them
+ * @param spreadsLeaders see {@link io.balsa.raft.core.RaftOptions#spreadsLeaders}
+ * @param sizeWindow see {@link io.balsa.raft.core.RaftOptions#sizeWindow}
+ * @param retainedOnDisk the default of the retained log for a state on disk, in bytes. A host
+ *     retains none, because each entry of a shared log needs memory
+ * @param sessionCommands limits the commands in the sessions of all nodes of this process
+ */
+public record Tuning(
+    boolean canQuiesce,
+    boolean batchesTicks,
+    boolean limitsUncommitted,
+    boolean trimsCache,
+    boolean spreadsLeaders,
+    int sizeWindow,
+    long retainedOnDisk,
+    RequestLimits sessionCommands) {
+
+  public static Tuning ofNode(Limits limits) {
+    return new Tuning(
+        false,
+        false,
+        false,
+        false,
+        false,
+        1 << 16,
+        4 * limits.snapshotThresholdBytes(),
+        RequestLimits.ofSessions(limits));
+  }
+
+  /** Returns the settings of all groups of a host, which has the given limits as a whole. */
+  public static Tuning ofHost(Limits limits) {
+    return new Tuning(true, true, true, true, true, 1 << 12, 0, RequestLimits.ofSessions(limits));
+  }
+}

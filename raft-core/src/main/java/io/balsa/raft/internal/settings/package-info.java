@@ -1,0 +1,2 @@
+/** The validated settings of a node. */
+package io.balsa.raft.internal.settings;

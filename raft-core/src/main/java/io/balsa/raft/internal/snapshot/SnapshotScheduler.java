@@ -1,0 +1,506 @@
+package io.balsa.raft.internal.snapshot;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.core.FollowerProgress;
+import io.balsa.raft.core.Raft;
+import io.balsa.raft.internal.apply.Applier;
+import io.balsa.raft.internal.apply.ReplicatedStateMachine;
+import io.balsa.raft.internal.event.LoopEvent;
+import io.balsa.raft.internal.log.DiskReader;
+import io.balsa.raft.internal.log.RetainedLog;
+import io.balsa.raft.internal.monitor.EventRecorder;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.internal.support.Throwables;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.status.NodeEvent.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when to capture the state machine, and turns the capture into a snapshot.
+ *
+ * <ul>
+ *   <li>There is one capture at a time: requested, captured, written.
+ *   <li>A capture is written when its position is durable in this node's log, so that a snapshot is
+ *       never ahead of the term and vote. The position must also be known to be committed. A state
+ *       machine with a durable state may know that before the log does.
+ *   <li>For a state machine with a durable state, this node needs only a snapshot of the sessions.
+ *       An image is taken when a follower or a backup needs it. Once an image is unused, a snapshot
+ *       of the sessions replaces it. That snapshot waits until the state is durable.
+ *   <li>The image of each capture goes to the {@link SnapshotWorker}, which closes it.
+ *   <li>A snapshot is due when the log behind the latest one has {@code dueBytes}, and at least the
+ *       size of the latest image. Therefore, a large state is not written for every small change
+ *       (section 5.1.3), and a follower can load an image before the log is compacted again.
+ *   <li>For a state in memory, a snapshot is also due when a restart would need long to apply the
+ *       log again.
+ *   <li>A leader without a snapshot takes one for a new member, which needs the initial state.
+ *   <li>A diverged node provides no snapshot, because its state may have been wrong for long.
+ *   <li>On a small disk, a snapshot is due earlier, so that the log does not fill the disk.
+ *   <li>If the storage needs a snapshot to save memory, only the size of the image counts.
+ * </ul>
+ */
+public final class SnapshotScheduler {
+
+  /**
+   * The pause after a failure, and the time that a follower gets for its next chunk, in election
+   * timeouts.
+   */
+  private static final int PAUSE = 10;
+
+  /** The time after which a snapshot that does not grow is reported, in election timeouts. */
+  private static final int STALL = 30;
+
+  /**
+   * The time for which an unused image of a durable state stays, in election timeouts. Meanwhile, a
+   * follower can resume its download, and another one can begin.
+   */
+  private static final int UNUSED = 60;
+
+  /** The retained log gets at most this part of the free space. */
+  private static final int PART_OF_FREE_SPACE = 4;
+
+  private static final long MIN_GROWTH = 1 << 20;
+
+  private static final String STALLED =
+      ("a snapshot has not grown by 1 MiB for " + STALL + " election timeouts, and the log grows")
+          + " meanwhile. If a thread dump shows that the SnapshotWriter does not return, restart the node";
+
+  /**
+   * A log of this many times the due size is compacted even if a follower is loading the latest
+   * snapshot.
+   */
+  private static final int URGENT_FACTOR = 4;
+
+  /**
+   * The log behind the latest snapshot gets this part of the space that the log can use. The log
+   * also has the entries behind the snapshot before, in files that it removes as a whole.
+   */
+  private static final int PART_OF_DISK = 8;
+
+  /** The time in which a restart should apply the log, unless the state is large. */
+  static final long REPLAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** A large state gets more time, so that slow commands cause at most 10 MB/s of snapshots. */
+  private static final long REPLAY_NANOS_PER_BYTE = 100;
+
+  private final Raft raft;
+  private final LogStore log;
+  private final SnapshotContext context;
+  private final EventRecorder events;
+  private final Applier applier;
+  private final ReplicatedStateMachine state;
+  private final long dueBytes;
+  private final long retainedBytes;
+  private final RetainedLog retainedLog;
+  private final RandomGenerator random;
+  private final BackupSnapshots backups;
+  private final List<LoopEvent.TakeSnapshot> requests = new ArrayList<>();
+
+  /** The requests that the current capture satisfies, because it began after them. */
+  private final List<LoopEvent.TakeSnapshot> currentRequests = new ArrayList<>();
+
+  /** For each follower, the furthest chunk of the latest snapshot that it requested. */
+  private final Map<NodeId, Packet.SnapshotRequest> furthest = new HashMap<>();
+
+  /** The corrupt snapshot that must be replaced, or null. */
+  private UUID corrupt;
+
+  /** The latest snapshot that is known to contain an image. */
+  private UUID withImage;
+
+  /** The size of the latest snapshot; 0 for an image of a durable state that no follower needs. */
+  private long imageBytes;
+
+  /** Whether a follower has asked for the next image. */
+  private boolean followerWaits;
+
+  private boolean imageWanted;
+
+  private boolean capturesImage;
+  private boolean capturing;
+
+  /** Whether the current capture only serves to remove an unused image. */
+  private boolean removesImage;
+
+  /** The tick from which the latest image counts as unused, or 0 if the wait has not begun. */
+  private long unusedAt;
+
+  /** The bytes of all snapshots that were written, and the tick at which they last grew enough. */
+  private final AtomicLong written = new AtomicLong();
+
+  private long writtenBefore;
+  private long grewAt;
+  private LoopEvent.Captured captured;
+  private long capturedBytes;
+
+  /** The usage that the storage had reported before the latest snapshot, which is obsolete. */
+  private StorageUsage usageBefore;
+
+  private long servesUntil;
+  private long failedUntil;
+
+  /** The reason why the latest snapshot has failed or does not end, or an empty string. */
+  private String problem = "";
+
+  public SnapshotScheduler(Raft raft, LogStore log, SnapshotContext context) {
+    this.raft = raft;
+    this.log = log;
+    this.context = context;
+    events = context.events();
+    applier = context.applier();
+    state = applier.state;
+    backups = new BackupSnapshots(log, context.snapshots());
+    NodeSettings settings = context.settings();
+    dueBytes = settings.snapshotThresholdBytes();
+    retainedBytes =
+        Objects.requireNonNullElse(
+            settings.retainedBytes(), state.isOnDisk() ? settings.tuning().retainedOnDisk() : 0);
+    retainedLog = new RetainedLog(index());
+    random = settings.environment().random();
+    imageBytes = bytesOf(raft.snapshot());
+  }
+
+  private static long bytesOf(SnapshotMetadata snapshot) {
+    return snapshot == null ? 0 : snapshot.bytes();
+  }
+
+  /** Entries were submitted to the state machine. */
+  public void onSubmitted(long more) {
+    applier.bytesSinceSnapshot += more;
+  }
+
+  /** The state machine restores a snapshot. */
+  public void restored() {
+    applier.bytesSinceSnapshot = 0;
+  }
+
+  /** Reads a chunk of the latest snapshot for a follower. */
+  public void serve(NodeId to, Packet.SnapshotRequest request) {
+    if (canServe(request.id())) { // otherwise, the follower repeats its request, or gets another
+      CompletableFuture<Packet.SnapshotChunk> chunk = new CompletableFuture<>();
+      chunk.thenAccept(result -> context.link().send(to, result));
+      context.snapshotRate().readLatest(new DiskReader.Chunk(log, to, request, chunk));
+    }
+  }
+
+  /**
+   * A follower loads a snapshot of this node or, if this node leads, of another one. Returns
+   * whether it requests the next chunk. This delays the next snapshot of this node, which would
+   * force the follower to start the download again, and remove the log after the snapshot. A
+   * follower that repeats its request makes no progress, for example because its disk is full.
+   */
+  public boolean loading(NodeId follower, Packet.SnapshotRequest request, long now) {
+    unusedAt = 0;
+    Packet.SnapshotRequest before = furthest.get(follower);
+    boolean isFirst = before == null || !before.id().equals(request.id());
+    boolean isNext = isFirst || request.offset() > before.offset();
+    if (isNext) {
+      furthest.put(follower, request);
+      servesUntil = now + (long) PAUSE * raft.electionTicks();
+    }
+    return isNext;
+  }
+
+  /** Reads a chunk of a snapshot for a client that downloads a backup. */
+  public void serve(LoopEvent.ReadSnapshot request) {
+    backups.read(request.chunk().id(), nanoTime());
+    context
+        .snapshotRate()
+        .read(new DiskReader.Chunk(log, request.client(), request.chunk(), request.future()));
+  }
+
+  private long nanoTime() {
+    return context.settings().environment().nanoTime();
+  }
+
+  public void tick() {
+    backups.tick(nanoTime());
+    context.snapshotRate().tick();
+    if (raft.snapshot() == null
+        && !capturing
+        && applier.appliedIndex() > 0
+        && raft.followers().stream().anyMatch(FollowerProgress::needsSnapshot)) {
+      imageWanted = true;
+      followerWaits = true;
+    }
+  }
+
+  /** A snapshot with an image is on this node's disk, because it was taken or received. */
+  public void recordImage(SnapshotMetadata snapshot) {
+    withImage = snapshot.id();
+    imageBytes = snapshot.bytes();
+    unusedAt = 0;
+  }
+
+  /** Returns whether a follower can load a snapshot. A missing image is taken soon. */
+  private boolean canServe(UUID id) {
+    if (applier.isDiverged()) {
+      return false;
+    }
+    if (!state.isOnDisk() || id.equals(withImage)) {
+      imageBytes = Math.max(imageBytes, bytesOf(raft.snapshot()));
+      return true;
+    }
+    if (raft.snapshot() != null && id.equals(raft.snapshot().id())) {
+      imageWanted = true;
+      followerWaits = true;
+    }
+    return false;
+  }
+
+  /** Returns the latest snapshot if it contains the state, otherwise nothing. */
+  public List<SnapshotMetadata> servable() {
+    SnapshotMetadata latest = raft.snapshot();
+    boolean isServable = latest != null && (!state.isOnDisk() || latest.id().equals(withImage));
+    return isServable && !applier.isDiverged() ? List.of(latest) : List.of();
+  }
+
+  public void takeSnapshot(LoopEvent.TakeSnapshot request) {
+    requests.add(request);
+    imageWanted |= request.withImage() && state.isOnDisk();
+  }
+
+  /** Begins the tasks that are due. */
+  public void advance(long now) {
+    long settled = Math.min(raft.persistedIndex(), raft.commitIndex());
+    if (captured != null && captured.index() <= settled) {
+      write(captured);
+      captured = null;
+    }
+    if (capturing) {
+      reportStall(now);
+      return;
+    }
+    if (applier.isDiverged()) {
+      if (!requests.isEmpty()) {
+        fail(requests, new NotExecutedException("a diverged node provides no snapshot"));
+      }
+      return;
+    }
+    boolean isSuspended = applier.isSuspended(); // then, the applied index is final
+    long applied = applier.appliedIndex();
+    if (applier.submittedIndex() < state.keptIndex) {
+      return; // the sessions have not reached the index of the state machine
+    }
+    boolean isUnused = isImageUnused(now);
+    boolean replace = isCorrupt() || imageWanted || isUnused;
+    if (applied <= index() && !(replace && applied == index())) {
+      if (isSuspended || applier.submittedIndex() == applied) {
+        // A snapshot of the leader may have replaced the failed one. A follower that needs an
+        // image asks again within the pause.
+        boolean lacksImage = capturesImage && state.isOnDisk() && now < failedUntil;
+        problem = lacksImage ? problem : "";
+        succeed(requests);
+      }
+      return;
+    }
+    if (!requests.isEmpty()
+        || now >= failedUntil && (replace || !problem.isEmpty() || isDue(now))) {
+      capturing = true;
+      grewAt = now;
+      capturesImage = imageWanted || !state.isOnDisk();
+      removesImage = isUnused && !capturesImage;
+      imageWanted = false;
+      currentRequests.addAll(requests);
+      requests.clear();
+      capturedBytes = applier.bytesSinceSnapshot;
+      applier.capture(log, capturesImage);
+    }
+  }
+
+  /**
+   * Returns whether the latest snapshot is a copy of a state that the state machine stores. Before
+   * the first command, only the copy tells existing data from a lost state.
+   */
+  private boolean hasSpareImage() {
+    SnapshotMetadata latest = raft.snapshot();
+    return state.isOnDisk()
+        && state.hasCommands()
+        && latest != null
+        && latest.id().equals(applier.containedImage)
+        && !applier.isSuspended();
+  }
+
+  private boolean isImageUnused(long now) {
+    if (!hasSpareImage()) {
+      return false;
+    }
+    if (unusedAt == 0) {
+      unusedAt = now + (long) UNUSED * raft.electionTicks();
+    }
+    return now >= unusedAt;
+  }
+
+  /** The state machine may never return from the method that writes its state. */
+  private void reportStall(long now) {
+    long present = written.get();
+    if (present - writtenBefore >= MIN_GROWTH) {
+      writtenBefore = present;
+      grewAt = now;
+      problem = problem.equals(STALLED) ? "" : problem;
+    } else if (now - grewAt >= (long) STALL * raft.electionTicks()) {
+      report(STALLED, null);
+    }
+  }
+
+  /** Logs a repeated problem once. */
+  private void report(String text, Throwable cause) {
+    if (!text.equals(problem)) {
+      events.warn(Kind.SNAPSHOT, text, cause);
+    }
+    problem = text;
+  }
+
+  private long index() {
+    SnapshotMetadata latest = raft.snapshot();
+    return latest == null ? 0 : latest.index();
+  }
+
+  private boolean isCorrupt() {
+    return corrupt != null && corrupt.equals(raft.snapshot().id());
+  }
+
+  private boolean isDue(long now) {
+    long image = state.isOnDisk() ? imageBytes : bytesOf(raft.snapshot());
+    StorageUsage disk = context.disk().usage();
+    long room =
+        disk.freeBytes() > image // otherwise, a snapshot would fill the disk
+            ? disk.freeBytes() / PART_OF_DISK + disk.logBytes() / PART_OF_DISK
+            : Long.MAX_VALUE;
+    boolean isNeeded = disk.needsSnapshot() && disk != usageBefore;
+    long enough = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
+    long bytes = applier.bytesSinceSnapshot;
+    boolean isSlow =
+        !state.isOnDisk()
+            && (disk.freeBytes() < 0 || disk.freeBytes() > image)
+            && applier.replayNanos() >= Math.max(REPLAY_NANOS, image * REPLAY_NANOS_PER_BYTE);
+    return (bytes >= enough || isSlow) && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
+  }
+
+  public void onCaptured(LoopEvent.Captured event) {
+    captured = event;
+  }
+
+  private void write(LoopEvent.Captured event) {
+    boolean replace = isCorrupt() || removesImage || state.isOnDisk() && capturesImage;
+    boolean replacesLatest = replace && event.index() == index();
+    if (event.index() < raft.start().index() || event.index() <= index() && !replacesLatest) {
+      capturing = false; // a snapshot of the leader is later
+      SnapshotWorker.release(event, context);
+      succeed(currentRequests);
+      return;
+    }
+    UUID id = new UUID(random.nextLong(), random.nextLong());
+    SnapshotMetadata plan = raft.planSnapshot(id, event.index());
+    if (!context.snapshots().put(new SnapshotWorker.Task.Take(log, plan, event.image(), written))) {
+      Applier.closeCapture(event.image(), events);
+    }
+  }
+
+  /**
+   * The corrupt snapshot must be replaced: this node needs it after a restart, and followers may
+   * need it.
+   */
+  public void onCorrupt(LoopEvent.SnapshotCorrupt event) {
+    if (event.snapshot().id().equals(corrupt)) {
+      return; // each inspection reports it, until a snapshot succeeds
+    }
+    events.error(
+        Kind.SNAPSHOT,
+        "the latest snapshot on disk is corrupt, so this node takes another snapshot: "
+            + event.cause().getMessage());
+    corrupt = event.snapshot().id();
+  }
+
+  /** Returns the reason why this node has no recent snapshot, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  /** Returns whether no snapshot is in progress, and none has to be repeated or removed. */
+  public boolean isIdle() {
+    return !capturing && problem.isEmpty() && !hasSpareImage();
+  }
+
+  /** Returns the index after which the log stays, now that a snapshot has been taken. */
+  public long retain(SnapshotMetadata taken) {
+    long free = context.disk().usage().freeBytes();
+    long bytes = free < 0 ? retainedBytes : Math.min(retainedBytes, free / PART_OF_FREE_SPACE);
+    return retainedLog.add(taken.index(), capturedBytes, bytes);
+  }
+
+  public void onTaken(SnapshotMetadata snapshot) {
+    capturing = false;
+    problem = "";
+    applier.bytesSinceSnapshot -= capturedBytes;
+    usageBefore = context.disk().usage();
+    if (!removesImage || raft.followers().isEmpty()) { // the receiver may still need a leader's log
+      imageBytes = capturesImage && !followerWaits ? 0 : snapshot.bytes();
+    }
+    if (capturesImage && snapshot.equals(raft.snapshot())) {
+      applier.containedImage = snapshot.id();
+      unusedAt = 0;
+    }
+    if (capturesImage) {
+      withImage = snapshot.id();
+      followerWaits = false;
+      // This image also satisfies followers that have asked meanwhile, but no later backup.
+      imageWanted =
+          state.isOnDisk() && requests.stream().anyMatch(LoopEvent.TakeSnapshot::withImage);
+    }
+    events.info(
+        Kind.SNAPSHOT,
+        "took snapshot %s with %d bytes".formatted(snapshot.last(), snapshot.bytes()));
+    succeed(currentRequests);
+  }
+
+  private void succeed(List<LoopEvent.TakeSnapshot> satisfied) {
+    if (satisfied.isEmpty()) {
+      return;
+    }
+    SnapshotMetadata latest = raft.snapshot();
+    if (latest != null && satisfied.stream().anyMatch(LoopEvent.TakeSnapshot::withImage)) {
+      backups.taken(latest.id(), nanoTime());
+    }
+    satisfied.forEach(request -> request.future().complete(latest));
+    satisfied.clear();
+  }
+
+  public void onFailed(Throwable cause, long now) {
+    capturing = false;
+    failedUntil = now + (long) PAUSE * raft.electionTicks();
+    report("could not take a snapshot, so the log continues to grow: " + cause, cause);
+    fail(
+        currentRequests,
+        new NotExecutedException("could not take the snapshot: " + Throwables.message(cause)));
+  }
+
+  /** Drops a capture that waits, and fails all requests for a snapshot or for a chunk of one. */
+  public void fail(RaftException why) {
+    if (captured != null) {
+      SnapshotWorker.release(captured, context);
+      captured = null;
+    }
+    fail(currentRequests, why);
+    fail(requests, why);
+    context.snapshotRate().clear(why);
+  }
+
+  private void fail(List<LoopEvent.TakeSnapshot> failed, RaftException why) {
+    failed.forEach(request -> request.future().completeExceptionally(why));
+    failed.clear();
+  }
+}

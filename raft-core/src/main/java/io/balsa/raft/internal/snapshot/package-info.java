@@ -1,0 +1,2 @@
+/** Taking, sending and downloading snapshots (dissertation chapter 5). */
+package io.balsa.raft.internal.snapshot;

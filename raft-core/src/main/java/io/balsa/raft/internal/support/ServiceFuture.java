@@ -1,0 +1,286 @@
+package io.balsa.raft.internal.support;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The future of a request, which a node or a client returns to the service that uses it.
+ *
+ * <ul>
+ *   <li>A future that the service gets is completed by an executor for callbacks, because the
+ *       callbacks of the service may block. All other futures are completed {@link #IN_PLACE}, so
+ *       that the work of the node never waits for callbacks of the service.
+ *   <li>If a thread waits for a future without callbacks, the thread that has the result hands the
+ *       result over, and the waiting thread completes the future. This saves a change of the
+ *       thread.
+ *   <li>If a thread that the node needs for the result waits for this future, the wait fails at
+ *       once, because it would never end.
+ * </ul>
+ *
+ * @param <T> the type of the result
+ */
+public class ServiceFuture<T> extends CompletableFuture<T> {
+  /** Completes a future on the thread that has the result. */
+  public static final Executor IN_PLACE = Runnable::run;
+
+  /** An executor for callbacks in which a task can precede those that wait. */
+  public interface Callbacks extends Executor {
+    /**
+     * Runs a task on a thread of the library, before the tasks that wait. Does not block.
+     *
+     * @param task the task
+     */
+    void executeFirst(Runnable task);
+  }
+
+  private static final ThreadLocal<Boolean> IS_NODE_THREAD = ThreadLocal.withInitial(() -> false);
+
+  @SuppressWarnings("rawtypes")
+  private static final AtomicReferenceFieldUpdater<ServiceFuture, Object> RECEIVER =
+      AtomicReferenceFieldUpdater.newUpdater(ServiceFuture.class, Object.class, "receiver");
+
+  private final Executor callbacks;
+
+  /**
+   * The thread that waits for the result, then the task by which this thread completes the future.
+   * Null if no thread waits.
+   */
+  private volatile Object receiver;
+
+  /** Whether the completion wakes the receiver. After a race, it only does so twice. */
+  private boolean wakesReceiver;
+
+  private volatile boolean isUrgent;
+
+  /** The task that completes this future, once it may wait behind other callbacks. */
+  private volatile Runnable queued;
+
+  /** Whether the outcome is a result. Written before {@link #queued}. */
+  private volatile boolean hasResult;
+
+  private volatile Runnable onWaitingResult;
+
+  /**
+   * Creates a future.
+   *
+   * @param callbacks runs the tasks that complete it
+   */
+  public ServiceFuture(Executor callbacks) {
+    this.callbacks = callbacks;
+  }
+
+  /**
+   * Completes the future soon, on a thread that may run its callbacks.
+   *
+   * @param value the result
+   */
+  public final void succeed(T value) {
+    finish(value, null);
+  }
+
+  /**
+   * Fails the future soon, on a thread that may run its callbacks.
+   *
+   * @param why the exception, not a {@code CompletionException}
+   */
+  public final void fail(Throwable why) {
+    finish(null, why);
+  }
+
+  /**
+   * Lets the completion of this future precede the waiting callbacks, even if it already waits
+   * among them. For work of the library that others depend on. Thread-safe, and does not block.
+   */
+  public final void prioritize() {
+    if (!isUrgent && !isDone()) {
+      isUrgent = true;
+      Runnable completion = queued;
+      if (completion != null) {
+        enqueue(completion); // the later of the two runs has no effect
+      }
+    }
+  }
+
+  /**
+   * Runs a short task of the library if a result begins to wait behind other callbacks, or waits
+   * already. The task precedes these callbacks, and can run more than once. Thread-safe, and does
+   * not block.
+   *
+   * @param task the task, which replaces an earlier one
+   */
+  public final void onWaitingResult(Runnable task) {
+    onWaitingResult = task;
+    announceResult();
+  }
+
+  private void announceResult() {
+    Runnable task = onWaitingResult;
+    if (task != null
+        && queued != null
+        && hasResult
+        && !isUrgent
+        && callbacks instanceof Callbacks urgent) {
+      urgent.executeFirst(task);
+    }
+  }
+
+  private void enqueue(Runnable completion) {
+    queued = completion; // first, so that either this thread or another one sees both fields
+    announceResult();
+    if (isUrgent && callbacks instanceof Callbacks urgent) {
+      urgent.executeFirst(completion);
+    } else {
+      callbacks.execute(completion);
+    }
+  }
+
+  /**
+   * Returns whether {@link #succeed} was called.
+   *
+   * @return true even if the result still waits for a thread
+   */
+  protected final boolean hasResult() {
+    return hasResult;
+  }
+
+  private void finish(T value, Throwable failure) {
+    hasResult = failure == null;
+    finish(failure == null ? () -> complete(value) : () -> completeExceptionally(failure));
+  }
+
+  private void finish(Runnable completion) {
+    Object last = receiver;
+    boolean hasCallbacks = getNumberOfDependents() > 1; // one wakes the receiver
+    if (last == null || last instanceof Thread && hasCallbacks) {
+      enqueue(completion);
+    } else if (last instanceof Thread thread) {
+      if (RECEIVER.compareAndSet(this, thread, completion)) {
+        LockSupport.unpark(thread);
+      } else {
+        finish(completion);
+      }
+    } // otherwise, the receiver is about to complete the future with an earlier result
+  }
+
+  /**
+   * Waits until this thread has received the result and completed the future, or until the wait
+   * must continue as for any other future.
+   */
+  private void receive(long timeoutNanos) {
+    Thread self = Thread.currentThread();
+    if (isDone()
+        || timeoutNanos <= 0
+        || self instanceof ForkJoinWorkerThread // its pool must know that it waits
+        || receiver != null) {
+      return;
+    }
+    if (!wakesReceiver) {
+      whenComplete((value, failure) -> wakeReceiver());
+      wakesReceiver = true;
+    }
+    if (!RECEIVER.compareAndSet(this, null, self)) {
+      return;
+    }
+    long start = System.nanoTime();
+    long left = timeoutNanos;
+    while (receiver == self && !isDone() && !self.isInterrupted() && left > 0) {
+      LockSupport.parkNanos(this, left);
+      left = timeoutNanos - (System.nanoTime() - start);
+    }
+    if (!RECEIVER.compareAndSet(this, self, null)) {
+      ((Runnable) receiver).run();
+    }
+  }
+
+  private void wakeReceiver() {
+    if (receiver instanceof Thread thread) {
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /**
+   * Returns a future for the service, which ends like a future of the node. If that future is
+   * complete, so is the new one.
+   *
+   * @param own the future of the node
+   * @param callbacks runs the task that completes the new future
+   * @param <T> the type of the result
+   * @return the new future
+   */
+  public static <T> CompletableFuture<T> forService(CompletableFuture<T> own, Executor callbacks) {
+    ServiceFuture<T> future = new ServiceFuture<>(own.isDone() ? IN_PLACE : callbacks);
+    own.whenComplete(
+        (value, failure) -> {
+          if (failure == null) {
+            future.succeed(value);
+          } else {
+            future.fail(failure instanceof CompletionException ? failure.getCause() : failure);
+          }
+        });
+    return future;
+  }
+
+  /**
+   * Runs a task that must not wait for a request, on a thread of a node.
+   *
+   * @param task the task
+   */
+  public static void runOnNodeThread(Runnable task) {
+    boolean before = IS_NODE_THREAD.get();
+    IS_NODE_THREAD.set(true);
+    try {
+      task.run();
+    } finally {
+      IS_NODE_THREAD.set(before);
+    }
+  }
+
+  /**
+   * Creates a future that depends on this one, such as the result of {@code thenApply}. Threads
+   * that must not wait for this future must not wait for the new one either.
+   */
+  @Override
+  public <U> CompletableFuture<U> newIncompleteFuture() {
+    return new ServiceFuture<>(callbacks);
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    checkMayWait();
+    receive(Long.MAX_VALUE);
+    return super.get();
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    checkMayWait();
+    long start = System.nanoTime();
+    receive(unit.toNanos(timeout));
+    return super.get(unit.toNanos(timeout) - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public T join() {
+    checkMayWait();
+    receive(Long.MAX_VALUE);
+    return super.join();
+  }
+
+  private void checkMayWait() {
+    if (!isDone() && IS_NODE_THREAD.get()) {
+      throw new IllegalStateException(
+          "thread "
+              + Thread.currentThread().getName()
+              + " must not wait for this result, because the thread is needed to compute it; in a"
+              + " state machine or a query, use thenCompose or thenAccept in place of join or get");
+    }
+  }
+}

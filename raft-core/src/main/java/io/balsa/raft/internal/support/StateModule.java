@@ -1,0 +1,37 @@
+package io.balsa.raft.internal.support;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.StateMachine;
+import java.util.List;
+
+/**
+ * Implemented by a state machine or a decorator that adds a state of its own to snapshots, such as
+ * the locks of {@code raft-coordination}. A node without the module refuses a snapshot with this
+ * state, because its state machine would misread or lose the state. The node calls the methods
+ * between two commands.
+ */
+public interface StateModule {
+
+  /**
+   * Returns the name of the module in snapshots and in error messages.
+   *
+   * @return the same short name in all releases
+   */
+  String moduleName();
+
+  /**
+   * Returns whether only a node with this module can restore a snapshot of the present state.
+   *
+   * @return false if the module adds no bytes to such a snapshot
+   */
+  boolean isInSnapshot();
+
+  /**
+   * Reports ended sessions to the module alone, because the call of {@link
+   * StateMachine#sessionsEnded} was skipped or rejected. So the module may know of them already.
+   *
+   * @param context the context of that call
+   * @param sessions the ids of the sessions
+   */
+  void endSessions(CommandContext context, List<Long> sessions);
+}

@@ -1,0 +1,63 @@
+package io.balsa.raft.internal.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.fakes.KeptPackets;
+import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.model.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OutcomeBatcherTest {
+  private static final NodeId ORIGIN = new NodeId("n2");
+  private static final int COMMAND_BYTES = 2000;
+  private static final Limits LIMITS =
+      new Limits(1 << 20, 1 << 20, 1 << 20, 1000, 1, COMMAND_BYTES, 1 << 20, 1 << 20, 1 << 20);
+
+  private final KeptPackets link = new KeptPackets();
+  private final OutcomeBatcher outcomes = new OutcomeBatcher(link, LIMITS);
+
+  private void executed(int id, int bytes) {
+    outcomes.executed(ORIGIN, id, 10 + id, new byte[bytes]);
+  }
+
+  @Test
+  void sendsManyOutcomesInOnePacket() {
+    executed(1, 1);
+    executed(2, 1);
+    assertThat(link.packets).isEmpty();
+    outcomes.send();
+    outcomes.send();
+    assertThat(link.outcomes()).extracting(List::size).containsExactly(2);
+  }
+
+  @Test
+  void rp21_sendsOutcomesInBatches() {
+    executed(1, 400);
+    executed(2, 400);
+    executed(3, COMMAND_BYTES);
+    executed(4, 1);
+    executed(5, 1);
+    assertThat(link.outcomes())
+        .as("sent when a batch is full")
+        .extracting(List::size)
+        .contains(2, 1);
+    outcomes.send();
+    assertThat(link.outcomes()).extracting(List::size).containsExactly(2, 1, 2);
+    assertThat(link.outcomes().stream().flatMap(List::stream).map(Packet.Outcome::id))
+        .containsExactly(1L, 2L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void rp21_replacesResultThatIsTooLargeByError() {
+    executed(1, COMMAND_BYTES + 1);
+    outcomes.send();
+    Packet.Outcome outcome = link.outcomes().get(0).get(0);
+    assertThat(outcome.failure()).isEqualTo(Failure.RESPONSE_LOST);
+    assertThat(new String(outcome.response(), StandardCharsets.UTF_8))
+        .contains("index 11", "2001 bytes", "2000 bytes");
+  }
+}

@@ -1,0 +1,2 @@
+/** The code that the guides quote. */
+package io.balsa.raft.examples.guide;

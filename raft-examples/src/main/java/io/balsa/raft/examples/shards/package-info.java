@@ -1,0 +1,2 @@
+/** A key-value store in many Raft groups (Multi-Raft). */
+package io.balsa.raft.examples.shards;

@@ -1,0 +1,188 @@
+package io.balsa.raft.cli;
+
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.StorageException;
+import io.balsa.raft.cli.output.ExitCode;
+import io.balsa.raft.cli.output.Output;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
+
+/** The command-line tool {@code balsa}. */
+@Command(
+    name = "balsa",
+    description = "Shows and administers a Balsa cluster.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Balsa.Version.class,
+    scope = ScopeType.INHERIT,
+    subcommands = {
+      StatusCommand.class,
+      EventsCommand.class,
+      ExplainCommand.class,
+      UiCommand.class,
+      CanStopCommand.class,
+      GroupCommands.class,
+      HostCommands.class,
+      MemberCommands.class,
+      LeaderCommands.class,
+      VersionCommands.class,
+      LockCommands.class,
+      SnapshotCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
+      LogCommands.class,
+      RecoverCommand.class,
+      AutoComplete.GenerateCompletion.class,
+      CommandLine.HelpCommand.class
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:success",
+      "1:the cluster has a problem, or the node cannot be stopped",
+      "2:the arguments are invalid, or name an unknown node",
+      "3:nothing was changed: no node or file can be used, or the request was refused",
+      "4:the outcome is unknown: check the status before you repeat the command"
+    })
+public final class Balsa {
+  final PrintStream out;
+  final PrintStream err;
+
+  private Balsa(PrintStream out, PrintStream err) {
+    this.out = out;
+    this.err = err;
+  }
+
+  /** Reads the version from the jar. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      String version = Balsa.class.getPackage().getImplementationVersion();
+      return new String[] {"balsa " + (version == null ? "(not from a jar)" : version)};
+    }
+  }
+
+  /**
+   * Runs a command and exits with its exit code.
+   *
+   * @param args the command and its options
+   */
+  public static void main(String[] args) {
+    System.exit(run(System.out, System.err, args));
+  }
+
+  /**
+   * Runs a command.
+   *
+   * @param out receives the results
+   * @param err receives the errors
+   * @param args the command and its options
+   * @return the exit code
+   */
+  public static int run(PrintStream out, PrintStream err, String... args) {
+    return commandLine(out, err).execute(args.length == 0 ? new String[] {"--help"} : args);
+  }
+
+  static CommandLine commandLine(PrintStream out, PrintStream err) {
+    CommandLine line = new CommandLine(new Balsa(out, err));
+    line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+    line.registerConverter(Member.class, text -> parse(Member::parse, text));
+    line.registerConverter(NodeId.class, text -> parse(NodeId::new, text));
+    line.setExecutionStrategy(Balsa::execute);
+    return line.setExecutionExceptionHandler((e, command, parsed) -> report(e, err));
+  }
+
+  /** Refuses options before a subcommand, which would use the default cluster instead. */
+  private static int execute(ParseResult all) {
+    for (ParseResult parent = all; parent.hasSubcommand(); parent = parent.subcommand()) {
+      CommandSpec last = parent.subcommand().commandSpec();
+      for (OptionSpec option : parent.matchedOptions()) {
+        if (!option.usageHelp() && !option.versionHelp()) {
+          throw new ParameterException(
+              last.commandLine(), "Write " + option.longestName() + " after " + last.name());
+        }
+      }
+    }
+    return new RunLast().execute(all);
+  }
+
+  @Command(
+      name = "end-sessions",
+      description = {
+        "Ends all sessions of a client that did not close them.",
+        "The client loses its locks, and must open a new session."
+      })
+  int endSessions(
+      @Mixin Connection cluster,
+      @Mixin Output output,
+      @Parameters(
+              paramLabel = "CLIENT",
+              description = "The owner as balsa status names it, for example \"node n1\".")
+          String client) {
+    cluster.request(admin -> admin.endSessions(client));
+    output.print("all sessions of " + client + " have ended", Map.of("client", client));
+    return ExitCode.OK;
+  }
+
+  private static <T> T parse(Function<String, T> parser, String text) {
+    try {
+      return parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
+  }
+
+  private static int report(Exception failure, PrintStream err) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof OutcomeUnknownException) {
+      err.println("The outcome is unknown, check the status: " + cause.getMessage());
+      return ExitCode.UNKNOWN;
+    } else if (cause instanceof RaftException
+        || cause instanceof StorageException
+        || cause instanceof UncheckedIOException) {
+      err.println(cause.getMessage());
+      return ExitCode.NOT_EXECUTED;
+    } else if (cause instanceof IOException failed) {
+      err.println(describe(failed));
+      return ExitCode.NOT_EXECUTED;
+    } else if (cause instanceof IllegalArgumentException) {
+      err.println(cause.getMessage());
+      return ExitCode.USAGE;
+    }
+    err.println(
+        "This is a bug in the tool, please report it. Check balsa status before you repeat");
+    failure.printStackTrace(err);
+    return ExitCode.UNKNOWN;
+  }
+
+  /** Some exceptions have the path as their message, and the reason as their type. */
+  private static String describe(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      return failure.getMessage() + ": permission denied";
+    } else if (failure instanceof NoSuchFileException) {
+      return failure.getMessage() + ": no such file or directory";
+    }
+    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
+  }
+}

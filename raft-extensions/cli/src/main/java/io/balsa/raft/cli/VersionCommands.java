@@ -1,0 +1,53 @@
+package io.balsa.raft.cli;
+
+import io.balsa.raft.cli.output.ExitCode;
+import io.balsa.raft.cli.output.Output;
+import io.balsa.raft.status.NodeStatus;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows and changes the active version of the state machine. */
+@Command(
+    name = "version",
+    description =
+        "Shows the active version of the state machine, and controls which version is active.")
+final class VersionCommands implements Runnable {
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Override
+  public void run() {
+    int version = // an outdated node has not applied the activation
+        ClusterReader.read(connection).nodes().values().stream()
+            .mapToInt(NodeStatus::version)
+            .max()
+            .orElseThrow();
+    output.print(
+        "version " + version + " of the state machine is active", Map.of("version", version));
+  }
+
+  @Command(
+      name = "hold",
+      description =
+          "Prevents the activation of later versions, so that you can downgrade the service.")
+  int hold(@Mixin Connection cluster, @Mixin Output out) {
+    cluster.request(admin -> admin.holdVersion());
+    out.print("no later version becomes active automatically", Map.of("held", true));
+    return ExitCode.OK;
+  }
+
+  @Command(
+      name = "activate",
+      description =
+          "Activates a version, and permits the automatic activation of later versions again.")
+  int activate(
+      @Mixin Connection cluster,
+      @Mixin Output out,
+      @Parameters(paramLabel = "VERSION", description = "The version to activate.") int version) {
+    cluster.request(admin -> admin.activateVersion(version));
+    out.print("version " + version + " of the state machine is active", Map.of("version", version));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,2 @@
+/** Text, JSON and exit codes. */
+package io.balsa.raft.cli.output;

@@ -1,0 +1,170 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.coordination.CoordinationCommand.Acquire;
+import io.balsa.raft.coordination.CoordinationQuery.LastRevocation;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The claims of a process, from their request until their release. Thread-safe. */
+final class Claims {
+  private static final BackgroundLogger LOG = new BackgroundLogger(Coordination.class);
+
+  /** The number of checks in a session timeout, so one or less in an election timeout. */
+  private static final int CHECKS = 10;
+
+  private static final Duration WAIT_FOR_HOLDERS = Duration.ofSeconds(3);
+  private static final Duration WAIT_FOR_RELEASES = Duration.ofSeconds(1);
+
+  private final RequestSender sender;
+  private final Duration sessionTimeout;
+  private final Set<Claim> claims = new LinkedHashSet<>();
+  private final AtomicLong lost = new AtomicLong();
+  private volatile boolean isClosing;
+  private boolean isCheckScheduled;
+  private volatile boolean wasBehind;
+
+  Claims(RequestSender sender, Duration sessionTimeout) {
+    this.sender = sender;
+    this.sessionTimeout = sessionTimeout;
+  }
+
+  /** Begins a claim for a thread that waits, or for a future if the caller is null. */
+  Claim request(Acquire command, @Nullable Thread caller) {
+    Claim claim = new Claim(this, sender, command, caller);
+    if (add(claim)) {
+      claim.start();
+    } else {
+      claim.result.completeExceptionally(Coordination.closedException());
+    }
+    return claim;
+  }
+
+  private synchronized boolean add(Claim claim) {
+    if (!isClosing) {
+      claims.add(claim);
+      scheduleCheck();
+    }
+    return !isClosing;
+  }
+
+  synchronized void remove(Claim claim) {
+    claims.remove(claim);
+  }
+
+  private synchronized List<Claim> all() {
+    return List.copyOf(claims);
+  }
+
+  void onLost() {
+    lost.incrementAndGet();
+  }
+
+  LockStatistics statistics() {
+    List<Claim> all = all();
+    List<String> held = all.stream().filter(Claim::isValid).map(Claim::lock).toList();
+    return new LockStatistics(
+        held, (int) all.stream().filter(Claim::isWaiting).count(), lost.get());
+  }
+
+  /** Ends the grants of a session. Claims that wait learn of the end from the cluster. */
+  void onEnd(GrantSession session) {
+    List<Claim> held = all().stream().filter(claim -> claim.isGrantOf(session)).toList();
+    held.forEach(claim -> session.afterEnd(claim::loseAndEnd)); // a blocked action delays no other
+    if (!held.isEmpty() && !isClosing) {
+      LOG.warn(
+          "the session with the cluster has ended; locks lost: {}, for example {}",
+          held.size(),
+          held.get(0));
+    }
+  }
+
+  // ---- periodic checks
+
+  private synchronized void scheduleCheck() {
+    if (!isCheckScheduled && !claims.isEmpty()) {
+      isCheckScheduled = true;
+      sender.access().schedule(sessionTimeout.dividedBy(CHECKS), this::check);
+    }
+  }
+
+  private void check() {
+    List<Claim> all = all();
+    checkNode(all);
+    if (all.stream().anyMatch(Claim::isValid)) {
+      sender
+          .guard() // after a failure, the next check asks again
+          .then(
+              sender.read(new LastRevocation()),
+              index -> all.forEach(claim -> claim.checkRevocation(index)));
+    }
+    synchronized (this) {
+      isCheckScheduled = false;
+      scheduleCheck();
+    }
+  }
+
+  /** A process whose node is behind would not notice its turn, and keep the lock from others. */
+  private void checkNode(List<Claim> all) {
+    boolean isBehind = !sender.access().isUpToDate();
+    boolean hasParked = false;
+    for (Claim claim : all) {
+      if (!isBehind) {
+        claim.resume();
+      } else if (wasBehind) {
+        hasParked |= claim.park();
+      }
+    }
+    wasBehind = isBehind && !all.isEmpty();
+    if (hasParked) {
+      sender.report(
+          "requests for locks have lost their places in the queues, because this node is behind",
+          "check whether commands or queries take too long",
+          null);
+    }
+  }
+
+  // ---- the end of the process
+
+  boolean isClosing() {
+    return isClosing;
+  }
+
+  /** Ends all claims, as {@link Coordination#close} describes. Returns whether all are released. */
+  boolean close() {
+    synchronized (this) {
+      isClosing = true;
+    }
+    for (Claim claim : all()) {
+      claim.result.completeExceptionally(Coordination.closedException());
+      claim.lose();
+      if (claim.caller == Thread.currentThread()) {
+        claim.end();
+      }
+    }
+    if (awaitReleases(WAIT_FOR_HOLDERS)) {
+      return true;
+    }
+    List<Claim> held = all().stream().filter(Claim::isExclusive).toList();
+    if (!held.isEmpty()) {
+      LOG.warn(
+          "grants still in use at the shutdown: {}, for example {}. Their locks pass on in {} s",
+          held.size(),
+          held.get(0),
+          sessionTimeout.toSeconds());
+      held.forEach(claim -> claim.end(sessionTimeout.toMillis(), 0));
+    }
+    return awaitReleases(WAIT_FOR_RELEASES);
+  }
+
+  private boolean awaitReleases(Duration limit) {
+    CompletableFuture<?>[] releases =
+        all().stream().map(claim -> claim.released).toArray(CompletableFuture[]::new);
+    return Waits.uninterruptibly(CompletableFuture.allOf(releases), limit);
+  }
+}

@@ -1,0 +1,139 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.coordination.CoordinationState.ServicePart;
+import io.balsa.raft.internal.support.StateModule;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates a {@link CoordinationState} beside the state machine of a service. The service gets
+ * all commands except those of the coordination, which begin with {@link CoordinationCommand#MARK}.
+ * When a session ends, the coordination learns of it first, so that the service sees the new
+ * holders of the locks.
+ *
+ * <p>A cluster can add either part in a rolling upgrade. While a part is unused, nodes without it
+ * can restore the snapshots of this state machine.
+ */
+final class CombinedStateMachine implements StateMachine, StateModule {
+  private final CoordinationState coordination;
+  private final StateMachine service;
+
+  /**
+   * Whether the service may have executed a command. Until then, it keeps its initial state, which
+   * is therefore the right one for a snapshot of the coordination alone.
+   */
+  private boolean isServiceUsed;
+
+  CombinedStateMachine(CoordinationState coordination, StateMachine service) {
+    if (service.appliedIndex() != IN_MEMORY) {
+      throw new IllegalArgumentException(
+          "locks cannot be replicated beside a state machine that keeps its state on disk, because"
+              + " they need timers; use a node of another group for the locks");
+    }
+    this.coordination = coordination;
+    this.service = service;
+  }
+
+  @Override
+  public long appliedIndex() {
+    return IN_MEMORY;
+  }
+
+  @Override
+  public byte @Nullable [] apply(CommandContext context, byte[] command) {
+    if (CoordinationCommand.isMarked(command)) {
+      return coordination.apply(context, command);
+    }
+    byte[] result = service.apply(context, command);
+    isServiceUsed = true;
+    return result;
+  }
+
+  @Override
+  public void sessionsEnded(CommandContext context, List<Long> sessions) {
+    coordination.sessionsEnded(context, sessions);
+    if (isServiceUsed) {
+      service.sessionsEnded(context, sessions);
+    }
+  }
+
+  @Override
+  public void endSessions(CommandContext context, List<Long> sessions) {
+    coordination.sessionsEnded(context, sessions);
+  }
+
+  @Override
+  public void batchApplied(long lastIndex) {
+    service.batchApplied(lastIndex);
+  }
+
+  @Override
+  public byte @Nullable [] query(byte[] query) {
+    return CoordinationCommand.isMarked(query) ? coordination.query(query) : service.query(query);
+  }
+
+  /** Equals the digest of a node that has only the used part. */
+  @Override
+  public long digest() {
+    if (coordination.isUnused()) {
+      return service.digest();
+    } else if (!isServiceUsed) {
+      return coordination.digest();
+    }
+    long ofService = service.digest();
+    return ofService == NO_DIGEST ? NO_DIGEST : coordination.digest() + ofService;
+  }
+
+  @Override
+  public String moduleName() {
+    return coordination.moduleName();
+  }
+
+  @Override
+  public boolean isInSnapshot() {
+    return !coordination.isUnused() || !isServiceUsed;
+  }
+
+  @Override
+  public SnapshotWriter snapshot() {
+    if (!isInSnapshot()) {
+      return service.snapshot();
+    }
+    SnapshotWriter first =
+        coordination.snapshot(isServiceUsed ? ServicePart.USED : ServicePart.INITIAL);
+    SnapshotWriter second = service.snapshot();
+    return new SnapshotWriter() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        first.writeTo(out);
+        second.writeTo(out);
+      }
+
+      @Override
+      public void close() throws IOException {
+        second.close();
+      }
+    };
+  }
+
+  @Override
+  public void restore(InputStream image) throws IOException {
+    BufferedInputStream buffered = new BufferedInputStream(image);
+    ServicePart part = coordination.read(buffered);
+    if (part != ServicePart.NONE) {
+      service.restore(buffered);
+    } else if (isServiceUsed) {
+      throw new IOException(
+          "the snapshot has no state of the service, but this node has executed commands of the"
+              + " service. Run the state machine of the service on all nodes");
+    }
+    isServiceUsed = part == ServicePart.USED;
+  }
+}

@@ -1,0 +1,323 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.coordination.CoordinationCommand.Acquire;
+import io.balsa.raft.coordination.CoordinationCommand.Add;
+import io.balsa.raft.coordination.CoordinationCommand.Release;
+import io.balsa.raft.coordination.CoordinationCommand.Revoke;
+import io.balsa.raft.coordination.CoordinationCommand.Withdraw;
+import io.balsa.raft.coordination.CoordinationCommand.Write;
+import io.balsa.raft.coordination.CoordinationResult.Limit;
+import io.balsa.raft.internal.support.StateModule;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state of a {@link Coordination}: locks, maps and counters. Pass a new instance to
+ * {@code RaftNode.builder} on each node.
+ *
+ * <p>To capture a snapshot, the state machine only keeps references to immutable trees.
+ */
+public final class CoordinationState implements StateMachine, StateModule {
+  /** The part of a snapshot that follows the coordination. The ordinals are stored. */
+  enum ServicePart {
+    /** The node has no state machine of a service. */
+    NONE,
+    /** The state of a service that has executed no command, so that dropping it loses no data. */
+    INITIAL,
+    USED
+  }
+
+  /** Distinguishes a snapshot with this state from one of a service alone. */
+  private static final byte[] MARK =
+      ByteBuffer.allocate(Long.BYTES).putLong(CoordinationCommand.MARK).array();
+
+  private static final int FORMAT = 1;
+  private static final String TIMER = "balsa-coordination";
+  private static final byte[] EXPIRE =
+      CoordinationCommand.CODEC.encode(new CoordinationCommand.Expire());
+
+  private final LockTable locks = new LockTable();
+  private final MapTable maps = new MapTable();
+  private ImmutableTree<String, Long> counters = ImmutableTree.empty();
+  private long digestOfCounters;
+
+  /** The state machine that a node gets: this one, or the result of {@link #beside}. */
+  private volatile StateMachine module = this;
+
+  /** Creates an empty state. */
+  public CoordinationState() {}
+
+  /**
+   * Returns the number of locks, semaphores and elections that are held. Thread-safe.
+   *
+   * @return the number that this node knows
+   */
+  public int lockCount() {
+    return locks.locks().size();
+  }
+
+  /**
+   * Returns a state machine that contains this state and the one of a service, so that both use the
+   * same nodes:
+   *
+   * <pre>{@code
+   * CoordinationState locks = new CoordinationState();
+   * RaftNode.builder("n1", new Orders(locks)).decorate(locks::beside)
+   * }</pre>
+   *
+   * <p>A cluster that had only this state, or only that of the service, keeps its data. The service
+   * learns of ended sessions from its first command on.
+   *
+   * @param service the state machine of the service, which must not keep its state on disk
+   * @return the state machine for {@code RaftNode.Builder.decorate}
+   * @throws IllegalArgumentException if the service keeps its state on disk
+   * @throws IllegalStateException if another node has changed this state
+   */
+  public StateMachine beside(StateMachine service) {
+    if (!isUnused()) {
+      throw new IllegalStateException(
+          "another node has used this CoordinationState: create a new one for each node");
+    }
+    StateMachine combined = new CombinedStateMachine(this, service);
+    module = combined;
+    return combined;
+  }
+
+  /**
+   * Returns whether a lock is held with a token. A state machine {@linkplain #beside beside} this
+   * one can call this method while it applies a command, and refuse the command of an earlier
+   * holder.
+   *
+   * @param lock the name, as in {@link Coordination#lock}
+   * @param token the {@linkplain Grant#token token} that the command contains
+   * @return true if the sender of the command still has the lock
+   */
+  public boolean isHeld(String lock, long token) {
+    return locks.isHeld(Coordination.LOCK + lock, token);
+  }
+
+  LockTable locks() {
+    return locks;
+  }
+
+  MapTable maps() {
+    return maps;
+  }
+
+  ImmutableTree<String, Long> counters() {
+    return counters;
+  }
+
+  long counter(String name) {
+    Long value = counters.get(name);
+    return value == null ? 0 : value;
+  }
+
+  StateMachine module() {
+    return module;
+  }
+
+  /** Returns whether the state equals that of a new object. */
+  boolean isUnused() {
+    return locks.locks().size() == 0
+        && locks.lastRevocation() == 0
+        && maps.maps().size() == 0
+        && counters.size() == 0;
+  }
+
+  /**
+   * Applies a command of a {@link Coordination}.
+   *
+   * @throws UnknownCommandException if the command belongs to a service. A later release with a
+   *     state machine {@linkplain #beside beside} this one executes the command, so no node may
+   *     skip it.
+   */
+  @Override
+  public byte[] apply(CommandContext context, byte[] command) {
+    if (!CoordinationCommand.isMarked(command)) {
+      throw new UnknownCommandException(
+          "it belongs to a service, but this node has only a CoordinationState");
+    }
+    return CoordinationCommand.CODEC.execute(
+        command,
+        decoded -> {
+          long expiry = nextExpiry();
+          CoordinationResult result = execute(context, decoded);
+          if (result.status() == CoordinationResult.Status.FULL) {
+            context.reportProblem(result.describeLimit());
+          }
+          moveTimer(context, expiry);
+          return result;
+        });
+  }
+
+  private long nextExpiry() {
+    return Math.min(locks.nextExpiry(), maps.nextExpiry());
+  }
+
+  /** Uses one timer for all claims and entries, because each snapshot contains all timers. */
+  private void moveTimer(CommandContext context, long expiryBefore) {
+    long next = nextExpiry();
+    if (next != expiryBefore && next != Long.MAX_VALUE) {
+      context.timers().schedule(TIMER, Instant.ofEpochMilli(next), EXPIRE);
+    }
+  }
+
+  private CoordinationResult execute(CommandContext context, CoordinationCommand command) {
+    if (command instanceof Acquire acquire) {
+      return locks.acquire(context, acquire);
+    } else if (command instanceof Release release) {
+      locks.release(context, release);
+    } else if (command instanceof Withdraw withdraw) {
+      locks.withdraw(context, withdraw);
+    } else if (command instanceof Revoke revoke) {
+      locks.revoke(context, revoke);
+    } else if (command instanceof Write write) {
+      return maps.write(context, write);
+    } else if (command instanceof Add add) {
+      return add(add.counter(), add.delta());
+    } else {
+      locks.expire(context);
+      maps.expire(context);
+    }
+    return CoordinationResult.done(0);
+  }
+
+  private CoordinationResult add(String counter, long delta) {
+    Long before = counters.get(counter);
+    if (before == null && counters.size() >= Limit.COUNTERS.max()) {
+      return CoordinationResult.full(Limit.COUNTERS);
+    }
+    long sum = (before == null ? 0 : before) + delta;
+    digestOfCounters += hash(counter, sum) - (before == null ? 0 : hash(counter, before));
+    counters = counters.with(counter, sum);
+    return CoordinationResult.done(sum);
+  }
+
+  private static long hash(String counter, long value) {
+    return StateHash.of(counter.hashCode(), value);
+  }
+
+  /** Returns the sum of the hashes of all locks, map entries and counters; 0 without any. */
+  @Override
+  public long digest() {
+    // A node that also has a service returns the digest of that service meanwhile.
+    return isUnused() ? NO_DIGEST : locks.digest() + maps.digest() + digestOfCounters;
+  }
+
+  @Override
+  public byte @Nullable [] query(byte[] query) {
+    return CoordinationQuery.execute(this, query);
+  }
+
+  @Override
+  public void sessionsEnded(CommandContext context, List<Long> sessions) {
+    long expiry = nextExpiry();
+    locks.sessionsEnded(context, sessions);
+    maps.sessionsEnded(context, sessions);
+    moveTimer(context, expiry);
+  }
+
+  @Override
+  public void endSessions(CommandContext context, List<Long> sessions) {
+    sessionsEnded(context, sessions);
+  }
+
+  @Override
+  public String moduleName() {
+    return "CoordinationState";
+  }
+
+  @Override
+  public boolean isInSnapshot() {
+    return true;
+  }
+
+  @Override
+  public SnapshotWriter snapshot() {
+    return snapshot(ServicePart.NONE);
+  }
+
+  /** Captures this state, which the given part follows; docs/formats.md has the format. */
+  SnapshotWriter snapshot(ServicePart service) {
+    SnapshotWriter capturedLocks = locks.capture();
+    var capturedMaps = maps.maps();
+    var capturedCounters = counters;
+    return image -> {
+      DataOutputStream out = new DataOutputStream(image);
+      out.write(MARK);
+      out.writeInt(FORMAT);
+      out.writeByte(service.ordinal());
+      capturedLocks.writeTo(out);
+      MapTable.write(capturedMaps, out);
+      out.writeInt(capturedCounters.size());
+      for (Map.Entry<String, Long> counter : capturedCounters) {
+        out.writeUTF(counter.getKey());
+        out.writeLong(counter.getValue());
+      }
+      out.flush();
+    };
+  }
+
+  @Override
+  public void restore(InputStream image) throws IOException {
+    if (read(new BufferedInputStream(image)) == ServicePart.USED) {
+      throw new IOException(
+          "the snapshot contains the state of a service, which this node would lose, because it"
+              + " has only a CoordinationState. Build the node with the state machine of the"
+              + " service and decorate(state::beside)");
+    }
+  }
+
+  /** Replaces this state, and leaves the stream at the part of the service. */
+  ServicePart read(BufferedInputStream image) throws IOException {
+    image.mark(MARK.length);
+    if (!Arrays.equals(image.readNBytes(MARK.length), MARK)) { // of a service alone
+      image.reset();
+      clear();
+      return ServicePart.USED;
+    }
+    DataInputStream in = new DataInputStream(image);
+    int format = in.readInt();
+    if (format != FORMAT) {
+      throw new IOException(
+          "the snapshot has format %d, but this version reads only format %d"
+              .formatted(format, FORMAT));
+    }
+    ServicePart service = ServicePart.values()[in.readByte()];
+    locks.read(in);
+    maps.read(in);
+    digestOfCounters = 0;
+    counters =
+        ImmutableTree.of(
+            in.readInt(),
+            () -> {
+              String counter = in.readUTF();
+              long value = in.readLong();
+              digestOfCounters += hash(counter, value);
+              return Map.entry(counter, value);
+            });
+    return service;
+  }
+
+  private void clear() throws IOException {
+    ByteArrayOutputStream image = new ByteArrayOutputStream();
+    new CoordinationState().snapshot().writeTo(image);
+    restore(new ByteArrayInputStream(image.toByteArray()));
+  }
+}

@@ -1,0 +1,65 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.internal.support.ServiceFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A future that depends on one request at a time, and can pass a priority on to it. So locks work
+ * while callbacks of the service block. Thread-safe.
+ */
+final class DependentFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+  private volatile @Nullable CompletableFuture<?> source;
+  private volatile boolean isUrgent;
+
+  /**
+   * Like {@link CompletableFuture#thenApply}, but passes a priority on, and does not wrap a
+   * failure.
+   */
+  static <S extends @Nullable Object, T extends @Nullable Object> CompletableFuture<T> map(
+      CompletableFuture<S> source, Function<S, T> function) {
+    DependentFuture<T> result = new DependentFuture<>();
+    result.dependOn(source).thenApply(function).whenComplete(result::finish);
+    return result;
+  }
+
+  static @Nullable Throwable unwrap(@Nullable Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? failure.getCause()
+        : failure;
+  }
+
+  /** Completes this future with the outcome of another one. */
+  void finish(T value, @Nullable Throwable failure) {
+    if (failure == null) {
+      complete(value);
+    } else {
+      completeExceptionally(unwrap(failure));
+    }
+  }
+
+  /** Makes another future the one that this future waits for, and returns it. */
+  <S extends @Nullable Object> CompletableFuture<S> dependOn(CompletableFuture<S> next) {
+    source = next;
+    if (isUrgent) {
+      prioritize(next);
+    }
+    return next;
+  }
+
+  /**
+   * Lets the present and later responses for a future precede the waiting callbacks. The future
+   * must have no callbacks of the service, because slow ones would delay listeners and all other
+   * futures.
+   */
+  static void prioritize(@Nullable CompletableFuture<?> future) {
+    if (future instanceof DependentFuture<?> dependent) {
+      dependent.isUrgent = true;
+      prioritize(dependent.source);
+    } else if (future instanceof ServiceFuture<?> response) {
+      response.prioritize();
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.RaftException;
+import io.balsa.raft.Session;
+import io.balsa.raft.internal.support.ServiceFuture;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A session with the cluster, for claims and entries of a process. The session also ends if a
+ * command has no result within the session timeout, because the cluster would otherwise keep a
+ * claim that this process does not know.
+ */
+final class GrantSession {
+  private final RequestSender sender;
+  private final Session session;
+  private final Duration timeout;
+
+  /** One queue for locks and writes, so that a release follows the writes of its holder. */
+  private final CommandQueue commands = new CommandQueue();
+
+  GrantSession(RequestSender sender, Session session, Duration timeout) {
+    this.sender = sender;
+    this.session = session;
+    this.timeout = timeout;
+    afterEnd(this::onEnd);
+  }
+
+  /** Returns whether the cluster certainly has the session. Once false, the result stays false. */
+  boolean isOpen() {
+    return session.isOpen();
+  }
+
+  long id() {
+    return session.id();
+  }
+
+  /** Releases all grants. */
+  void close() {
+    session.close();
+  }
+
+  /** Runs an action in a task of its own when the session has ended. */
+  void afterEnd(Runnable action) {
+    session.onEnd(() -> guard().run(action));
+  }
+
+  private void onEnd() {
+    CallbackGuard.awaitMemory(); // otherwise, a task might never get its interrupt
+    sender.claims().onEnd(this);
+    session.close(); // the cluster may still have it
+    sender.sessionEnded();
+  }
+
+  /** Ends a claim, unless it has ended with this session. */
+  CompletableFuture<?> release(CoordinationCommand.Release command) {
+    try {
+      if (isOpen()) {
+        CompletableFuture<?> result = execute(command);
+        DependentFuture.prioritize(result); // else the holder would wait behind callbacks
+        return result;
+      }
+    } catch (Error e) { // the holder cannot repeat a release
+      guard().stop(e);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  ClusterAccess access() {
+    return sender.access();
+  }
+
+  CallbackGuard guard() {
+    return sender.guard();
+  }
+
+  /** Executes a command exactly once. The future fails only if the session has ended. */
+  CompletableFuture<CoordinationResult> execute(CoordinationCommand command) {
+    DependentFuture<CoordinationResult> result = new DependentFuture<>();
+    execute(command, result);
+    return result;
+  }
+
+  /** Executes a claim, unless the future of its caller completes before the claim has its turn. */
+  void claim(
+      CoordinationCommand claim,
+      DependentFuture<CoordinationResult> result,
+      CompletableFuture<?> caller) {
+    Runnable task = execute(claim, result);
+    guard().whenComplete(caller, (grant, failure) -> commands.remove(task));
+  }
+
+  /**
+   * Completes a future that has its callbacks already. So they never run on the thread of the
+   * caller, for which other requests may wait.
+   *
+   * @return the task that waits in the queue
+   */
+  Runnable execute(CoordinationCommand command, DependentFuture<CoordinationResult> result) {
+    CallbackGuard guard = sender.guard(result);
+    Runnable task = () -> guard.run(() -> send(command, result, guard));
+    commands.add(task);
+    return task;
+  }
+
+  private void send(
+      CoordinationCommand command,
+      DependentFuture<CoordinationResult> result,
+      CallbackGuard guard) {
+    AtomicBoolean hasPlace = new AtomicBoolean(true);
+    Runnable freePlace =
+        () -> {
+          if (hasPlace.getAndSet(false)) {
+            commands.completed();
+          }
+        };
+    guard.whenComplete(
+        result.dependOn(
+            sender.retry(
+                () -> command.send(bytes -> propose(bytes, freePlace)), RequestSender::isRefused)),
+        (response, failure) -> {
+          if (failure instanceof RaftException && !sender.isClosed()) {
+            close();
+          }
+          freePlace.run();
+          if (commands.isSendingThread()) { // a callback of the service would block all commands
+            access().runElsewhere(() -> result.finish(response, failure));
+          } else {
+            result.finish(response, failure);
+          }
+        });
+  }
+
+  /** A result that waits behind slow callbacks must not delay the next command. */
+  private CompletableFuture<byte[]> propose(byte[] command, Runnable freePlace) {
+    CompletableFuture<byte[]> response = session.propose(command, timeout);
+    if (response instanceof ServiceFuture<?> future) {
+      future.onWaitingResult(() -> guard().run(freePlace));
+    }
+    return response;
+  }
+}

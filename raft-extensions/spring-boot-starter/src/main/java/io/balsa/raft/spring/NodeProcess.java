@@ -1,0 +1,197 @@
+package io.balsa.raft.spring;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.transport.netty.NettyTransport;
+import io.balsa.raft.transport.netty.Tls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.util.StringUtils;
+
+/** The node of this process, from its start until the other nodes can work without it. */
+final class NodeProcess implements DisposableBean {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  private static final long POLL_MILLIS = 50;
+
+  private final RaftNode<StateMachine> node;
+
+  /** The directory of a node in development, which ends with the node. */
+  private final @Nullable Path temporaryDirectory;
+
+  /** Null in development, because a single node has no cluster to join. */
+  private final @Nullable ClusterJoiner joiner;
+
+  private NodeProcess(
+      RaftNode<StateMachine> node,
+      @Nullable Path temporaryDirectory,
+      @Nullable ClusterJoiner joiner) {
+    this.node = node;
+    this.temporaryDirectory = temporaryDirectory;
+    this.joiner = joiner;
+  }
+
+  /**
+   * Starts the node that the properties describe.
+   *
+   * @param builder has the state machine and the settings without a property
+   */
+  static NodeProcess start(
+      BalsaProperties properties,
+      BeanFactory beans,
+      ClusterMembers cluster,
+      RaftNode.Builder<StateMachine> builder) {
+    Member self = cluster.self();
+    try {
+      return self == null
+          ? startAlone(properties, cluster, builder)
+          : startMember(properties, beans, cluster, self, builder);
+    } catch (IOException e) {
+      throw new InvalidPropertyException(
+          "The node %s cannot start: %s.".formatted(cluster.id(), e.getMessage()),
+          "Solve this problem, or correct the properties that begin with balsa.",
+          e);
+    }
+  }
+
+  private static NodeProcess startAlone(
+      BalsaProperties properties, ClusterMembers cluster, RaftNode.Builder<StateMachine> builder)
+      throws IOException {
+    if (properties.data() != null) {
+      throw new InvalidPropertyException(
+          "balsa.data is %s, but balsa.members is missing.".formatted(properties.data()),
+          "Set balsa.members to host:port of all nodes; or remove balsa.data, to run a single node"
+              + " in a temporary directory.",
+          null);
+    }
+    if (properties.tls() != null) {
+      throw new InvalidPropertyException(
+          "balsa.tls is set, but balsa.members is missing.",
+          "Set balsa.members to host:port of all nodes; or remove balsa.tls, to run a single node"
+              + " in a temporary directory.",
+          null);
+    }
+    if (properties.id() != null) {
+      throw new InvalidPropertyException(
+          "balsa.id is %s, but balsa.members is missing.".formatted(properties.id()),
+          "Set balsa.members to host:port of all nodes, for example with the profile that contains"
+              + " them; or remove balsa.id, to run a single node in a temporary directory.",
+          null);
+    }
+    LOG.warn(
+        "balsa.members is missing, so this process runs a single node in a temporary directory:"
+            + " its data is lost when the process ends, and it shares no locks with other replicas");
+    Path directory = Files.createTempDirectory("balsa");
+    NettyTransport transport = NettyTransport.insecure("localhost:0");
+    return new NodeProcess(
+        builder
+            .members(cluster.id() + "=" + transport.address())
+            .storage(FileStorage.open(directory))
+            .transport(transport)
+            .start(),
+        directory,
+        null);
+  }
+
+  private static NodeProcess startMember(
+      BalsaProperties properties,
+      BeanFactory beans,
+      ClusterMembers cluster,
+      Member self,
+      RaftNode.Builder<StateMachine> builder)
+      throws IOException {
+    String data = properties.data();
+    boolean isMissing = !StringUtils.hasText(data); // an empty path is the working directory
+    if (isMissing || data.contains("${")) {
+      throw new InvalidPropertyException(
+          isMissing
+              ? "balsa.data is missing."
+              : "balsa.data is %s, which refers to an unknown property.".formatted(data),
+          "Set it to a directory for the node %s, on a disk that survives a restart."
+              .formatted(self.id()),
+          null);
+    }
+    Tls tls = ConnectionSecurity.of(properties, beans);
+    String address = listenAddress(self);
+    RaftNode<StateMachine> node =
+        builder
+            .members(cluster.nodes().stream().map(Member::toString).toList())
+            .storage(FileStorage.open(Path.of(data)))
+            .transport(
+                tls == null ? NettyTransport.insecure(address) : NettyTransport.bind(address, tls))
+            .start();
+    return new NodeProcess(node, null, new ClusterJoiner(node, self, cluster.nodes(), tls));
+  }
+
+  /**
+   * Returns the address of the member if it is a local IP address, otherwise all interfaces. A name
+   * is not resolved: that of a pod may be unknown or outdated until the pod has started.
+   */
+  static String listenAddress(Member self) throws IOException {
+    int colon = self.address().lastIndexOf(':');
+    String host = self.address().substring(0, colon);
+    return ClusterMembers.isLiteral(host) && isLocal(InetAddress.getByName(host))
+        ? self.address()
+        : "0.0.0.0" + self.address().substring(colon);
+  }
+
+  private static boolean isLocal(InetAddress address) throws IOException {
+    return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
+  }
+
+  RaftNode<StateMachine> node() {
+    return node;
+  }
+
+  @Override
+  public void destroy() throws IOException, InterruptedException {
+    try {
+      if (joiner != null) {
+        joiner.close();
+      }
+      awaitOtherNodes();
+    } finally {
+      node.close();
+      FileSystemUtils.deleteRecursively(temporaryDirectory);
+    }
+  }
+
+  /**
+   * After the restart of another node, the leader must first learn that the other node has caught
+   * up. A longer wait would only delay the end of a cluster whose nodes all stop.
+   */
+  private void awaitOtherNodes() throws InterruptedException {
+    long deadline = System.nanoTime() + LONGEST_WAIT.toNanos();
+    for (boolean isFirst = true; isNeeded() && System.nanoTime() < deadline; isFirst = false) {
+      if (isFirst) {
+        LOG.info(
+            "waiting up to {} s until the other nodes can work without {}: {}",
+            LONGEST_WAIT.toSeconds(),
+            node.status().id(),
+            node.status().safeToStop().reason());
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private boolean isNeeded() {
+    NodeStatus status = node.status();
+    return status.leader() != null
+        && status.configuration().isVoter(status.id())
+        && status.configuration().voters().size() > 1
+        && !status.safeToStop().ok();
+  }
+}

@@ -1,0 +1,437 @@
+package io.balsa.raft.testkit;
+
+import static io.balsa.raft.testkit.ContractReplica.call;
+import static io.balsa.raft.testkit.ContractReplica.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.Timers;
+import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.internal.value.CommandContextRecord;
+import io.balsa.raft.testkit.ContractReplica.Command;
+import io.balsa.raft.testkit.ContractReplica.DueTimers;
+import io.balsa.raft.testkit.ContractReplica.EndOfSession;
+import io.balsa.raft.testkit.ContractReplica.Entry;
+import io.balsa.raft.testkit.internal.Await;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TimeZone;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+
+/**
+ * Tests a {@link StateMachine} without a cluster. Extend this class in your tests and implement the
+ * methods that create the state machine and its commands:
+ *
+ * <pre>{@code
+ * class CounterContractTest extends StateMachineContract<Counter> {
+ *   @Override
+ *   protected Counter stateMachine() {
+ *     return new Counter();
+ *   }
+ *
+ *   @Override
+ *   protected byte[] command(RandomGenerator random) {
+ *     return BigInteger.valueOf(random.nextInt()).toByteArray();
+ *   }
+ *
+ *   @Override
+ *   protected @Nullable Object state(Counter counter) {
+ *     return counter.value();
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>The tests check these rules:
+ *
+ * <ul>
+ *   <li>Equal commands lead to equal responses, timers, digests and states. Clocks, random numbers,
+ *       locales, time zones, identity hash codes and static fields have no influence on the
+ *       responses and states.
+ *   <li>A snapshot contains the whole state at the time of {@link StateMachine#snapshot()}, and
+ *       {@link StateMachine#restore} replaces the whole state. So a restored state machine has the
+ *       same responses, timers, digests and states as one that has never stopped.
+ *   <li>The state machine does not modify the arrays of commands and responses.
+ *   <li>An invalid command has the same effect on every node, and a rejected one has none.
+ * </ul>
+ *
+ * <p>The tests cannot find differences between processes, such as two versions of a library,
+ * because all tests run in one process. They also miss clocks that are coarser than a second, and
+ * mistakes in versions after 1.
+ *
+ * @param <M> the type of the state machine under test
+ */
+public abstract class StateMachineContract<M extends StateMachine> {
+  private static final int SEEDS = 5;
+  private static final int COMMANDS = 200;
+  private static final int RESTORE_SEEDS = 20;
+  private static final int ENTRIES_PER_RESTART = 20;
+  private static final List<String> TWINS = List.of("new", "used");
+  private static final Timers NO_TIMERS = CommandContext.of(1).timers();
+
+  /** Creates the contract; called by subclasses. */
+  protected StateMachineContract() {}
+
+  /**
+   * Creates a state machine in its initial state.
+   *
+   * @return a new state machine at each call
+   */
+  protected abstract M stateMachine();
+
+  /**
+   * Creates a random valid command. All kinds of commands should occur.
+   *
+   * @param random the only source of randomness, so that a failure can be repeated
+   * @return the command, in a new array
+   */
+  protected abstract byte[] command(RandomGenerator random);
+
+  /**
+   * Returns the state of a state machine, for comparison with {@code equals}. If you do not
+   * override this method, the tests compare only responses, timers and digests, and find fewer
+   * mistakes.
+   *
+   * @param machine the state machine
+   * @return an object that is equal for equal states; by default null
+   */
+  protected @Nullable Object state(M machine) {
+    return null;
+  }
+
+  /**
+   * Returns whether the state machine must reject invalid commands or respond to them. Another
+   * exception in {@link StateMachine#apply} stops every node, and stops the nodes again after each
+   * restart. Return false only if your service validates all commands before it proposes them. For
+   * an unknown type of command, the state machine may always throw an {@link
+   * UnknownCommandException}.
+   *
+   * @return true if an exception fails the test; by default false, which permits an exception that
+   *     is the same on all nodes
+   */
+  protected boolean respondsToInvalidCommands() {
+    return false;
+  }
+
+  /** A command and its context. */
+  private record Step(CommandContext context, byte[] command) {
+    @Override
+    public String toString() {
+      return "command " + Arrays.toString(command) + " at " + context;
+    }
+  }
+
+  /** The response to a command, or the exception and its class name. */
+  private record Outcome(String text, Throwable failure) {}
+
+  /**
+   * Creates commands with rising indexes and times. There are gaps, as between the commands of a
+   * log.
+   */
+  private List<Step> steps(long seed) {
+    RandomGenerator random = new SplittableRandom(seed);
+    List<Step> steps = new ArrayList<>();
+    long index = 0;
+    Instant time = Instant.EPOCH;
+    for (int i = 0; i < COMMANDS; i++) {
+      index += random.nextInt(8) == 0 ? random.nextInt(1, 100) : 1;
+      time = time.plusMillis(random.nextInt(4) == 0 ? random.nextInt(10_000) : 0);
+      steps.add(new Step(context(index, time, random.nextInt(3)), command(random)));
+    }
+    return steps;
+  }
+
+  private static CommandContext context(long index, Instant time, long session) {
+    return new CommandContextRecord(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
+  }
+
+  private static Outcome outcome(StateMachine machine, Step step) {
+    try {
+      return new Outcome(response(machine, step), null);
+    } catch (RuntimeException e) {
+      return new Outcome("threw " + e.getClass().getName(), e);
+    }
+  }
+
+  private static String response(StateMachine machine, Step step) {
+    CommandContext context = step.context;
+    RecordedTimers timers = new RecordedTimers(new TreeMap<>());
+    CommandContext recording =
+        new CommandContextRecord(
+            context.index(),
+            context.time(),
+            context.session(),
+            1,
+            timers,
+            topic -> {},
+            problem -> {});
+    String response = text(call(machine, recording, step.command.clone()));
+    return timers.changes.isEmpty() ? response : response + " and the timers " + timers.changes;
+  }
+
+  /** The last change of each timer in one command. */
+  private record RecordedTimers(Map<String, String> changes) implements Timers {
+    @Override
+    public void schedule(String name, Instant time, byte[] command) {
+      changes.put(name, text(command) + " at " + time);
+    }
+
+    @Override
+    public void cancel(String name) {
+      changes.put(name, "cancelled");
+    }
+  }
+
+  private static List<String> responses(StateMachine machine, List<Step> steps) {
+    return steps.stream().map(step -> response(machine, step)).toList();
+  }
+
+  private void assertSameState(String situation, M expected, M actual) {
+    assertThat(state(actual)).as("state %s", situation).isEqualTo(state(expected));
+    assertThat(actual.digest()).as("digest() %s", situation).isEqualTo(expected.digest());
+  }
+
+  @Test
+  void equalCommandsGiveEqualResponsesAndStates() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      M first = stateMachine();
+      M second = stateMachine();
+      assertSameState("of two new state machines", first, second);
+      for (Step step : steps(seed)) {
+        assertThat(response(second, step))
+            .as("response of a second state machine to %s, seed %d", step, seed)
+            .isEqualTo(response(first, step));
+        assertSameState("of a second state machine after " + step, first, second);
+      }
+    }
+  }
+
+  @Test
+  void replayGivesEqualResponsesAndStates() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      List<Step> steps = steps(seed);
+      M first = stateMachine();
+      List<String> expected = responses(first, steps);
+      for (int cut : new int[] {0, 1, COMMANDS / 2, COMMANDS}) {
+        String situation = "after a replay of " + cut + " commands, seed " + seed;
+        M stopped = stateMachine();
+        responses(stopped, steps.subList(0, cut));
+        M replayed = stateMachine();
+        assertThat(responses(replayed, steps.subList(0, cut)))
+            .as("responses during a replay of %d commands, seed %d", cut, seed)
+            .isEqualTo(expected.subList(0, cut));
+        assertSameState(situation, stopped, replayed);
+        assertThat(responses(replayed, steps.subList(cut, COMMANDS)))
+            .as("responses %s", situation)
+            .isEqualTo(expected.subList(cut, COMMANDS));
+        assertSameState(situation + ", and all others", first, replayed);
+      }
+    }
+  }
+
+  @Test
+  @ResourceLock(Resources.LOCALE)
+  @ResourceLock(Resources.TIME_ZONE)
+  void clockLocaleTimeZoneAndMemoryHaveNoInfluence() {
+    Locale locale = Locale.getDefault();
+    TimeZone zone = TimeZone.getDefault();
+    try {
+      List<Step> steps = steps(SEEDS);
+      changeEnvironment(Locale.ROOT, "UTC");
+      M first = stateMachine();
+      List<String> expected = responses(first, steps);
+      long began = Instant.now().getEpochSecond();
+      Await.until("the next second begins", () -> Instant.now().getEpochSecond() != began);
+      for (String place : List.of("tr-TR Pacific/Niue", "ar-EG-u-nu-arab Pacific/Kiritimati")) {
+        String[] words = place.split(" ");
+        changeEnvironment(Locale.forLanguageTag(words[0]), words[1]);
+        M second = stateMachine();
+        assertThat(responses(second, steps))
+            .as("responses with another clock, locale and time zone (%s)", place)
+            .isEqualTo(expected);
+        assertSameState("with another clock, locale and time zone: " + place, first, second);
+      }
+    } finally {
+      Locale.setDefault(locale);
+      TimeZone.setDefault(zone);
+    }
+  }
+
+  /** Changes the defaults and the addresses of objects. */
+  private static void changeEnvironment(Locale locale, String zone) {
+    Locale.setDefault(locale);
+    TimeZone.setDefault(TimeZone.getTimeZone(zone));
+    System.gc();
+  }
+
+  @Test
+  void commandsAreNotModified() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      M machine = stateMachine();
+      List<Step> steps = steps(seed);
+      List<byte[]> before = steps.stream().map(step -> step.command.clone()).toList();
+      steps.forEach(step -> call(machine, step.context, step.command));
+      for (int i = 0; i < COMMANDS; i++) {
+        assertThat(steps.get(i).command)
+            .as("array of command %d after apply(), seed %d", i, seed)
+            .isEqualTo(before.get(i));
+      }
+    }
+  }
+
+  @Test
+  void responsesAreNotModifiedLater() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      M machine = stateMachine();
+      List<byte[]> responses = new ArrayList<>();
+      List<String> before = new ArrayList<>();
+      for (Step step : steps(seed)) {
+        byte[] response = call(machine, step.context, step.command.clone());
+        responses.add(response);
+        before.add(text(response));
+      }
+      assertThat(responses.stream().map(ContractReplica::text))
+          .as("arrays returned by apply(), after later commands, seed %d", seed)
+          .isEqualTo(before);
+    }
+  }
+
+  /**
+   * Two twins restore a snapshot from a random point of the log: a new one, as after a restart, and
+   * one that lags behind. The first twin later restarts from its own snapshots.
+   */
+  @Test
+  void restoredReplicaBehavesLikeOneThatNeverStopped() throws IOException {
+    for (int seed = 0; seed < RESTORE_SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      List<Entry> log = log(random);
+      int cut = random.nextInt(log.size());
+      List<Entry> rest = log.subList(cut, log.size());
+      ContractReplica<M> source = replica(log.subList(0, cut));
+      source.capture().writer().close(); // a node may drop a snapshot
+      ContractReplica.Capture capture = source.capture();
+      rest.forEach(source::apply); // a node writes a snapshot while it applies further commands
+      ContractReplica.Snapshot snapshot = capture.write();
+      ContractReplica<M> original = replica(log.subList(0, cut));
+      List<ContractReplica<M>> twins =
+          Arrays.asList(
+              replica(List.of()).restore(snapshot),
+              replica(log.subList(0, random.nextInt(cut + 1))).restore(snapshot));
+      String when = "after restore(), seed " + seed;
+      assertSameAsOriginal(when, original, twins);
+      for (Entry entry : rest) {
+        List<String> responses = original.apply(entry);
+        for (int twin = 0; twin < twins.size(); twin++) {
+          assertThat(twins.get(twin).apply(entry))
+              .as("responses of a %s state machine %s, to %s", TWINS.get(twin), when, entry)
+              .isEqualTo(responses);
+        }
+        if (random.nextInt(ENTRIES_PER_RESTART) == 0) {
+          twins.set(0, replica(List.of()).restore(twins.get(0).capture().write()));
+        }
+        assertSameAsOriginal(when + ", and " + entry, original, twins);
+      }
+    }
+  }
+
+  /** Creates commands in two sessions at a time or in none, ends of sessions, and timer entries. */
+  private List<Entry> log(RandomGenerator random) {
+    List<Entry> log = new ArrayList<>();
+    long ended = 0;
+    for (Step step : steps(random.nextLong())) {
+      long index = step.context.index();
+      Instant time = step.context.time();
+      long session = step.context.session() == 0 ? 0 : ended + step.context.session();
+      int kind = random.nextInt(20);
+      if (kind == 0) {
+        log.add(new EndOfSession(context(index, time, 0), ++ended));
+      } else if (kind < 4) {
+        log.add(new DueTimers(context(index, time, 0)));
+      } else {
+        log.add(new Command(context(index, time, session), step.command));
+      }
+    }
+    return log;
+  }
+
+  private ContractReplica<M> replica(List<Entry> log) {
+    ContractReplica<M> replica = new ContractReplica<>(stateMachine());
+    log.forEach(replica::apply);
+    return replica;
+  }
+
+  private void assertSameAsOriginal(
+      String when, ContractReplica<M> original, List<ContractReplica<M>> twins) {
+    for (int twin = 0; twin < twins.size(); twin++) {
+      String situation = "of a " + TWINS.get(twin) + " state machine " + when;
+      assertSameState(situation, original.machine, twins.get(twin).machine);
+      assertThat(twins.get(twin).timers()).as("timers %s", situation).isEqualTo(original.timers());
+    }
+  }
+
+  /** The state is unknown after an exception, so the test goes on with new state machines. */
+  @Test
+  void invalidCommandsHaveTheSameEffectEverywhere() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      M first = stateMachine();
+      M second = stateMachine();
+      for (Step step : steps(seed)) {
+        assertThat(response(second, step)).isEqualTo(response(first, step));
+        Step invalid = new Step(step.context, corrupt(step.command, random));
+        List<Object> before = Arrays.asList(state(first), first.digest());
+        Outcome expected = outcome(first, invalid);
+        Outcome actual = outcome(second, invalid);
+        String situation = "invalid " + invalid + ", seed " + seed;
+        assertThat(actual.text)
+            .as("outcome on a second state machine of the %s", situation)
+            .isEqualTo(expected.text);
+        if (expected.text.startsWith(text(ContractReplica.REJECTED))) {
+          assertThat(Arrays.asList(expected.text, state(first), first.digest()))
+              .as("timers, state and digest() after the rejection of the %s", situation)
+              .containsExactly(text(ContractReplica.REJECTED), before.get(0), before.get(1));
+        } else if (expected.failure == null
+            || expected.failure instanceof UnknownCommandException) {
+          assertSameState("after the " + situation, first, second);
+        } else if (respondsToInvalidCommands()) {
+          throw new AssertionError(
+              "apply() threw an exception instead of a CommandRejectedException: " + situation,
+              expected.failure);
+        } else {
+          first = stateMachine();
+          second = stateMachine();
+        }
+      }
+    }
+  }
+
+  private static byte[] corrupt(byte[] command, RandomGenerator random) {
+    byte[] bytes = command.clone();
+    switch (random.nextInt(5)) {
+      case 0 -> bytes = new byte[0];
+      case 1 -> {
+        bytes = new byte[random.nextInt(64)];
+        random.nextBytes(bytes);
+      }
+      case 2 -> bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 1));
+      case 3 -> bytes = Arrays.copyOf(bytes, bytes.length + random.nextInt(1, 9));
+      default -> {
+        if (bytes.length > 0) {
+          bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+        }
+      }
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,2 @@
+/** Tools of the contract tests. */
+package io.balsa.raft.testkit.internal;

@@ -1,0 +1,2 @@
+/** The simulated time, and the random parameters and faults of a run. */
+package io.balsa.raft.testkit.schedule;

@@ -1,0 +1,385 @@
+package io.balsa.raft.testkit.simulation;
+
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.testkit.simulation.OtherGroups.NumberSet;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A name under which the service creates, moves and deletes groups, by the rules of {@link
+ * RaftHost}.
+ *
+ * <ul>
+ *   <li>One host creates the group, and repeats the call until the group is deleted or the host
+ *       loses its disk. It does so even after the group has moved away.
+ *   <li>The name is used again when the deleted cluster has at most one replica left.
+ *   <li>Only the latest cluster executes requests. It loses no acknowledged number, and has none of
+ *       an earlier cluster.
+ * </ul>
+ */
+final class OtherGroup {
+  /** The timeout of a query, which is longer than a group needs to quiesce again. */
+  private static final Duration QUERY = Duration.ofSeconds(30);
+
+  /** A node of this name, of any cluster. */
+  private record Replica(SimulatedHost<?> host, RaftNode<?> node, NodeStatus status) {
+    UUID cluster() {
+      return status.configuration().clusterId();
+    }
+  }
+
+  private interface Call {
+    void on(RaftHost<?> host) throws IOException;
+  }
+
+  private final SimulatedCluster<?> cluster;
+  private final SplittableRandom random;
+  private final String name;
+  private final Set<UUID> deleted = new HashSet<>();
+
+  /** The hosts that may store a replica. */
+  private final Set<NodeId> holders = new TreeSet<>();
+
+  private final List<CompletableFuture<?>> queries = new ArrayList<>();
+
+  /** Null if no host may repeat the creation. */
+  private SimulatedHost<?> creator;
+
+  private List<String> founders;
+
+  /** Null until the creation is complete. */
+  private UUID clusterId;
+
+  private boolean isDeleting;
+  private boolean hasLostDisk;
+  private SimulatedProcess<?> mover;
+  private TreeSet<Long> acknowledged = new TreeSet<>();
+  private long lastNumber;
+  private long firstNumber;
+  private long lastBeforeEnd;
+
+  OtherGroup(SimulatedCluster<?> cluster, SplittableRandom random, String name) {
+    this.cluster = cluster;
+    this.random = random;
+    this.name = name;
+    planCreation();
+  }
+
+  private void planCreation() {
+    List<SimulatedHost<?>> chosen = randomHosts();
+    creator = chosen.stream().filter(h -> !holders.contains(h.id())).findFirst().orElseThrow();
+    founders = chosen.stream().map(host -> member(host).toString()).toList();
+    clusterId = null;
+    isDeleting = false;
+    acknowledged = new TreeSet<>();
+    firstNumber = lastNumber + 1;
+  }
+
+  /** Returns three hosts, sometimes five, or all if there are fewer. */
+  private List<SimulatedHost<?>> randomHosts() {
+    List<SimulatedHost<?>> hosts = new ArrayList<>(cluster.hosts());
+    int size = random.nextInt(4) == 0 ? 5 : 3;
+    List<SimulatedHost<?>> chosen = new ArrayList<>();
+    while (chosen.size() < size && !hosts.isEmpty()) {
+      chosen.add(hosts.remove(random.nextInt(hosts.size())));
+    }
+    return chosen;
+  }
+
+  private static Member member(SimulatedHost<?> host) {
+    return new Member(host.id(), host.id() + ":1");
+  }
+
+  private List<Replica> replicas() {
+    List<Replica> replicas = new ArrayList<>();
+    for (SimulatedHost<?> host : cluster.hosts()) {
+      RaftNode<?> node = host.raftHost() == null ? null : host.raftHost().group(name);
+      if (node != null) {
+        replicas.add(new Replica(host, node, node.status()));
+      }
+    }
+    return replicas;
+  }
+
+  /** Returns the replicas of the latest cluster. */
+  private List<Replica> current() {
+    return replicas().stream()
+        .filter(r -> clusterId != null && clusterId.equals(r.cluster()))
+        .toList();
+  }
+
+  private Configuration latestConfiguration() {
+    return current().stream()
+        .map(Replica::status)
+        .max(
+            Comparator.comparingLong(NodeStatus::term)
+                .thenComparing(NodeStatus::configurationIndex))
+        .map(NodeStatus::configuration)
+        .orElse(Configuration.NONE);
+  }
+
+  private List<Replica> members() {
+    Configuration latest = latestConfiguration();
+    return current().stream().filter(r -> latest.member(r.host.id()) != null).toList();
+  }
+
+  /** Calls a host that can take a call now. The call may fail on a faulty disk, or by a crash. */
+  private void call(SimulatedHost<?> host, Call call) {
+    SimulatedProcess<?> process = host.process();
+    if (host.raftHost() != null && process.pausedUntil() <= cluster.timeline().now()) {
+      try {
+        call.on(host.raftHost());
+      } catch (IOException e) {
+        if (!process.hasEnded() && !host.hasHadFaultyDisk()) {
+          cluster.fail(new AssertionError(host + " fails, although its disk works", e));
+        }
+      }
+    }
+  }
+
+  // ---- the life cycle
+
+  void onStart(SimulatedHost<?> host) {
+    holders.add(host.id());
+  }
+
+  void onDiskLost(SimulatedHost<?> host) {
+    hasLostDisk = true;
+    creator = host == creator ? null : creator;
+  }
+
+  /** Continues the creation or the deletion. Called periodically. */
+  void advance() {
+    checkClusters();
+    hasLostDisk &= !isSettled();
+    if (isDeleting) {
+      advanceDeletion();
+    } else if (creator != null) {
+      if (clusterId == null && !deleted.isEmpty()) {
+        freeName();
+      }
+      call(creator, this::create);
+    }
+  }
+
+  private void checkClusters() {
+    for (Replica replica : replicas()) {
+      NodeStatus status = replica.status;
+      if (status.ready().ok() && !deleted.contains(replica.cluster())) {
+        checkIsLatest(replica.cluster());
+      }
+    }
+  }
+
+  private void checkIsLatest(UUID live) {
+    clusterId = clusterId == null && !deleted.contains(live) ? live : clusterId;
+    if (!live.equals(clusterId)) {
+      cluster.fail(new AssertionError("two live clusters have the name " + name + ":\n" + this));
+    }
+  }
+
+  private void create(RaftHost<?> host) throws IOException {
+    try {
+      host.createGroup(name, founders);
+    } catch (IllegalStateException moved) {
+      cluster.note(host.id(), "refused to create " + name + " again");
+    }
+  }
+
+  /** The hosts from which the deleted cluster had moved away still protect its name. */
+  private void freeName() {
+    for (SimulatedHost<?> host : cluster.hosts()) {
+      if (host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name))) {
+        call(host, raftHost -> raftHost.deleteGroup(name));
+      }
+    }
+  }
+
+  /** Moves the group to other hosts, or deletes it. */
+  void change() {
+    List<Replica> leaders = current().stream().filter(r -> r.status.role() == Role.LEADER).toList();
+    if (isDeleting || leaders.isEmpty()) {
+      return;
+    } else if (random.nextInt(3) == 0) {
+      isDeleting = true;
+      creator = null;
+      cluster.counts().groupDeleted();
+      advanceDeletion();
+    } else if (!hasLostDisk && !isMoving()) {
+      Replica leader = leaders.get(0);
+      Configuration target =
+          Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
+      mover = leader.host.process();
+      cluster.note(leader.host.id(), "moves " + name + " to " + target.voters());
+      leader
+          .node
+          .changeConfiguration(now -> target)
+          .whenComplete((done, failure) -> mover = null)
+          .thenRun(cluster.counts()::groupMoved);
+    }
+  }
+
+  private boolean isMoving() {
+    return mover != null && !mover.hasEnded();
+  }
+
+  /** Deletes the group on one host at a time, so that most hosts learn of it from the others. */
+  private void advanceDeletion() {
+    for (SimulatedHost<?> host : cluster.hosts()) {
+      if (host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name))) {
+        holders.remove(host.id());
+      }
+    }
+    List<Replica> left = replicas();
+    if (holders.size() <= (cluster.hosts().size() < 3 ? 0 : 1)) {
+      deleted.add(clusterId);
+      planCreation();
+    } else if (!left.isEmpty()) {
+      SimulatedHost<?> host = left.get(random.nextInt(left.size())).host;
+      cluster.note(host.id(), "deletes " + name);
+      call(host, raftHost -> raftHost.deleteGroup(name));
+    }
+  }
+
+  /** Returns whether the group keeps a quorum without any one disk. */
+  boolean canLoseDisk() {
+    return !isDeleting && !hasLostDisk && !isMoving() && isSettled() && members().size() >= 3;
+  }
+
+  /** Returns whether all members run and vote, and no change is in progress. */
+  private boolean isSettled() {
+    Configuration latest = latestConfiguration();
+    List<Replica> members = members();
+    return !members.isEmpty()
+        && latest.isSimple()
+        && members.size() == latest.voters().size()
+        && latest.learners().isEmpty()
+        && members.stream()
+            .allMatch(
+                r ->
+                    r.status.configuration().equals(latest)
+                        && r.status.configurationIndex() <= r.status.commitIndex()
+                        && r.status.health().state() == NodeStatus.State.OK
+                        && !r.host.isDirectoryDeleted());
+  }
+
+  // ---- requests
+
+  /** Sends a request to a random node with this name, also to one of a deleted cluster. */
+  void request() {
+    request(replicas());
+  }
+
+  private void request(List<Replica> candidates) {
+    if (!candidates.isEmpty()) {
+      RaftNode<?> node = candidates.get(random.nextInt(candidates.size())).node;
+      long number = ++lastNumber;
+      byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+      (number % 2 == 0 ? node.propose(command) : node.proposeAtMostOnce(command))
+          .thenRun(
+              () -> {
+                if (number >= firstNumber) {
+                  checkIsLatest(node.status().configuration().clusterId());
+                  acknowledged.add(number);
+                }
+              });
+    }
+  }
+
+  /** The regular requests end. One query of each node then waits for a change. */
+  void stop() {
+    lastBeforeEnd = lastNumber;
+    members().forEach(r -> queries.add(r.node.withTimeout(QUERY).readWhen("none", set -> null)));
+  }
+
+  /** Returns whether the group has executed a request since the call of {@link #stop}. */
+  boolean responds() {
+    boolean responds = !canElect() || acknowledged.higher(lastBeforeEnd) != null;
+    if (!responds) {
+      request(members());
+    }
+    return responds;
+  }
+
+  private boolean canElect() {
+    List<NodeId> running = current().stream().map(r -> r.host.id()).toList();
+    return !isDeleting
+        && !running.isEmpty()
+        && current().stream().allMatch(r -> r.status.configuration().hasQuorum(running::contains));
+  }
+
+  boolean isQuiescent() {
+    return !canElect() || members().stream().allMatch(r -> r.node.isQuiescent());
+  }
+
+  /**
+   * Returns whether only the members have replicas, with all acknowledged numbers and no others.
+   */
+  boolean isEqual() {
+    discardOrphans();
+    List<Replica> members = members();
+    if (isDeleting || !isSettled() || replicas().size() > members.size()) {
+      return false;
+    }
+    TreeSet<Long> first = numbers(members.get(0));
+    return first.containsAll(acknowledged)
+        && first.lower(firstNumber) == null
+        && queries.stream().allMatch(CompletableFuture::isDone)
+        && members.stream()
+            .allMatch(
+                r ->
+                    r.status.leader() != null
+                        && r.status.appliedIndex() == r.status.lastIndex()
+                        && numbers(r).equals(first));
+  }
+
+  /**
+   * An operator must remove a replica if it knows no member, or a later configuration than they do.
+   */
+  private void discardOrphans() {
+    List<Replica> members = members();
+    for (Replica replica : replicas()) {
+      if (deleted.contains(replica.cluster())) {
+        call(replica.host, host -> host.deleteGroup(name));
+      } else if (isSettled() && replica.cluster() != null && replica.status.leader() == null) {
+        Configuration known = replica.status.configuration();
+        boolean hasUndoneChange =
+            latestConfiguration().member(replica.host.id()) == null
+                && replica.status.configurationIndex() > members.get(0).status.configurationIndex();
+        if (hasUndoneChange || members.stream().allMatch(m -> known.member(m.host.id()) == null)) {
+          call(replica.host, host -> host.discardReplica(name));
+        }
+      }
+    }
+  }
+
+  private TreeSet<Long> numbers(Replica replica) {
+    return ((NumberSet) replica.host.process().stateMachine(name)).numbers;
+  }
+
+  @Override
+  public String toString() {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        "  %s: cluster %s, creator %s, deleting %s, holders %s%n"
+            .formatted(name, clusterId, creator, isDeleting, holders));
+    replicas().forEach(replica -> text.append("  " + name + ": " + replica.status + "\n"));
+    return text.toString();
+  }
+}

@@ -1,0 +1,162 @@
+package io.balsa.raft.testkit.simulation;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.testkit.schedule.RunParameters;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Groups beside the main one, on the same hosts. They get few requests, so they are mostly
+ * quiescent.
+ *
+ * <ul>
+ *   <li>Each request adds a number to a set. During the faults, the groups are created, moved and
+ *       deleted: see {@link OtherGroup}.
+ *   <li>A leader quiesces only when each connected follower has all entries, because it repeats
+ *       none.
+ *   <li>After the faults, each group executes a request soon, and its replicas become equal.
+ *   <li>A query that waits for a change that never comes ends after its timeout.
+ * </ul>
+ */
+final class OtherGroups {
+  /** A set of numbers, each added at most once. */
+  static final class NumberSet implements StateMachine {
+    TreeSet<Long> numbers = new TreeSet<>();
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      numbers.add(ByteBuffer.wrap(command).getLong());
+      return new byte[0];
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      TreeSet<Long> image = new TreeSet<>(numbers);
+      return out -> {
+        DataOutputStream data = new DataOutputStream(out);
+        data.writeInt(image.size());
+        for (long number : image) {
+          data.writeLong(number);
+        }
+      };
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      DataInputStream data = new DataInputStream(snapshot);
+      numbers = new TreeSet<>();
+      for (int left = data.readInt(); left > 0; left--) {
+        numbers.add(data.readLong());
+      }
+    }
+  }
+
+  private static final long LONGEST_PAUSE = 20 * RunParameters.SECOND;
+
+  private final SimulatedCluster<?> cluster;
+  private final SplittableRandom random;
+  private final Map<String, OtherGroup> groups = new TreeMap<>();
+  private boolean stopped;
+
+  OtherGroups(SimulatedCluster<?> cluster, SplittableRandom random, int count) {
+    this.cluster = cluster;
+    this.random = random;
+    for (int i = 0; i < count; i++) {
+      groups.put("g" + i, new OtherGroup(cluster, random, "g" + i));
+    }
+  }
+
+  int count() {
+    return groups.size();
+  }
+
+  /** Returns the state machine for a node that a host starts. */
+  StateMachine newStateMachine(SimulatedHost<?> host, String group) {
+    groups.get(group).onStart(host);
+    return new NumberSet();
+  }
+
+  /** Starts to create and change the groups, and to send requests. */
+  void start() {
+    for (OtherGroup group : groups.values()) {
+      repeat(group::advance, 2 * RunParameters.SECOND, () -> true);
+      repeat(group::request, LONGEST_PAUSE, () -> !stopped);
+      repeat(group::change, LONGEST_PAUSE, () -> !cluster.parameters().faults().isEmpty());
+    }
+  }
+
+  private void repeat(Runnable action, long longestPause, BooleanSupplier continues) {
+    cluster
+        .timeline()
+        .after(
+            random.nextLong(longestPause),
+            () -> {
+              if (continues.getAsBoolean()) {
+                action.run();
+                repeat(action, longestPause, continues);
+              }
+            });
+  }
+
+  boolean canLoseDisk() {
+    return groups.values().stream().allMatch(OtherGroup::canLoseDisk);
+  }
+
+  void onDiskLost(SimulatedHost<?> host) {
+    groups.values().forEach(group -> group.onDiskLost(host));
+  }
+
+  /** Ends the regular requests. */
+  void stop() {
+    stopped = true;
+    groups.values().forEach(OtherGroup::stop);
+  }
+
+  /** Returns whether each group has executed a request since the call of {@link #stop}. */
+  boolean allRespond() {
+    return groups.values().stream().filter(group -> !group.responds()).toList().isEmpty();
+  }
+
+  boolean allEqual() {
+    return groups.values().stream().filter(group -> !group.isEqual()).toList().isEmpty();
+  }
+
+  /** Returns whether all groups with a leader quiesce, because there are no requests. */
+  boolean allAreQuiescent() {
+    return groups.values().stream().allMatch(OtherGroup::isQuiescent);
+  }
+
+  /** Called after each turn of a process. */
+  void checkQuiescence(RaftNode<?> node) {
+    if (!node.isQuiescent()) {
+      return;
+    }
+    NodeStatus status = node.status();
+    for (NodeStatus.Follower follower : status.followers()) {
+      boolean isConnected =
+          status.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(follower.id()));
+      if (isConnected && follower.behind() > 0) {
+        cluster.fail(
+            new AssertionError("a leader quiesces, although a follower lacks entries: " + status));
+      }
+    }
+  }
+
+  @Override
+  public String toString() {
+    return groups.values().stream().map(OtherGroup::toString).collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,43 @@
+package io.balsa.raft.testkit.simulation;
+
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.protocol.Packet;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The input of a simulation.
+ *
+ * @param workload the state machine and its clients
+ * @param storage opens the directory of a node that runs alone
+ * @param hosts opens the directory of a host with several groups, or null to simulate no such hosts
+ * @param codec encodes and decodes a packet
+ * @param remoteClients opens the clients that run no node
+ * @param leaks returns the resources that idle objects have not released
+ */
+record SimulationSettings<M extends StateMachine>(
+    Workload<M, ?, ?, ?> workload,
+    Simulation.Opener storage,
+    Simulation.HostOpener hosts,
+    UnaryOperator<Packet> codec,
+    RemoteClients.Opener remoteClients,
+    Function<Object[], List<String>> leaks) {
+
+  SimulationSettings(
+      Workload<M, ?, ?, ?> workload, Simulation.Opener storage, UnaryOperator<Packet> codec) {
+    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of());
+  }
+
+  SimulationSettings<M> withHosts(Simulation.HostOpener opener) {
+    return new SimulationSettings<>(workload, storage, opener, codec, remoteClients, leaks);
+  }
+
+  SimulationSettings<M> withRemoteClients(RemoteClients.Opener opener) {
+    return new SimulationSettings<>(workload, storage, hosts, codec, opener, leaks);
+  }
+
+  SimulationSettings<M> withLeaks(Function<Object[], List<String>> check) {
+    return new SimulationSettings<>(workload, storage, hosts, codec, remoteClients, check);
+  }
+}

@@ -1,0 +1,73 @@
+package io.balsa.raft.storage.file;
+
+import io.balsa.raft.internal.support.BackgroundLogger;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The free space on the disk of the log. Thread-safe. */
+public final class DiskSpace {
+  private static final BackgroundLogger LOG = new BackgroundLogger(DiskSpace.class);
+
+  private final Path directory;
+  private final long segmentBytes;
+
+  /** Kept because each look-up reads the table of mounts, and each group of a host asks. */
+  private volatile FileStore disk;
+
+  public DiskSpace(Path directory, long segmentBytes) {
+    this.directory = directory;
+    this.segmentBytes = segmentBytes;
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  public long segmentBytes() {
+    return segmentBytes;
+  }
+
+  private long usableSpace() throws IOException {
+    if (disk == null) {
+      disk = Files.getFileStore(directory);
+    }
+    return disk.getUsableSpace();
+  }
+
+  /** Returns the free space on the disk, -1 if it is unknown. */
+  public long free() {
+    try {
+      return usableSpace();
+    } catch (IOException e) {
+      LOG.debug("{}: cannot determine the free space", directory, e);
+      return -1;
+    }
+  }
+
+  /**
+   * Returns a warning if the disk cannot store the next segment, otherwise an empty text.
+   *
+   * @param hasNext whether the next segment needs no more space
+   */
+  public String warning(boolean hasNext) {
+    try {
+      return !Files.isWritable(directory) && Files.getFileStore(directory).isReadOnly()
+          ? ("the file system of " + directory + " is read-only. Check the disk for errors, and")
+              + " mount it writable; until then, this node neither votes nor acknowledges entries"
+          : warning(usableSpace(), hasNext);
+    } catch (IOException e) {
+      return ("cannot determine the free space in " + directory + ": " + e)
+          + ". Check the directory, and that the process has free file descriptors";
+    }
+  }
+
+  private String warning(long free, boolean hasNext) {
+    return free < segmentBytes && !hasNext
+        ? ("the disk is almost full: the next log file needs %d MiB, and %s has %d MiB left. Free some"
+                + " space, or this node soon neither votes nor acknowledges entries")
+            .formatted(segmentBytes >> 20, directory, free >> 20)
+        : "";
+  }
+}

@@ -1,0 +1,2 @@
+/** Durable operations on files and directories. */
+package io.balsa.raft.storage.file;

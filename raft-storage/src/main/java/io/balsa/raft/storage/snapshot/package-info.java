@@ -1,0 +1,2 @@
+/** Snapshots as files with checksums. */
+package io.balsa.raft.storage.snapshot;

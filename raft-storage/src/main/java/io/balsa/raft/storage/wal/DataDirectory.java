@@ -1,0 +1,244 @@
+package io.balsa.raft.storage.wal;
+
+import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.storage.LogStorage;
+import io.balsa.raft.storage.file.DirectoryLock;
+import io.balsa.raft.storage.file.FileIo;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The files of a data directory.
+ *
+ * <ul>
+ *   <li>The directory is in use as soon as the first segment of the log has its name. The directory
+ *       of the groups follows, so that a later loss of the whole log is noticed.
+ *   <li>The only files removed here are those of deleted groups, and temporary files of this
+ *       package that were never published.
+ * </ul>
+ */
+public final class DataDirectory {
+  private static final BackgroundLogger LOG = new BackgroundLogger(DataDirectory.class);
+
+  private final Path path;
+  private final Path wal;
+  private final Path groups;
+
+  /** Exists instead of {@link #wal} if the log is in a {@link LogStorage}. */
+  private final Path ownerFile;
+
+  public DataDirectory(Path path) throws StorageException {
+    if (Files.exists(path) && !Files.isDirectory(path)) {
+      throw new StorageException(path + " is a file, not a directory. Choose another path");
+    }
+    this.path = path.toAbsolutePath();
+    this.wal = this.path.resolve("wal");
+    this.groups = this.path.resolve("groups");
+    this.ownerFile = this.path.resolve("owner");
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  public Path wal() {
+    return wal;
+  }
+
+  public Path departures() {
+    return path.resolve("departures");
+  }
+
+  public Path segment(long number) {
+    return wal.resolve(WalFormat.fileName(number));
+  }
+
+  /** Returns the directory with the snapshots of a group, in the directory of the group. */
+  public Path snapshots(int group) {
+    return group(group).resolve("snapshots");
+  }
+
+  public Path group(int number) {
+    return groups.resolve(Integer.toString(number));
+  }
+
+  /** Creates the directory if it does not exist, and excludes other processes. */
+  public DirectoryLock lock() throws StorageException {
+    LOG.info("{}: opening the data directory", path); // the last line if the disk hangs
+    try {
+      FileIo.createDirectories(path);
+      return DirectoryLock.acquire(path);
+    } catch (StorageException e) {
+      throw e;
+    } catch (IOException | UnsupportedOperationException e) {
+      throw new StorageException(
+          path + " is not writable: " + e + ". Check its owner, its permissions and its disk", e);
+    }
+  }
+
+  /** Logs a warning if the file system cannot keep all promises. */
+  public void checkFileSystem() throws IOException {
+    if (!FileIo.syncDirectory(path)) {
+      LOG.warn(
+          "{}: this file system cannot sync directories. After a power failure, new files can be"
+              + " missing, and acknowledged entries with them. Use it for development only; in"
+              + " production, use a local disk on Linux",
+          path);
+    }
+  }
+
+  public StorageException couldNotOpen(IOException cause) {
+    return new StorageException(
+        path
+            + (": could not open the log: " + cause)
+            + ". Check the disk and the permissions of the files; a running node then resumes by"
+            + " itself",
+        cause);
+  }
+
+  /** Returns the exception for corrupt bytes of the log without which no group can start. */
+  static CorruptDataException corruptForAll(Path file, long offset, long index, String detail) {
+    return new CorruptDataException(
+        file.toString(),
+        offset,
+        index,
+        detail,
+        "No group can start, and no file was changed. If each group has a healthy majority"
+            + " elsewhere, move the directory away and start this process with an empty directory:"
+            + " the leaders add it again");
+  }
+
+  /** Returns whether the directory has a log, or has lost it. */
+  public boolean isInUse() throws IOException {
+    return hasGroups() || FileIo.exists(ownerFile) || !segments().isEmpty();
+  }
+
+  /** Returns whether the creation of the directory and its log was completed. */
+  public boolean hasGroups() throws IOException {
+    return FileIo.exists(groups);
+  }
+
+  /** Stores the owner of a directory without segments, as the header of an empty segment. */
+  public void saveOwner(Owner owner) throws IOException {
+    FileIo.createDurably(path);
+    FileIo.replace(ownerFile, new SegmentHeader(owner, 0, WalFormat.SEGMENT_HEADER, 0, 0).encode());
+  }
+
+  /** Refuses a directory with the bundled log. */
+  public void checkHasNoSegments() throws IOException {
+    if (FileIo.exists(wal)) {
+      throw otherLog("the bundled log, but was opened with a LogStorage");
+    }
+  }
+
+  private StorageException otherLog(String fault) {
+    return new StorageException(
+        (path + " uses " + fault + ". To change the storage, start one node at a time with an")
+            + " empty directory; the cluster adds it again");
+  }
+
+  /** Returns the owner of the directory, null if it is empty. Changes nothing. */
+  public Owner owner() throws IOException {
+    if (FileIo.exists(ownerFile)) {
+      return SegmentHeader.read(ownerFile, 1).owner();
+    }
+    List<Long> segments = segments();
+    return segments.isEmpty()
+        ? null
+        : SegmentHeader.read(segment(segments.get(segments.size() - 1)), 1).owner();
+  }
+
+  /**
+   * Checks that the directory is still the one that this process has opened before. Another one may
+   * have taken its place, for example an empty mount point.
+   */
+  public void checkIsStillOf(Owner owner) throws IOException {
+    if (!owner.equals(owner())) {
+      throw new StorageException(
+          path
+              + " is not the directory that this node has used so far, but an empty or different"
+              + " one. Mount or restore the original directory. If it is lost and the other nodes"
+              + " have a majority, restart this node; it rejoins by itself");
+    }
+  }
+
+  /**
+   * Removes the temporary files of earlier processes. Call it after all checks: a refused directory
+   * must stay unchanged.
+   */
+  void removeTemporary() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, "*" + FileIo.TEMPORARY)) {
+      for (Path file : files) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  /**
+   * Creates the directory of the groups, or removes the files of groups whose deletion a crash has
+   * interrupted. Keeps unknown files.
+   */
+  public void prepareGroups(Collection<Integer> numbers) throws IOException {
+    if (!FileIo.exists(groups)) {
+      FileIo.createDurably(groups);
+    }
+    Set<String> present = new HashSet<>();
+    numbers.forEach(number -> present.add(number.toString()));
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(groups)) {
+      for (Path group : found) {
+        String name = group.getFileName().toString();
+        if (name.matches("\\d+") && !present.contains(name)) {
+          removeAll(group);
+        }
+      }
+    }
+  }
+
+  /** Removes a directory with everything in it, if it exists. */
+  public static void removeAll(Path tree) throws IOException {
+    if (FileIo.exists(tree)) {
+      try (Stream<Path> files = Files.walk(tree)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  /** Returns the numbers of the segments in ascending order. Only a new directory has none. */
+  public List<Long> segments() throws IOException {
+    List<Long> numbers = FileIo.exists(wal) ? findSegments() : List.of();
+    if (numbers.isEmpty() && FileIo.exists(ownerFile)) {
+      throw otherLog("a LogStorage, but was opened without it");
+    } else if (numbers.isEmpty() && FileIo.exists(groups)) {
+      throw corruptForAll(segment(1), 0, 1, "the segments of the log are missing");
+    }
+    return numbers;
+  }
+
+  private List<Long> findSegments() throws IOException {
+    List<Long> numbers = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
+      for (Path file : files) {
+        long number = WalFormat.segmentNumber(file.getFileName().toString());
+        if (number > 0) {
+          numbers.add(number);
+        }
+      }
+    }
+    Collections.sort(numbers);
+    return numbers;
+  }
+}

@@ -1,0 +1,41 @@
+package io.balsa.raft.storage.wal;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A task that runs once, on the first thread that needs it. */
+final class SharedTask {
+  private final SharedLog.Write action;
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  SharedTask(SharedLog.Write action) {
+    this.action = action;
+  }
+
+  private void run() {
+    try {
+      action.run();
+      done.complete(null);
+    } catch (IOException | RuntimeException | Error e) {
+      done.completeExceptionally(e);
+    }
+  }
+
+  /** Returns once the task is done. Runs it if no thread has started it. */
+  void await() throws IOException {
+    if (started.compareAndSet(false, true)) {
+      run();
+    }
+    try {
+      done.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.balsa.raft.examples.kv;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.testkit.StateMachineContract;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
+  @Override
+  protected KeyValueStore stateMachine() {
+    return new KeyValueStore();
+  }
+
+  @Override
+  protected byte[] command(RandomGenerator random) {
+    String key = "schlüssel" + random.nextInt(20);
+    long expected = random.nextBoolean() ? KeyValueCommand.ANY : random.nextLong(200);
+    return switch (random.nextInt(4)) {
+      case 0 -> new KeyValueCommand.Delete(key, expected).encode();
+      case 1 -> new KeyValueCommand.Append(key, bytes(random), expected).encode();
+      default -> new KeyValueCommand.Put(key, bytes(random), expected).encode();
+    };
+  }
+
+  private static byte[] bytes(RandomGenerator random) {
+    byte[] value = new byte[random.nextInt(50)];
+    random.nextBytes(value);
+    return value;
+  }
+
+  @Override
+  protected Object state(KeyValueStore store) {
+    List<String> content = new ArrayList<>();
+    store
+        .tree()
+        .forEach(
+            node ->
+                content.add(
+                    node.getKey()
+                        + node.getValue().version()
+                        + new String(node.getValue().value(), UTF_8)));
+    return content;
+  }
+
+  @Override
+  protected boolean respondsToInvalidCommands() {
+    return true;
+  }
+}

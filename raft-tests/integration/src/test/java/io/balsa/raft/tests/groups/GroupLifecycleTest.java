@@ -1,0 +1,447 @@
+package io.balsa.raft.tests.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.micrometer.HostMetrics;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.storage.FileHostStorage;
+import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.tests.support.ForwardingTransport;
+import io.balsa.raft.tests.support.TestCluster;
+import io.balsa.raft.tests.support.TestCluster.Counter;
+import io.balsa.raft.tests.support.TurnEnvironment;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Hosts create, join, move and delete groups. The election timeout is a second. */
+class GroupLifecycleTest {
+  private static final String G = "g";
+
+  private final TurnEnvironment turns = new TurnEnvironment();
+  private final MemoryNetwork network = new MemoryNetwork();
+  private final Map<Integer, SimulatedDisk> disks = new TreeMap<>();
+  private final Map<Integer, RaftHost<Counter>> hosts = new TreeMap<>();
+
+  /** The hosts whose function accepts no name. */
+  private final Set<Integer> refusing = new HashSet<>();
+
+  private final List<String> deletions = new ArrayList<>();
+
+  private Predicate<Packet> isLost = packet -> false;
+
+  private final class LossyTransport extends ForwardingTransport {
+    LossyTransport() {
+      super(network.transport());
+    }
+
+    @Override
+    public boolean send(ProcessId to, long channel, Packet packet) {
+      return isLost.test(packet) || super.send(to, channel, packet);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    hosts.values().forEach(RaftHost::close);
+  }
+
+  private Path directory(int host) {
+    return disks
+        .computeIfAbsent(host, id -> new SimulatedDisk(new SplittableRandom(id)))
+        .root()
+        .resolve("data");
+  }
+
+  private void start(int... ids) throws IOException {
+    for (int id : ids) {
+      hosts.put(
+          id,
+          RaftHost.builder("h" + id, group -> refusing.contains(id) ? null : new Counter())
+              .storage(FileHostStorage.open(directory(id), turns))
+              .transport(new LossyTransport())
+              .environment(turns)
+              .onDelete(group -> deletions.add(group + " on h" + id))
+              .start());
+    }
+  }
+
+  private void stop(int... ids) {
+    IntStream.of(ids).forEach(id -> hosts.remove(id).close());
+  }
+
+  private void loseDisk(int id) {
+    stop(id);
+    disks.remove(id);
+  }
+
+  private static List<String> members(int... ids) {
+    return IntStream.of(ids).mapToObj(id -> "h" + id + "=h" + id + ":1").toList();
+  }
+
+  private RaftNode<Counter> node(int host) {
+    return hosts.get(host).group(G);
+  }
+
+  private void runFor(double seconds) {
+    long end = turns.nanoTime() + (long) (seconds * 1e9);
+    turns.runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  private <T> T result(CompletableFuture<T> future) {
+    turns.runUntil(future::isDone);
+    return future.join();
+  }
+
+  private long value(int host) {
+    return result(node(host).read(Counter::value));
+  }
+
+  /** Starts three hosts with a group whose value is 42. */
+  private void startWithGroup() throws IOException {
+    start(1, 2, 3);
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
+    runFor(5);
+  }
+
+  private void moveTo(int through, int... ids) {
+    Configuration target = Configuration.of(members(ids).stream().map(Member::parse).toList());
+    result(node(through).changeConfiguration(now -> target));
+    runFor(5);
+  }
+
+  private void assertRunsOn(int... ids) {
+    assertThat(hosts.keySet().stream().filter(id -> node(id) != null))
+        .containsExactlyElementsOf(IntStream.of(ids).boxed().toList());
+    for (int id : ids) {
+      assertThat(value(id)).isEqualTo(42);
+      assertThat(node(id).status().configuration().voters()).hasSize(ids.length);
+      assertThat(node(id).status().health().conditions()).isEmpty();
+    }
+  }
+
+  private double groupsWith(Condition condition) {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    hosts.values().forEach(host -> new HostMetrics(host).bindTo(registry));
+    return registry.get("balsa.host.condition").tag("condition", condition.name()).gauges().stream()
+        .mapToDouble(gauge -> gauge.value())
+        .sum();
+  }
+
+  // ---- creation
+
+  @Test
+  void restartOpensTheStoredGroups() throws IOException {
+    startWithGroup();
+    stop(1, 2, 3);
+    start(1, 2, 3);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void majorityCreatesAGroupAndTheLastHostJoinsWhenItReturns() throws IOException {
+    start(1, 2);
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
+    runFor(20);
+    assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
+
+    start(3);
+    runFor(5);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void minorityServesNothingAndContinuesTheCreationAfterARestart() throws IOException {
+    start(1, 2);
+    RaftNode<Counter> node = hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5));
+    runFor(5);
+    for (RaftNode<Counter> each : List.of(node, node(2))) {
+      assertThatThrownBy(() -> result(each.proposeAtMostOnce(TestCluster.bytes(1))))
+          .hasCauseInstanceOf(NotExecutedException.class);
+      assertThatThrownBy(() -> result(each.read(Counter::value)))
+          .hasCauseInstanceOf(NotExecutedException.class);
+      assertThat(each.ready()).isNotDone();
+    }
+
+    stop(1);
+    start(1, 3);
+    result(node(1).ready());
+    assertThat(value(1)).isZero();
+  }
+
+  @Test
+  void hostThatRefusesTheNameIsAMissingVoterUntilItAcceptsIt() throws IOException {
+    refusing.add(3);
+    startWithGroup();
+    runFor(3);
+    assertThat(node(3)).isNull();
+    assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
+
+    refusing.clear();
+    runFor(15);
+    assertRunsOn(1, 2, 3);
+    assertThat(hosts.get(3).failedGroups()).isEmpty();
+  }
+
+  /** No member waits for a leader that cannot come, and the advice works. */
+  @Test
+  void groupWhoseCreatorIsLostIsDeletedAndCreatedAgain() throws IOException {
+    start(1, 2);
+    hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5));
+    runFor(5);
+    loseDisk(1);
+    start(1, 3, 4, 5);
+    runFor(20);
+    assertThat(node(2).status().health().problem()).contains("delete the group");
+
+    hosts.get(2).deleteGroup(G);
+    result(
+        hosts
+            .get(1)
+            .createGroup(G, members(1, 2, 3, 4, 5))
+            .proposeAtMostOnce(TestCluster.bytes(42)));
+    runFor(5);
+    assertRunsOn(1, 2, 3, 4, 5);
+  }
+
+  @Test
+  void secondCreatorIsAConditionAndServesNothing() throws IOException {
+    start(1, 2);
+    network.cut("h1", "h2");
+    hosts.get(1).createGroup(G, members(1, 2));
+    hosts.get(2).createGroup(G, members(1, 2));
+    runFor(1);
+    network.heal();
+    runFor(10);
+    assertThat(groupsWith(Condition.TWO_CLUSTERS)).isEqualTo(2);
+    assertThat(node(1).ready()).isNotDone();
+    assertThat(node(2).ready()).isNotDone();
+  }
+
+  // ---- lost replicas
+
+  @Test
+  void hostGetsItsGroupsBackAfterTheLossOfItsDisk() throws IOException {
+    startWithGroup();
+    loseDisk(3);
+    runFor(10);
+    assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
+    start(3);
+    runFor(5);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void creationThatIsRepeatedAfterTheLossOfTheDiskGivesWay() throws IOException {
+    startWithGroup();
+    loseDisk(1);
+    runFor(5);
+    start(1);
+    CompletableFuture<byte[]> early =
+        hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(1));
+    runFor(10);
+    assertThat(early).isCompletedExceptionally();
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void discardedReplicaIsRebuiltUnlessTheGroupNeedsIt() throws IOException {
+    startWithGroup();
+    assertThatThrownBy(() -> hosts.get(1).discardReplica(G))
+        .isInstanceOf(IllegalStateException.class);
+    hosts.get(2).discardReplica(G);
+    assertThat(deletions).containsExactly("g on h2");
+    runFor(5);
+    assertRunsOn(1, 2, 3);
+
+    stop(3);
+    runFor(3);
+    assertThatThrownBy(() -> hosts.get(2).discardReplica(G))
+        .isInstanceOf(IllegalStateException.class);
+  }
+
+  // ---- moves
+
+  @Test
+  void movedGroupIsNeitherOpenedNorCreatedAgainButCanMoveBack() throws IOException {
+    startWithGroup();
+    start(4, 5, 6);
+    moveTo(1, 4, 5, 6);
+    assertThat(deletions).containsExactlyInAnyOrder("g on h1", "g on h2", "g on h3");
+    stop(1, 2, 3);
+    start(1, 2, 3);
+    assertThatThrownBy(() -> hosts.get(1).createGroup(G, members(1, 2, 3)))
+        .isInstanceOf(IllegalStateException.class);
+    runFor(10);
+    assertRunsOn(4, 5, 6);
+
+    moveTo(4, 1, 2, 3);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void formerHostsJoinNoSecondGroupOfACreatorThatHasLostItsDisk() throws IOException {
+    startWithGroup();
+    start(4, 5, 6);
+    moveTo(1, 4, 5, 6);
+    loseDisk(1);
+    start(1);
+    RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(20);
+    assertThat(second.ready()).isNotDone();
+    assertThat(hosts.get(2).failedGroups()).containsKey(G);
+  }
+
+  @Test
+  void hostThatMissedItsRemovalDeletesItsReplica() throws IOException {
+    startWithGroup();
+    stop(3);
+    start(4);
+    moveTo(1, 1, 2, 4);
+    runFor(30);
+    start(3);
+    runFor(5);
+    assertRunsOn(1, 2, 4);
+  }
+
+  @Test
+  void targetOfAnAbandonedMoveKeepsNothing() throws IOException {
+    startWithGroup();
+    start(4);
+    node(1).changeConfiguration(now -> now.withVoter("h4=h4:1"));
+    turns.runUntil(() -> node(4) != null);
+    IntStream.of(1, 2, 3).forEach(id -> network.cut("h" + id, "h4"));
+    runFor(30);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void newHostStaysConnectedWhileItWaitsForItsFirstSnapshot() throws IOException {
+    startWithGroup();
+    start(4);
+    isLost = packet -> packet instanceof Packet.SnapshotChunk;
+    CompletableFuture<Void> change = node(1).changeConfiguration(now -> now.withVoter("h4=h4:1"));
+    runFor(15);
+    assertThat(change).isNotDone();
+    assertThat(node(1).events()).noneMatch(event -> event.text().contains("lost a connection"));
+    isLost = packet -> false;
+    result(change);
+    assertRunsOn(1, 2, 3, 4);
+  }
+
+  @Test
+  void deletionOnAFormerHostDoesNotReachTheGroup() throws IOException {
+    startWithGroup();
+    start(4);
+    moveTo(1, 1, 2, 4);
+    hosts.get(3).deleteGroup(G);
+    runFor(5);
+    moveTo(1, 1, 2, 3);
+    assertRunsOn(1, 2, 3);
+  }
+
+  // ---- deletion
+
+  @Test
+  void deletionReachesAbsentHostsAndFreesTheName() throws IOException {
+    startWithGroup();
+    stop(3);
+    hosts.get(2).deleteGroup(G);
+    runFor(0.1);
+    assertThat(node(1)).isNull();
+
+    stop(1, 2);
+    start(1, 2);
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).ready());
+    assertThat(value(1)).isZero();
+    result(node(1).proposeAtMostOnce(TestCluster.bytes(42)));
+    start(3);
+    runFor(10);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void deletionIsCompletedWhenTheDiskWorksAgain() throws IOException {
+    startWithGroup();
+    disks.get(3).setReadOnly(true);
+    hosts.get(1).deleteGroup(G);
+    runFor(2);
+    assertThat(hosts.get(3).failedGroups()).containsKey(G);
+
+    disks.get(3).setReadOnly(false);
+    runFor(10);
+    stop(1, 2, 3);
+    start(3);
+    assertRunsOn();
+    assertThat(hosts.get(3).failedGroups()).isEmpty();
+  }
+
+  @Test
+  void leaderThatMissedTheDeletionRevivesNoReplica() throws IOException {
+    startWithGroup();
+    network.cut("h1", "h3");
+    network.cut("h2", "h3");
+    hosts.get(3).deleteGroup(G);
+    stop(3);
+    start(3);
+    runFor(5);
+    assertThat(node(1).status().role()).isEqualTo(Role.LEADER);
+
+    network.heal();
+    runFor(5);
+    assertRunsOn();
+    assertThat(deletions).hasSize(3);
+  }
+
+  // ---- from one group to many
+
+  @Test
+  void singleNodesBecomeHostsOneByOneWithoutAnInterruption() throws IOException {
+    List<RaftNode<Counter>> singles = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      singles.add(
+          RaftNode.builder("h" + id, new Counter())
+              .group(G)
+              .members(members(1, 2, 3))
+              .storage(FileStorage.open(directory(id)))
+              .transport(network.transport())
+              .environment(turns)
+              .start());
+    }
+    for (int id = 1; id <= 3; id++) {
+      result(singles.get(id - 1).propose(TestCluster.bytes(7)));
+      singles.get(id - 1).close();
+      start(id);
+      result(node(id).proposeAtMostOnce(TestCluster.bytes(7)));
+      runFor(70);
+      NodeStatus status = node(id).status();
+      assertThat(status.unreachablePeers()).isEmpty();
+      assertThat(node(id).events()).noneMatch(event -> event.text().contains("lost a connection"));
+    }
+    assertRunsOn(1, 2, 3);
+  }
+}

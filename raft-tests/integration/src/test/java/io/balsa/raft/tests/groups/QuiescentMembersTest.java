@@ -1,0 +1,106 @@
+package io.balsa.raft.tests.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.tests.support.TestCluster;
+import io.balsa.raft.tests.support.TurnEnvironment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A quiescent leader has no ticks, so nothing that it knows about its followers grows old. */
+class QuiescentMembersTest {
+  private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
+
+  private final TurnEnvironment turns = new TurnEnvironment();
+  private final List<RaftHost<?>> hosts = new ArrayList<>();
+  private final List<Transport> transports = new ArrayList<>();
+  private final SimulatedDisk secondDisk = new SimulatedDisk(new SplittableRandom(1));
+  private RaftNode<?> leader;
+
+  /** Another group of the second host, whose write lets the log of that host fail. */
+  private RaftNode<?> neighbor;
+
+  @BeforeEach
+  void start() throws IOException {
+    MemoryNetwork network = new MemoryNetwork();
+    for (String id : List.of("h1", "h2", "h3")) {
+      SimulatedDisk disk =
+          id.equals("h2") ? secondDisk : new SimulatedDisk(new SplittableRandom(1));
+      Transport transport = network.transport();
+      RaftHost<?> host =
+          RaftHost.builder(id, group -> new TestCluster.Counter())
+              .storage(TestStorage.openHost(disk.root().resolve(id), 1 << 20))
+              .transport(transport)
+              .environment(turns)
+              .start();
+      transports.add(transport);
+      hosts.add(host);
+    }
+    neighbor = hosts.get(1).createGroup("other", "h2=h2:1");
+    leader = hosts.get(0).createGroup("g", MEMBERS);
+    turns.runUntil(leader::isQuiescent);
+    turns.runUntil(leader.changeConfiguration(c -> c.withPriority("h1", 100))::isDone);
+    turns.runUntil(() -> leader.status().role() == Role.LEADER && leader.isQuiescent());
+  }
+
+  @AfterEach
+  void close() {
+    hosts.forEach(RaftHost::close);
+  }
+
+  private void runFor(long millis) {
+    long end = turns.nanoTime() + Duration.ofMillis(millis).toNanos();
+    turns.runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  private void failSecondDisk() {
+    secondDisk.setReadOnly(true);
+    neighbor.proposeAtMostOnce(TestCluster.bytes(1));
+  }
+
+  @Test
+  void leaderNoticesAFollowerThatFailsJustBeforeItQuiesces() {
+    for (int delay = 0; delay < 3000; delay += 250) {
+      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      runFor(delay);
+      failSecondDisk();
+      runFor(15_000);
+      assertThat(leader.status().safeToStop().ok()).as("after %d ms", delay).isFalse();
+      secondDisk.setReadOnly(false);
+      turns.runUntil(() -> leader.status().safeToStop().ok() && neighbor.status().ready().ok());
+    }
+  }
+
+  @Test
+  void leaderNoticesTheLossOfItsLastWorkingFollower() throws IOException {
+    failSecondDisk();
+    runFor(15_000);
+    assertThat(leader.isQuiescent()).isTrue();
+    transports.get(2).close();
+    runFor(10_000);
+    assertThat(leader.status().ready().ok()).isFalse();
+  }
+
+  @Test
+  void statusNamesALostHost() throws IOException {
+    transports.get(2).close();
+    runFor(10_000);
+    assertThat(leader.isQuiescent()).isTrue();
+    assertThat(leader.status().followers().get(1).replication())
+        .isEqualTo(NodeStatus.Replication.UNREACHABLE);
+  }
+}

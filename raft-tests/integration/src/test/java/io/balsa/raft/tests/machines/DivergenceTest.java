@@ -1,0 +1,331 @@
+package io.balsa.raft.tests.machines;
+
+import static io.balsa.raft.status.NodeStatus.Condition.RESULTS_DIFFER;
+import static io.balsa.raft.status.NodeStatus.State.DIVERGED;
+import static io.balsa.raft.status.NodeStatus.State.OK;
+import static io.balsa.raft.tests.support.Rows.command;
+import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Staleness;
+import io.balsa.raft.tests.support.Rows;
+import io.balsa.raft.tests.support.TurnCluster;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Different results are a warning. Only evidence about its state stops a replica. */
+class DivergenceTest {
+  private final TurnCluster cluster = new TurnCluster(THREE);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private static Rows first() {
+    return new Rows().withDigest(1).rejecting("invalid");
+  }
+
+  static Stream<Named<Supplier<Rows>>> wrongReleases() {
+    return Stream.of(
+        Named.of("another digest", () -> first().withDigest(2)),
+        Named.of("rejects a valid command", () -> new Rows().rejecting("row")),
+        Named.of("executes an invalid command", Rows::new));
+  }
+
+  /** Stops all nodes, and starts them with a release. */
+  private void deploy(Supplier<Rows> release) {
+    cluster.close();
+    THREE.forEach(id -> cluster.start(id, release.get()));
+    cluster.settle();
+  }
+
+  private void add(String id) {
+    cluster.result(cluster.node(id).proposeAtMostOnce(command("row")));
+  }
+
+  private long count(String id) {
+    return cluster.result(cluster.<Rows>node(id).read(Rows::count));
+  }
+
+  private void addOneAndRejectOne() {
+    add("n1");
+    assertThatThrownBy(
+            () -> cluster.result(cluster.node("n1").proposeAtMostOnce(command("invalid"))))
+        .isInstanceOf(CommandRejectedException.class);
+    cluster.settle();
+  }
+
+  @Test
+  void releaseWithOtherResultsStartsQuietly() {
+    deploy(DivergenceTest::first);
+    addOneAndRejectOne();
+    deploy(() -> first().withResult("OK"));
+    for (String id : THREE) {
+      assertThat(count(id)).isOne();
+      assertThat(cluster.health(id).conditions()).isEmpty();
+      assertThat(cluster.node(id).metrics().differentResults()).isZero();
+    }
+  }
+
+  @Test
+  void rollingUpgradeWithOtherResultsIsAWarningWhileItLasts() {
+    deploy(DivergenceTest::first);
+    for (String id : THREE) {
+      assertThat(cluster.node(id).status().safeToStop().ok()).isTrue();
+      cluster.start(id, first().withResult("OK"));
+      cluster.makeLeader("n1");
+      add(id);
+      cluster.settle();
+      assertThat(cluster.states()).containsOnly(OK);
+      assertThat(cluster.health("n1").has(RESULTS_DIFFER)).isEqualTo(!id.equals("n3"));
+      assertThat(cluster.health("n1").problem()).isEmpty();
+    }
+    assertThat(cluster.node("n1").metrics().differentResults()).isPositive();
+    assertThat(cluster.node("n1").events()).anyMatch(e -> e.text().contains("RESULTS_DIFFER"));
+  }
+
+  @Test
+  void firstDigestOfAServiceStopsNoNode() {
+    deploy(Rows::new);
+    for (String id : THREE) {
+      add(id);
+      cluster.settle();
+      cluster.start(id, new Rows().withDigest(1));
+      cluster.settle();
+    }
+    assertThat(cluster.states()).containsOnly(OK);
+  }
+
+  @ParameterizedTest
+  @MethodSource("wrongReleases")
+  void previousReleaseBringsAllNodesBack(Supplier<Rows> wrong) {
+    deploy(DivergenceTest::first);
+    addOneAndRejectOne();
+    deploy(wrong);
+    assertThat(cluster.states()).containsOnly(DIVERGED);
+    deploy(wrong);
+    assertThat(cluster.states()).containsOnly(DIVERGED);
+    deploy(DivergenceTest::first);
+    add("n2");
+    assertThat(THREE).allMatch(id -> count(id) == 2);
+  }
+
+  @ParameterizedTest
+  @MethodSource("wrongReleases")
+  void divergedNodeOnlyVotesAndStores(Supplier<Rows> wrong) {
+    deploy(DivergenceTest::first);
+    RaftNode<Rows> node = cluster.start("n3", wrong.get());
+    cluster.makeLeader("n1");
+    addOneAndRejectOne();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+    assertThat(cluster.health("n1").conditions()).isEmpty();
+    assertThatThrownBy(() -> count("n3")).isInstanceOf(NotExecutedException.class);
+    assertThatThrownBy(
+            () -> cluster.result(node.staleRead(Staleness.ofAge(Duration.ofHours(1)), Rows::count)))
+        .isInstanceOf(NotExecutedException.class);
+    assertThatThrownBy(() -> cluster.result(node.snapshot()))
+        .isInstanceOf(NotExecutedException.class);
+    assertThat(cluster.node("n2").status().safeToStop().ok()).as("the upgrade ends").isFalse();
+    assertThat(node.status().safeToStop().ok()).as("for its rollback").isTrue();
+
+    cluster.stop("n1");
+    cluster.settle();
+    add("n3");
+    assertThat(count("n2")).isEqualTo(2);
+    cluster.start("n3", first());
+    assertThat(count("n3")).isEqualTo(2);
+  }
+
+  /** No checkpoint follows the snapshot of an idle cluster. */
+  @Test
+  void releaseThatMisreadsTheSnapshotStopsAtItsFirstNode() {
+    deploy(DivergenceTest::first);
+    add("n1");
+    add("n1");
+    cluster.settle();
+    cluster.result(cluster.node("n3").snapshot());
+    Rows misreading =
+        new Rows() {
+          @Override
+          public void restore(InputStream snapshot) {} // so its digest is 0
+        };
+    cluster.start("n3", misreading.withDigest(1));
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+    cluster.start("n3", first());
+    assertThat(count("n3")).isEqualTo(2);
+  }
+
+  @Test
+  void memberWithOtherResultsProvidesNoSnapshot() {
+    deploy(Rows::new);
+    Rows wrong = new Rows().withResult("wrong");
+    cluster.start("n3", wrong);
+    cluster.makeLeader("n1");
+    wrong.table.rows = 5;
+    add("n1");
+    cluster.settle();
+    cluster.result(cluster.node("n3").snapshot());
+    cluster.settle();
+    cluster.loseDirectory("n2");
+    cluster.start("n2", new Rows());
+    cluster.settle();
+    assertThat(count("n2")).isOne();
+  }
+
+  @Test
+  void databaseDoesNotGetARejectedCommandAgain() {
+    Rows.Table disk = new Rows.Table();
+    deploy(DivergenceTest::first);
+    cluster.start("n3", Rows.on(disk).rejecting("invalid"));
+    addOneAndRejectOne();
+    cluster.start("n3", Rows.on(disk));
+    cluster.settle();
+    assertThat(count("n3")).isOne();
+  }
+
+  @Test
+  void divergedLeaderTransfersItsLeadership() {
+    deploy(DivergenceTest::first);
+    cluster.start("n1", first().withDigest(2));
+    cluster.makeLeader("n1");
+    add("n1");
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(DIVERGED, OK, OK);
+    assertThat(cluster.leader()).isNotEqualTo("n1");
+  }
+
+  /** The leader accepts no entries for an election timeout, and then goes on in the same term. */
+  @Test
+  void failedTransferDoesNotEndTheComparison() {
+    deploy(DivergenceTest::first);
+    cluster.makeLeader("n1");
+    cluster.stop("n3");
+    add("n1");
+    assertThatThrownBy(() -> cluster.result(cluster.node("n1").transferLeadership("n3")))
+        .isInstanceOf(NotExecutedException.class);
+    cluster.start("n3", first().withDigest(2));
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+  }
+
+  @Test
+  void snapshotOfAWrongStateKeepsTheEvidence() {
+    deploy(Rows::new);
+    RaftNode<Rows> node = cluster.start("n3", new Rows().rejecting("row"));
+    cluster.makeLeader("n1");
+    add("n1");
+    assertThat(count("n3")).isZero();
+    cluster.result(node.snapshot());
+    cluster.start("n3", new Rows());
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+
+    cluster.loseDirectory("n3");
+    cluster.start("n3", new Rows());
+    cluster.settle();
+    assertThat(count("n3")).isOne();
+  }
+
+  /** The other voter has lost its disk, and needs a snapshot. The third one lacks an entry. */
+  @Test
+  void divergedLeaderProvidesNoSnapshot() {
+    deploy(Rows::new);
+    RaftNode<Rows> wrong = cluster.start("n1", new Rows().rejecting("row"));
+    cluster.makeLeader("n2");
+    add("n2");
+    count("n1");
+    cluster.result(wrong.snapshot());
+    cluster.settle();
+    cluster.stop("n3");
+    add("n2");
+    cluster.loseDirectory("n2");
+    cluster.start("n3", new Rows().withDigest(1).rejecting("row"));
+    assertThat(cluster.leader()).isEqualTo("n1");
+    RaftNode<Rows> empty = cluster.start("n2", new Rows());
+    cluster.settle();
+    assertThat(cluster.leader()).isEqualTo("n1");
+    assertThat(empty.status().snapshotIndex()).isZero();
+  }
+
+  @Test
+  void differentRejectionsWaitForTheMissingVoter() {
+    deploy(Rows::new);
+    cluster.start("n2", new Rows().rejecting("old"));
+    cluster.makeLeader("n1");
+    cluster.stop("n3");
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    for (int i = 0; i < 2; i++) {
+      add("n1");
+      cluster.settle();
+    }
+    assertThat(cluster.states()).containsOnly(OK);
+    assertThat(cluster.health("n1").has(RESULTS_DIFFER)).isTrue();
+    cluster.start("n3", new Rows());
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, DIVERGED, OK);
+  }
+
+  @Test
+  void databaseThatLacksACommandMustBeRebuilt() {
+    Rows.Table disk = new Rows.Table();
+    deploy(Rows::new);
+    cluster.start("n3", Rows.on(disk).rejecting("old"));
+    cluster.makeLeader("n1");
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    add("n1");
+    cluster.settle();
+    cluster.start("n3", Rows.on(disk));
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+
+    Rows.Table empty = new Rows.Table();
+    for (int start = 0; start < 2; start++) {
+      cluster.start("n3", Rows.on(empty));
+      assertThat(count("n3")).isEqualTo(2);
+    }
+  }
+
+  /** The restarted node does not know the outcomes of all commands since the last checkpoint. */
+  @Test
+  void databaseCannotDropACommandRightAfterItsRestart() {
+    Rows.Table disk = new Rows.Table();
+    deploy(Rows::new);
+    cluster.start("n3", Rows.on(disk));
+    cluster.makeLeader("n1");
+    add("n1");
+    count("n3");
+    cluster.stop("n3");
+    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    cluster.start("n3", Rows.on(disk).rejecting("old"));
+    cluster.settle();
+    assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+  }
+
+  @Test
+  void databaseWithAnotherDigestReturnsWithThePreviousRelease() {
+    Rows.Table disk = new Rows.Table();
+    deploy(DivergenceTest::first);
+    cluster.start("n3", Rows.on(disk).withDigest(2));
+    add("n1");
+    for (int start = 0; start < 2; start++) {
+      cluster.settle();
+      assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);
+      cluster.start("n3", Rows.on(disk).withDigest(2));
+    }
+    cluster.start("n3", Rows.on(disk).withDigest(1));
+    assertThat(count("n3")).isOne();
+  }
+}

@@ -1,0 +1,174 @@
+package io.balsa.raft.tests.machines;
+
+import static io.balsa.raft.status.NodeStatus.State.OK;
+import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.TypedStateMachine;
+import io.balsa.raft.tests.support.TurnCluster;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The second release of a service adds a field to its command, its result and its snapshot. */
+class JsonUpgradeTest {
+  private final TurnCluster cluster = new TurnCluster(THREE);
+
+  // docs/upgrading.md begins
+  /** The second release. The first one had no price. */
+  static class Seats implements TypedStateMachine<Seats.Reserve, Seats.Booking> {
+    record Reserve(String seat, String user, Integer price) {} // the price is null in old commands
+
+    record Booking(String user, Integer price) {} // the result, and a part of the snapshot
+
+    record Image(Map<String, Booking> bookings) {}
+
+    static final JsonMapper JSON = JsonMapper.builder().disable(FAIL_ON_UNKNOWN_PROPERTIES).build();
+    static final RequestCodec<Reserve, Booking> CODEC =
+        new RequestCodec<>(
+            JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, Reserve.class),
+            JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, Booking.class));
+
+    Map<String, Booking> bookings = new TreeMap<>();
+
+    @Override
+    public RequestCodec<Reserve, Booking> codec() {
+      return CODEC;
+    }
+
+    @Override
+    public Booking execute(CommandContext context, Reserve command) {
+      if (command.seat == null || command.user == null) {
+        throw new CommandRejectedException("seat and user are required: " + command);
+      }
+      Integer price = context.version() >= 2 ? command.price : null; // as the first release does
+      return bookings.computeIfAbsent(command.seat, seat -> new Booking(command.user, price));
+    }
+
+    @Override
+    public long digest() {
+      long sum = 0;
+      for (var entry : bookings.entrySet()) {
+        sum += Objects.hash(entry.getKey(), entry.getValue().user);
+        sum += Objects.hashCode(entry.getValue().price); // 0 for null, so old digests stay
+      }
+      return sum;
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      Image image = new Image(Map.copyOf(bookings));
+      return out -> JSON.writeValue(out, image);
+    }
+
+    @Override
+    public void restore(InputStream snapshot) {
+      bookings = new TreeMap<>(JSON.readValue(snapshot, Image.class).bookings);
+    }
+  }
+
+  // docs/upgrading.md ends
+
+  static class FirstSeats implements TypedStateMachine<FirstSeats.Reserve, FirstSeats.Booking> {
+    record Reserve(String seat, String user) {}
+
+    record Booking(String user) {}
+
+    record Image(Map<String, Booking> bookings) {}
+
+    static final RequestCodec<Reserve, Booking> CODEC =
+        new RequestCodec<>(
+            Seats.JSON::writeValueAsBytes, bytes -> Seats.JSON.readValue(bytes, Reserve.class),
+            Seats.JSON::writeValueAsBytes, bytes -> Seats.JSON.readValue(bytes, Booking.class));
+
+    Map<String, Booking> bookings = new TreeMap<>();
+
+    @Override
+    public RequestCodec<Reserve, Booking> codec() {
+      return CODEC;
+    }
+
+    @Override
+    public Booking execute(CommandContext context, Reserve command) {
+      if (command.seat == null || command.user == null) {
+        throw new CommandRejectedException("seat and user are required: " + command);
+      }
+      return bookings.computeIfAbsent(command.seat, seat -> new Booking(command.user));
+    }
+
+    @Override
+    public long digest() {
+      return bookings.entrySet().stream()
+          .mapToLong(entry -> Objects.hash(entry.getKey(), entry.getValue().user))
+          .sum();
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      Image image = new Image(Map.copyOf(bookings));
+      return out -> Seats.JSON.writeValue(out, image);
+    }
+
+    @Override
+    public void restore(InputStream snapshot) {
+      bookings = new TreeMap<>(Seats.JSON.readValue(snapshot, Image.class).bookings);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftNode<Seats> upgrade(String id) {
+    return cluster.start(id, new Seats(), builder -> builder.version(2));
+  }
+
+  /** Sends a command of each release. */
+  private void reserveTwo(String row) {
+    RaftNode<?> node = cluster.node("n1");
+    cluster.result(FirstSeats.CODEC.send(new FirstSeats.Reserve(row + 1, "ann"), node::propose));
+    cluster.result(Seats.CODEC.send(new Seats.Reserve(row + 2, "bob", 30), node::propose));
+    cluster.settle();
+    assertThat(cluster.states()).containsOnly(OK);
+  }
+
+  @Test
+  void upgradeAndRollbackKeepAllSeats() {
+    THREE.forEach(id -> cluster.start(id, new FirstSeats()));
+    reserveTwo("A");
+    cluster.result(cluster.node("n1").snapshot());
+    reserveTwo("B");
+
+    upgrade("n1");
+    reserveTwo("C");
+    cluster.result(cluster.node("n1").snapshot());
+    cluster.start("n1", new FirstSeats());
+    reserveTwo("D");
+
+    for (String id : THREE) {
+      upgrade(id);
+      cluster.settle();
+      reserveTwo(id);
+    }
+    for (String id : THREE) {
+      cluster.result(cluster.node(id).snapshot());
+      Map<String, Seats.Booking> bookings =
+          cluster.result(upgrade(id).read(seats -> Map.copyOf(seats.bookings)));
+      assertThat(bookings)
+          .hasSize(14)
+          .containsEntry("n22", new Seats.Booking("bob", null))
+          .containsEntry("n32", new Seats.Booking("bob", 30));
+    }
+  }
+}

@@ -1,0 +1,336 @@
+package io.balsa.raft.tests.project;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.GeneralCodingRules;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.spi.HostStorage;
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.spi.Transport;
+import io.balsa.raft.storage.InspectedGroup;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Rules for the code that the compiler does not check. {@code docs/architecture.md} draws the
+ * permitted dependencies.
+ */
+class ArchitectureTest {
+  private static final String BASE = "io.balsa.raft";
+  private static final String NETTY = ".transport.netty";
+
+  /** The packages of each module. A package refers only to those before it. */
+  private static final Map<String, List<String>> LAYERS =
+      Map.of(
+          "core",
+          List.of(
+              ".model",
+              ".status",
+              "",
+              ".core.log",
+              ".core",
+              ".internal.value",
+              ".internal.support",
+              ".internal.environment",
+              ".internal.protocol",
+              ".internal.store",
+              ".spi",
+              ".internal.session",
+              ".internal.link",
+              ".internal.monitor",
+              ".internal.settings",
+              ".internal.event",
+              ".internal.request",
+              ".internal.apply",
+              ".internal.log",
+              ".internal.snapshot",
+              ".internal",
+              ".internal.host"),
+          "storage",
+          List.of(".storage.file", ".storage.snapshot", ".storage.wal", ".storage"),
+          "transport-netty",
+          List.of(
+              NETTY,
+              NETTY + ".concurrent",
+              NETTY + ".codec",
+              NETTY + ".tls",
+              NETTY + ".internal",
+              ".client"));
+
+  private static final DescribedPredicate<JavaClass> ALGORITHM = resideInAPackage(BASE + ".core..");
+
+  private static final DescribedPredicate<JavaClass> API =
+      inPackages(List.of("", ".model", ".status", ".spi", ".storage", NETTY, ".client"));
+
+  /** They may refer to everything in their module, and no other package refers to them. */
+  private static final DescribedPredicate<JavaClass> ENTRY_POINT =
+      DescribedPredicate.describe(
+          "entry point",
+          c ->
+              c.getName()
+                  .matches(
+                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|NettyTransport|NetworkTransport|RaftClient)(\\$.*)?"));
+
+  private static final JavaClasses LIBRARY =
+      compiled("classes", "raft-core", "raft-storage", "raft-transport-netty");
+
+  private static DescribedPredicate<JavaClass> inPackages(List<String> names) {
+    return resideInAnyPackage(names.stream().map(BASE::concat).toArray(String[]::new));
+  }
+
+  private static JavaClasses compiled(String directory, String... modules) {
+    return new ClassFileImporter()
+        .importPaths(
+            Stream.of(modules)
+                .map(module -> Path.of("../..", module, "target", directory))
+                .toList());
+  }
+
+  @Test
+  void packagesReferToEachOtherInOneDirection() {
+    LAYERS
+        .values()
+        .forEach(
+            layers -> {
+              for (int i = 0; i < layers.size(); i++) {
+                noClasses()
+                    .that(
+                        inPackages(layers.subList(i, i + 1))
+                            .and(DescribedPredicate.not(ENTRY_POINT)))
+                    .should()
+                    .dependOnClassesThat(
+                        inPackages(layers.subList(i + 1, layers.size()))
+                            .or(ENTRY_POINT.and(resideOutsideOfPackage(BASE + layers.get(i)))))
+                    .check(LIBRARY);
+              }
+            });
+    Set<String> packages = new TreeSet<>();
+    LIBRARY.forEach(c -> packages.add(c.getPackageName().substring(BASE.length())));
+    assertThat(packages)
+        .as("packages in this test")
+        .containsExactlyInAnyOrderElementsOf(
+            LAYERS.values().stream().flatMap(List::stream).toList());
+  }
+
+  @Test
+  void packagesOfAllModulesHaveNoCycle() {
+    slices()
+        .matching("io.balsa.(**)")
+        .should()
+        .beFreeOfCycles()
+        .ignoreDependency(ENTRY_POINT, DescribedPredicate.alwaysTrue())
+        .check(
+            compiled(
+                "classes",
+                "raft-core",
+                "raft-storage",
+                "raft-transport-netty",
+                "raft-examples",
+                "raft-extensions/cli",
+                "raft-extensions/testkit"));
+  }
+
+  @Test
+  void algorithmKnowsOnlyTheModel() {
+    classes()
+        .that(ALGORITHM)
+        .should()
+        .onlyDependOnClassesThat(
+            ALGORITHM.or(inPackages(List.of(".model"))).or(resideOutsideOfPackage("io.balsa..")))
+        .check(LIBRARY);
+  }
+
+  @Test
+  void algorithmIsPure() {
+    noClasses()
+        .that(ALGORITHM)
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(
+                    "java.io..",
+                    "java.net..",
+                    "java.nio.file..",
+                    "java.nio.channels..",
+                    "java.time..",
+                    "java.util.concurrent..",
+                    "java.util.zip..",
+                    "jdk.jfr..",
+                    "org.slf4j..")
+                .or(
+                    DescribedPredicate.describe(
+                        "random numbers and threads",
+                        c -> c.getName().matches("java\\.util\\.\\w*Random|java\\.lang\\.Thread"))))
+        .orShould()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(System.class, "currentTimeMillis")
+        .check(LIBRARY);
+    fields()
+        .that()
+        .areDeclaredInClassesThat(ALGORITHM)
+        .and()
+        .areStatic()
+        .should()
+        .beFinal()
+        .check(LIBRARY);
+  }
+
+  /** Types of the public API are exported, too. */
+  @Test
+  void publicApiContainsNoInternalType() {
+    List<String> wrong = new ArrayList<>();
+    for (JavaClass type : LIBRARY.that(API.or(ALGORITHM))) {
+      if (!type.getPackage().isAnnotatedWith(NullMarked.class)) {
+        wrong.add(type.getPackageName() + " is not @NullMarked");
+      }
+      if (isVisible(type)) {
+        signature(type)
+            .flatMap(t -> t.getAllInvolvedRawTypes().stream())
+            .filter(t -> !t.isPrimitive() && !t.getPackageName().matches("(java|org\\.slf4j).*"))
+            .filter(t -> !API.test(t) && !(isUnstable(type) && ALGORITHM.test(t)))
+            .filter(t -> !isHiddenFromUsers(type, t))
+            .forEach(t -> wrong.add(type.getName() + " mentions " + t.getName()));
+        signature(type)
+            .filter(t -> t.toErasure().isEquivalentTo(Optional.class))
+            .forEach(t -> wrong.add(type.getName() + " has an Optional; use null and @Nullable"));
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
+  private static boolean isUnstable(JavaClass type) {
+    return ALGORITHM.test(type) || type.getName().startsWith(InspectedGroup.class.getName());
+  }
+
+  /**
+   * A service only passes a storage and a transport on, and only the simulator replaces the
+   * environment. The Javadoc hides their methods for the runtime.
+   */
+  private static boolean isHiddenFromUsers(JavaClass type, JavaClass part) {
+    return Stream.of(Storage.class, HostStorage.class, Transport.class, Transport.Receiver.class)
+            .anyMatch(type::isAssignableTo)
+        || type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class);
+  }
+
+  private static boolean isVisible(JavaClass type) {
+    return isPublic(type) && type.getEnclosingClass().map(ArchitectureTest::isVisible).orElse(true);
+  }
+
+  private static boolean isPublic(HasModifiers member) {
+    return member.getModifiers().contains(JavaModifier.PUBLIC)
+        || member.getModifiers().contains(JavaModifier.PROTECTED);
+  }
+
+  private static Stream<JavaType> signature(JavaClass type) {
+    List<JavaType> types = new ArrayList<>(type.getInterfaces());
+    type.getSuperclass().ifPresent(types::add);
+    for (JavaCodeUnit unit : type.getCodeUnits()) {
+      if (isPublic(unit)) {
+        types.add(unit.getReturnType());
+        types.addAll(unit.getParameterTypes());
+        types.addAll(unit.getExceptionTypes());
+      }
+    }
+    type.getFields().stream()
+        .filter(ArchitectureTest::isPublic)
+        .map(JavaField::getType)
+        .forEach(types::add);
+    return types.stream();
+  }
+
+  @Test
+  void se01_librariesCreateNoObjectsOfNamedClasses() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            "java\\.io\\.(Object(In|Out)put.*|Externalizable)|java\\.lang\\.invoke\\.SerializedLambda"
+                + "|java\\.beans\\..*|java\\.rmi\\..*|com\\.google\\.protobuf\\.GeneratedMessage.*")
+        .orShould()
+        .callMethod(Class.class, "forName", String.class)
+        .check(LIBRARY);
+    noClasses()
+        .that(resideInAPackage(BASE + NETTY + "..").or(resideInAPackage(BASE + ".client")))
+        .and()
+        .haveNameNotMatching(
+            ".*\\.RecordCodec.*") // creates records of types that the program passes
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("java.lang.reflect..")
+        .check(LIBRARY);
+  }
+
+  /** A logger runs the user's code, so only the thread for log lines may call it. */
+  @Test
+  void librariesLogInTheBackgroundOnly() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(BackgroundLogger|LeaderTask)") // has a thread of its own
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("org.slf4j.LoggerFactory")
+        .check(LIBRARY);
+  }
+
+  @Test
+  void librariesDoNotPrint() {
+    noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "are no programs", c -> c.tryGetMethod("main", String[].class).isEmpty()))
+        .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
+        .check(LIBRARY);
+  }
+
+  @Test
+  void classNamesAreSpecific() {
+    noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)").check(LIBRARY);
+  }
+
+  @Test
+  void testsNeitherSleepNorAreDisabled() {
+    JavaClasses tests =
+        compiled(
+            "test-classes",
+            "raft-core",
+            "raft-storage",
+            "raft-transport-netty",
+            "raft-examples",
+            "raft-extensions/testkit",
+            "raft-tests/integration");
+    noClasses()
+        .should()
+        .callMethod(Thread.class, "sleep", long.class)
+        .orShould()
+        .callMethod(TimeUnit.class, "sleep", long.class)
+        .orShould()
+        .beAnnotatedWith(Disabled.class)
+        .check(tests);
+  }
+}

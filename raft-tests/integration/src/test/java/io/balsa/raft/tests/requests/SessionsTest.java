@@ -1,0 +1,177 @@
+package io.balsa.raft.tests.requests;
+
+import static io.balsa.raft.tests.support.TestCluster.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Session;
+import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.internal.Await;
+import io.balsa.raft.tests.support.TestCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Sessions, with real threads. The ids are explained in docs/testing.md. */
+class SessionsTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private final Path dir = TestStorage.newDisk();
+
+  private static Session open(RaftNode<?> node) throws Exception {
+    return node.openSession(MINUTE).get(2, TimeUnit.MINUTES);
+  }
+
+  private static List<CompletableFuture<byte[]>> addOne(Session session, int times) {
+    return addOne(session::propose, times);
+  }
+
+  private static List<CompletableFuture<byte[]>> addOne(
+      Function<byte[], CompletableFuture<byte[]>> target, int times) {
+    List<CompletableFuture<byte[]>> responses = new ArrayList<>();
+    for (int i = 0; i < times; i++) {
+      responses.add(target.apply(bytes(1)));
+    }
+    return responses;
+  }
+
+  private static void await(List<CompletableFuture<byte[]>> responses) throws Exception {
+    for (CompletableFuture<byte[]> response : responses) {
+      response.get(2, TimeUnit.MINUTES);
+    }
+  }
+
+  @Test
+  void cl01_executesEachCommandOnceAcrossFailovers() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 3)) {
+      String follower = cluster.followers().get(0);
+      Session session = open(cluster.node(follower));
+      // Opens the shared session. If the leader stops during that, commands are not executed.
+      await(addOne(cluster.node(follower)::propose, 1));
+      List<CompletableFuture<byte[]>> responses = addOne(session, 100);
+      responses.addAll(addOne(cluster.node(follower)::propose, 99));
+      String leader = cluster.leader();
+      cluster.stop(leader);
+      responses.addAll(addOne(session, 100));
+      await(responses);
+      assertThat(cluster.read(follower)).isEqualTo(300);
+      cluster.start(leader);
+      Await.until("the old leader is equal", () -> cluster.counters.get(leader).seen() == 300);
+      session.close();
+    }
+  }
+
+  @Test
+  void cl07_forgottenSessionsOfOneNodeLeavePlacesForOthers() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 2)) {
+      cluster.leader();
+      List<CompletableFuture<Session>> forgotten = new ArrayList<>();
+      for (int i = 0; i < 2049; i++) {
+        forgotten.add(cluster.node("n1").withTimeout(TestCluster.LONG).openSession(MINUTE));
+      }
+      CompletableFuture.allOf(forgotten.toArray(new CompletableFuture<?>[0]))
+          .handle((done, failure) -> 0)
+          .get(60, TimeUnit.SECONDS);
+      assertThat(forgotten).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(1);
+      for (String id : List.of("n1", "n2")) {
+        Await.until(
+            id + " names the cause",
+            () -> cluster.node(id).status().health().problem().contains("node n1 has 2048"));
+      }
+      open(cluster.node("n2"));
+    }
+  }
+
+  @Test
+  void cl03_sessionContinuesAfterSnapshot() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 3)) {
+      Session session = open(cluster.node("n1"));
+      await(addOne(session, 10));
+      for (String id : List.of("n1", "n2", "n3")) {
+        cluster.node(id).snapshot().get(2, TimeUnit.MINUTES);
+      }
+      for (String id :
+          List.of("n2", "n3")) { // the followers know the session only from their snapshots
+        cluster.stop(id);
+        cluster.start(id);
+        cluster.leader();
+      }
+      await(addOne(session, 10));
+      assertThat(cluster.read("n2")).isEqualTo(20);
+    }
+  }
+
+  @Test
+  void cl05_closingNodeEndsEveryRequest() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 3)) {
+      Session session = open(cluster.node("n1"));
+      cluster.stop("n2");
+      cluster.stop("n3");
+      List<CompletableFuture<byte[]>> responses = addOne(session, 10);
+      cluster.stop("n1");
+      for (CompletableFuture<byte[]> response : responses) {
+        assertThat(response).isCompletedExceptionally();
+      }
+      assertThatThrownBy(() -> session.propose(bytes(1)).join())
+          .hasCauseInstanceOf(ClosedException.class);
+      session.close();
+    }
+  }
+
+  @Test
+  void cl05_failureOfNodeEndsEveryRequest() throws Exception {
+    TestCluster.Counter broken =
+        new TestCluster.Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            throw new IllegalStateException("broken");
+          }
+        };
+    try (TestCluster cluster = new TestCluster(dir, 1)) {
+      Session session = open(cluster.start("n1", broken));
+      CompletableFuture<byte[]> response = session.propose(bytes(1));
+      assertThatThrownBy(() -> response.get(2, TimeUnit.MINUTES))
+          .hasCauseInstanceOf(OutcomeUnknownException.class);
+      assertThatThrownBy(() -> session.propose(bytes(1)).get(2, TimeUnit.MINUTES))
+          .hasCauseInstanceOf(ClosedException.class)
+          .hasMessageContaining("has failed");
+    }
+  }
+
+  @Test
+  void closedSessionRefusesRequests() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 1)) {
+      Session session = open(cluster.node("n1"));
+      CompletableFuture<byte[]> before = session.propose(bytes(1));
+      session.close();
+      before.get(2, TimeUnit.MINUTES);
+      assertThatThrownBy(() -> session.propose(bytes(1)).join())
+          .hasCauseInstanceOf(ClosedException.class)
+          .hasMessageContaining("session " + session.id() + " is closed");
+      session.close();
+    }
+  }
+
+  @Test
+  void refusesInvalidArguments() throws Exception {
+    try (TestCluster cluster = TestCluster.started(dir, 1)) {
+      RaftNode<?> node = cluster.node("n1");
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> node.openSession(Duration.ofMillis(999)))
+          .withMessageContaining("1 second to 7 days");
+      Session session = open(node);
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> session.propose(new byte[node.maxCommandBytes() + 1]));
+    }
+  }
+}

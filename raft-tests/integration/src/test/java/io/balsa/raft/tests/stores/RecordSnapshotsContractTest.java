@@ -1,0 +1,17 @@
+package io.balsa.raft.tests.stores;
+
+import io.balsa.raft.spi.Storage;
+import io.balsa.raft.storage.Journal;
+import io.balsa.raft.storage.TestStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The log in a storage of the service. */
+class RecordSnapshotsContractTest extends SnapshotStoreContract {
+  private final Path disk = TestStorage.newDisk();
+
+  @Override
+  protected Storage open(Path name) throws IOException {
+    return Journal.ofNode(disk.resolve(name.getFileName().toString()));
+  }
+}

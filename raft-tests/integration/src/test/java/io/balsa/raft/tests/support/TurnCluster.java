@@ -1,0 +1,141 @@
+package io.balsa.raft.tests.support;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.MemoryNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/** Nodes that take turns on the thread of the test, in simulated time. */
+public final class TurnCluster implements AutoCloseable {
+  public static final List<String> THREE = List.of("n1", "n2", "n3");
+  private static final long SEGMENT_BYTES = 1 << 20;
+
+  public final MemoryNetwork network = new MemoryNetwork();
+  private final TurnEnvironment turns = new TurnEnvironment();
+  private final List<String> founders;
+  private final Map<String, Path> directories = new HashMap<>();
+  private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
+
+  public TurnCluster(List<String> founders) {
+    this.founders = founders;
+  }
+
+  public static String member(String id) {
+    return id + "=" + id + ":1";
+  }
+
+  public <M extends StateMachine> RaftNode<M> start(String id, M machine) {
+    return start(id, machine, builder -> builder);
+  }
+
+  /** Starts or restarts a node. A node that is no founder joins. */
+  public <M extends StateMachine> RaftNode<M> start(
+      String id, M machine, UnaryOperator<RaftNode.Builder<M>> options) {
+    stop(id);
+    RaftNode.Builder<M> builder = RaftNode.builder(id, machine);
+    if (founders.contains(id)) {
+      builder.members(founders.stream().map(TurnCluster::member).toList());
+    } else {
+      builder.joinExistingCluster(id + ":1");
+    }
+    Path directory = directories.computeIfAbsent(id, none -> TestStorage.newDisk());
+    try {
+      builder.storage(TestStorage.open(directory.resolve(id), SEGMENT_BYTES));
+      builder.transport(network.transport()).environment(turns);
+      RaftNode<M> node = options.apply(builder).start();
+      nodes.put(id, node);
+      return node;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public void stop(String id) {
+    if (nodes.containsKey(id)) {
+      nodes.remove(id).close();
+    }
+  }
+
+  public void loseDirectory(String id) {
+    stop(id);
+    directories.remove(id);
+  }
+
+  @SuppressWarnings("unchecked")
+  public <M extends StateMachine> RaftNode<M> node(String id) {
+    return (RaftNode<M>) nodes.get(id);
+  }
+
+  public NodeStatus.Health health(String id) {
+    return nodes.get(id).status().health();
+  }
+
+  public List<NodeStatus.State> states() {
+    return nodes.keySet().stream().map(id -> health(id).state()).toList();
+  }
+
+  public String leader() {
+    runUntil(() -> !leaders().isEmpty());
+    return leaders().get(0);
+  }
+
+  private List<String> leaders() {
+    return nodes.keySet().stream().filter(id -> node(id).status().role() == Role.LEADER).toList();
+  }
+
+  public void makeLeader(String id) {
+    result(node(id).ready());
+    if (!leader().equals(id)) {
+      result(node(id).transferLeadership(id));
+    }
+    runUntil(() -> leader().equals(id));
+    result(node(id).read(machine -> 0));
+  }
+
+  /** Returns the result of a request, or throws its failure. */
+  public <T> T result(CompletableFuture<T> request) {
+    runUntil(request::isDone);
+    try {
+      return request.join();
+    } catch (CompletionException e) {
+      throw (RuntimeException) e.getCause();
+    }
+  }
+
+  public void runUntil(BooleanSupplier condition) {
+    turns.runUntil(condition);
+  }
+
+  /** Runs for so long that the nodes have compared all commands, or have given up. */
+  public void settle() {
+    runFor(Duration.ofSeconds(8));
+  }
+
+  public void runFor(Duration time) {
+    long end = turns.nanoTime() + time.toNanos();
+    runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  public Path directory(String id) {
+    return directories.get(id).resolve(id);
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(nodes.keySet()).forEach(this::stop);
+  }
+}
