@@ -61,7 +61,7 @@ public final class Backup {
   private final int version;
   private final SnapshotMetadata snapshot;
 
-  private Backup(Path file, Instant time, String group, int version, SnapshotMetadata snapshot) {
+  Backup(Path file, Instant time, String group, int version, SnapshotMetadata snapshot) {
     this.file = file;
     this.time = time;
     this.group = group;

@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One group in the data directory of a stopped node; see {@link Inspection}. */
+/**
+ * One group in the data directory of a stopped node; see {@link Inspection}. The types of {@link
+ * io.balsa.raft.core.log}, which show its entries, are unstable.
+ */
 public final class InspectedGroup {
   private final DataDirectory directory;
   private final Owner owner;
