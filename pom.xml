@@ -105,7 +105,7 @@
     <!-- Only for tests that hang: JUnit interrupts them and prints all stacks. A JVM with tests is
          killed after surefire.timeout seconds. -->
     <test.timeout>15 m</test.timeout>
-    <!-- JUnit tags; see docs/testing.md. -->
+    <!-- JUnit tags; see docs/internals/testing.md. -->
     <test.excluded.groups>slow,timing</test.excluded.groups>
     <!-- Tests cause errors on purpose. Their logs are in target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -475,7 +475,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Changes the code and lists the changes that no test notices; see docs/testing.md. -->
+          <!-- Changes the code and lists the changes that no test notices; see docs/internals/testing.md. -->
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
           <version>1.30.2</version>

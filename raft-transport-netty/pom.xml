@@ -140,7 +140,7 @@
   </build>
 
   <profiles>
-    <!-- Runs DecoderFuzzer; see docs/testing.md. -->
+    <!-- Runs DecoderFuzzer; see docs/internals/testing.md. -->
     <profile>
       <id>fuzz</id>
       <properties>

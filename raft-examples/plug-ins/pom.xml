@@ -67,7 +67,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Runs the example of docs/database.md. -->
+    <!-- Runs the example of docs/guides/database.md. -->
     <profile>
       <id>database</id>
       <properties>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the manifest of docs/kubernetes.md in the cluster that kubectl uses. docs/testing.md explains how.
+# Tests the manifest of docs/operate/kubernetes.md in the cluster that kubectl uses. docs/internals/testing.md explains how.
 set -euo pipefail
 cd "$(dirname "$0")"
 rm -rf target/kubernetes
@@ -8,7 +8,7 @@ cd target/kubernetes
 
 kubectl() { command kubectl --namespace balsa-test "$@"; }
 step() { echo "$(date +%T) $*"; }
-block() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/p" ../../../../docs/kubernetes.md | sed '1d;$d'; }
+block() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/p" ../../../../docs/operate/kubernetes.md | sed '1d;$d'; }
 service=http://localhost/api/v1/namespaces/balsa-test/services/jobs-http:http/proxy
 request() { curl -sS --fail-with-body --max-time 20 --unix-socket proxy -H 'Content-Type: text/plain' "$service/$@"; }
 leader() { request actuator/balsa | sed 's/.*"leader":"\([^"]*\)".*/\1/'; }

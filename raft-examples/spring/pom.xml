@@ -63,7 +63,7 @@
       <artifactId>spring-integration-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the example in docs/spring.md. -->
+    <!-- For the example in docs/guides/spring.md. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-spring</artifactId>

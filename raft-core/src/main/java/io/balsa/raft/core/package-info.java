@@ -3,7 +3,8 @@
  * and takes its randomness from the driver.
  *
  * <p><b>Unstable:</b> any release may change this package incompatibly. Most services use {@link
- * io.balsa.raft.RaftNode} instead. {@code docs/plug-ins.md} lists the duties of an own driver.
+ * io.balsa.raft.RaftNode} instead. {@code docs/guides/plug-ins.md} lists the duties of an own
+ * driver.
  *
  * <p>{@link io.balsa.raft.core.Raft} takes {@link io.balsa.raft.core.Event events} and returns
  * {@link io.balsa.raft.core.Effects effects}. Each role has a class: {@code Follower}, {@code

@@ -72,7 +72,7 @@ final class ReplicaComparison {
   String warning() {
     return differing.isEmpty()
         ? ""
-        : "between this leader and %s, %s. See \"Diverged replicas\" in docs/upgrading.md"
+        : "between this leader and %s, %s. See \"Diverged replicas\" in docs/guides/upgrading.md"
             .formatted(differing, difference);
   }
 

@@ -10,7 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** New voters count only after they have caught up (section 4.2.1); see docs/testing.md. */
+/**
+ * New voters count only after they have caught up (section 4.2.1); see docs/internals/testing.md.
+ */
 class CatchUpTest {
   /** A host has too many groups to remember the sizes of more entries. */
   @Test

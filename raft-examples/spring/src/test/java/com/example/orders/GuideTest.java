@@ -25,11 +25,11 @@ import org.springframework.core.io.ByteArrayResource;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.web.client.RestClient;
 
-/** The blocks in {@code docs/spring.md} are valid, and the service in them works. */
+/** The blocks in {@code docs/guides/spring.md} are valid, and the service in them works. */
 class GuideTest {
 
   private static String block(String language, int number) throws IOException {
-    return Files.readString(Path.of("../../docs/spring.md"))
+    return Files.readString(Path.of("../../docs/guides/spring.md"))
         .split("```" + language + "\n")[number]
         .split("```\n")[0];
   }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The file with the traces of the groups that have left a host. {@code docs/formats.md} specifies
- * its bytes. Not thread-safe.
+ * The file with the traces of the groups that have left a host. {@code docs/internals/formats.md}
+ * specifies its bytes. Not thread-safe.
  *
  * <ul>
  *   <li>The header gets the end of a record only after that record is durable. So invalid bytes

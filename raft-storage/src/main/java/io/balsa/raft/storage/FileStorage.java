@@ -26,7 +26,7 @@ import java.util.Set;
  * with a {@link io.balsa.raft.CorruptDataException} and changes no file.
  *
  * <p>Do not edit, remove or restore files in the directory: the node would forget its votes and the
- * entries that it has acknowledged. {@code docs/formats.md} specifies the files.
+ * entries that it has acknowledged. {@code docs/internals/formats.md} specifies the files.
  *
  * <p>The directory is locked from the start of the node until {@link #close}.
  */

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Encodes the records of a {@link RecordLog}. {@code docs/formats.md} specifies their bytes. */
+/**
+ * Encodes the records of a {@link RecordLog}. {@code docs/internals/formats.md} specifies their
+ * bytes.
+ */
 final class RecordFormat {
   private static final byte VERSION = 1;
 

@@ -270,7 +270,7 @@ public final class Applier {
     return call == null
         ? ""
         : (". If this command stops all nodes and no release can execute it, start each node with"
-                + " %s (see \"A command stops all nodes\" in docs/operations.md)")
+                + " %s (see \"A command stops all nodes\" in docs/operate/runbooks.md)")
             .formatted(call.skipOption(group));
   }
 

@@ -338,7 +338,7 @@ public final class ReplicatedStateMachine {
     return SuspendedException.diverged(
         (evidence + remedy + REBUILD)
             + ". A deliberate change of digest() or of the validation must wait for a new active"
-            + " version. See \"Diverged replicas\" in docs/upgrading.md",
+            + " version. See \"Diverged replicas\" in docs/guides/upgrading.md",
         isLasting);
   }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** The names of the modules that a snapshot needs; docs/formats.md has the format. */
+/** The names of the modules that a snapshot needs; docs/internals/formats.md has the format. */
 final class SnapshotModules {
   private SnapshotModules() {}
 

@@ -131,7 +131,7 @@ final class TimerQueue implements Timers {
     return isScheduled;
   }
 
-  // ---- snapshots; docs/formats.md has the format
+  // ---- snapshots; docs/internals/formats.md has the format
 
   SnapshotWriter capture() {
     List<Timer> captured = List.copyOf(inOrder);

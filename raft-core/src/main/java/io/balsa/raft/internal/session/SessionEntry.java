@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Converts a request to the data of a log entry and back; docs/formats.md specifies the layout. */
+/**
+ * Converts a request to the data of a log entry and back; docs/internals/formats.md specifies the
+ * layout.
+ */
 public final class SessionEntry {
   /** The size of the log entry of a part of a command without the part itself, in bytes. */
   public static final int OVERHEAD = 45;

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * The format of the session table in a snapshot, in front of the state machine's image; see
- * docs/formats.md.
+ * docs/internals/formats.md.
  */
 public final class SessionTableCodec {
   private static final int VERSION = 1;

@@ -35,7 +35,8 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the order and size of writes, and their acknowledgement; see docs/testing.md for the ids.
+ * Tests the order and size of writes, and their acknowledgement; see docs/internals/testing.md for
+ * the ids.
  */
 class LogWriterTest {
   private static final SnapshotMetadata SNAPSHOT =

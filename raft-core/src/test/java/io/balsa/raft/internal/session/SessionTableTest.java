@@ -24,7 +24,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that each command of a session is executed exactly once; see docs/testing.md for the ids.
+ * Tests that each command of a session is executed exactly once; see docs/internals/testing.md for
+ * the ids.
  */
 class SessionTableTest {
   private static final long TIMEOUT = 1000;

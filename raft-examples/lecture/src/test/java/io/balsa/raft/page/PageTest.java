@@ -31,7 +31,7 @@ class PageTest {
     assertThat(page.view()).isEqualTo(start);
   }
 
-  /** The same numbers as in docs/lecture.md. */
+  /** The same numbers as in docs/internals/lecture.md. */
   @Test
   void countsMessagesOfOneCommand() {
     Page page = new Page();

@@ -5,7 +5,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.SessionLostException;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.examples.counter.Counter;
-// docs/client.md begins
+// docs/guides/client.md begins
 import java.math.BigInteger;
 import java.util.concurrent.CompletionException;
 
@@ -38,4 +38,4 @@ class CounterFromOutside {
     }
   }
 }
-// docs/client.md ends
+// docs/guides/client.md ends

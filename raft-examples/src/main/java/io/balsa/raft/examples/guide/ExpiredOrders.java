@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.guide;
 
-// docs/listeners.md begins
+// docs/guides/listeners.md begins
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.RaftNode;
 import java.sql.Connection;
@@ -45,4 +45,4 @@ class ExpiredOrders {
     }
   }
 }
-// docs/listeners.md ends
+// docs/guides/listeners.md ends

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.guide;
 
-// docs/coordination.md begins
+// docs/guides/coordination.md begins
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
@@ -38,4 +38,4 @@ class Invoices {
     }
   }
 }
-// docs/coordination.md ends
+// docs/guides/coordination.md ends

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class Locks implements TypedStateMachine<LockCommand, Long> {
   static final long NOT_HELD = 0;
 
-  // docs/client.md begins
+  // docs/guides/client.md begins
   /** The query of a {@code RaftClient} for the fencing token of a lock. */
   static final RequestCodec<String, Long> TOKEN =
       new RequestCodec<>(
@@ -43,7 +43,7 @@ final class Locks implements TypedStateMachine<LockCommand, Long> {
     return TOKEN.execute(query, this::token);
   }
 
-  // docs/client.md ends
+  // docs/guides/client.md ends
 
   /**
    * The identity of a client.

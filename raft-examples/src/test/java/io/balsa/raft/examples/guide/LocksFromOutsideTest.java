@@ -19,12 +19,12 @@ class LocksFromOutsideTest {
     Locks locks = new Locks();
     try (HttpNode node = HttpNode.start(directory, locks, 1, locks::size, n -> null);
         RaftClient client = RaftClient.builder(node.raftAddress()).insecure().open()) {
-      // docs/client.md begins
+      // docs/guides/client.md begins
       LockCommand acquire = new LockCommand.Acquire("printer", "ann", Duration.ofMinutes(1));
       Session session = client.openSession(Duration.ofMinutes(1)).join(); // the lock ends with it
       long token = LockCommand.CODEC.send(acquire, session::propose).join();
       long latest = Locks.TOKEN.send("printer", client::read).join();
-      // docs/client.md ends
+      // docs/guides/client.md ends
       assertThat(latest).isEqualTo(token).isPositive();
       assertThat(Locks.TOKEN.send("scanner", client::read).join()).isEqualTo(Locks.NOT_HELD);
     }

@@ -8,7 +8,7 @@ import io.balsa.raft.coordination.LocalCoordination;
 import org.junit.jupiter.api.Test;
 
 class LostLockTest {
-  // docs/coordination.md begins
+  // docs/guides/coordination.md begins
   @Test
   void anotherProcessGetsTheLock() throws Exception {
     LocalCoordination cluster = new LocalCoordination();
@@ -19,5 +19,5 @@ class LostLockTest {
     assertThat(grant.isValid()).isFalse();
     assertThat(bob.lock("printer").acquire().token()).isGreaterThan(grant.token());
   }
-  // docs/coordination.md ends
+  // docs/guides/coordination.md ends
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ScheduledJobTest {
   private record Invoices(Coordination coordination, List<Long> sent) {
 
-    // docs/coordination.md begins
+    // docs/guides/coordination.md begins
     /** Each process calls this method at 2 o'clock. */
     void sendInvoices() throws InterruptedException {
       Grant grant = coordination.lock("invoices").tryAcquire();
@@ -29,7 +29,7 @@ class ScheduledJobTest {
       }
     }
 
-    // docs/coordination.md ends
+    // docs/guides/coordination.md ends
 
     private void send(long token) {
       sent.add(token);

@@ -9,14 +9,14 @@ import java.io.InputStream;
 import java.util.HashSet;
 import java.util.Set;
 
-/** The state machine of {@code docs/upgrading.md}: a set of small numbers. */
+/** The state machine of {@code docs/guides/upgrading.md}: a set of small numbers. */
 class VersionedSettings implements StateMachine {
   private static final byte SET = 1;
   private static final byte REMOVE = 2;
 
   private final Set<Byte> values = new HashSet<>();
 
-  // docs/upgrading.md begins
+  // docs/guides/upgrading.md begins
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
     return switch (command[0]) {
@@ -26,7 +26,7 @@ class VersionedSettings implements StateMachine {
     };
   }
 
-  // docs/upgrading.md ends
+  // docs/guides/upgrading.md ends
 
   private byte[] set(byte[] command) {
     values.add(command[1]);

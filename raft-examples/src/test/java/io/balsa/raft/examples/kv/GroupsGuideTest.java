@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the code of docs/groups.md. */
+/** Runs the code of docs/guides/multi-raft.md. */
 class GroupsGuideTest {
   @TempDir Path directory;
 
@@ -23,7 +23,7 @@ class GroupsGuideTest {
   void createsAGroupThatAClientReaches() throws IOException {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     List<String> members = List.of("h1=" + transport.address());
-    // docs/groups.md begins
+    // docs/guides/multi-raft.md begins
     RaftHost<KeyValueStore> host =
         RaftHost.builder("h1", name -> new KeyValueStore())
             .storage(FileHostStorage.open(directory))
@@ -32,7 +32,7 @@ class GroupsGuideTest {
 
     // Once, on one of the members, which are for example h1=h1:7001, h2=h2:7001 and h3=h3:7001:
     RaftNode<KeyValueStore> orders = host.createGroup("orders-17", members);
-    // docs/groups.md ends
+    // docs/guides/multi-raft.md ends
     try (host;
         RaftClient client =
             RaftClient.builder(transport.address())

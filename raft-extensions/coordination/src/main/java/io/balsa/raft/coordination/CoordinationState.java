@@ -253,7 +253,9 @@ public final class CoordinationState implements StateMachine, StateModule {
     return snapshot(ServicePart.NONE);
   }
 
-  /** Captures this state, which the given part follows; docs/formats.md has the format. */
+  /**
+   * Captures this state, which the given part follows; docs/internals/formats.md has the format.
+   */
   SnapshotWriter snapshot(ServicePart service) {
     SnapshotWriter capturedLocks = locks.capture();
     var capturedMaps = maps.maps();

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Constants of the file format of snapshots, which {@code docs/formats.md} specifies.
+ * Constants of the file format of snapshots, which {@code docs/internals/formats.md} specifies.
  *
  * <ul>
  *   <li>A file has a header and blocks. The checksum of each block begins with the previous one, so

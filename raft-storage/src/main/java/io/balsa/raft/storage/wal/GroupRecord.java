@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A record of one group in the log. {@code docs/formats.md} specifies its bytes.
+ * A record of one group in the log. {@code docs/internals/formats.md} specifies its bytes.
  *
  * <p>Each record has the number of the previous record of its group. After corruption, this number
  * shows which groups have lost a record.

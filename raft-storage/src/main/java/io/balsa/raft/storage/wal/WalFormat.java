@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Constants of the file format of the log, which {@code docs/formats.md} specifies.
+ * Constants of the file format of the log, which {@code docs/internals/formats.md} specifies.
  *
  * <ul>
  *   <li>Numbers are big-endian. Each record begins at a multiple of 8.

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The effects of failures, as docs/coordination.md lists them. Other tests kill and suspend real
- * processes.
+ * The effects of failures, as docs/guides/coordination.md lists them. Other tests kill and suspend
+ * real processes.
  */
 @Tag("slow")
 class CoordinationFailuresTest {

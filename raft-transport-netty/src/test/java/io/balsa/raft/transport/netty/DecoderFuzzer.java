@@ -33,8 +33,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The target for Jazzer; see docs/testing.md. It sends its input in frames with valid checksums,
- * and expects of the receiver:
+ * The target for Jazzer; see docs/internals/testing.md. It sends its input in frames with valid
+ * checksums, and expects of the receiver:
  *
  * <ul>
  *   <li>It throws no other exception than {@link MalformedDataException}.

@@ -209,7 +209,7 @@ class RocksStoreTest {
     String code =
         Files.readString(sources.resolve("RocksStore.java"))
             + Files.readString(sources.resolve("Replica.java"));
-    String[] parts = Files.readString(Path.of("../../docs/database.md")).split("```java");
+    String[] parts = Files.readString(Path.of("../../docs/guides/database.md")).split("```java");
     assertThat(parts).hasSizeGreaterThan(1);
     for (int i = 1; i < parts.length; i++) {
       assertThat(code).containsIgnoringWhitespaces(parts[i].split("```")[0]);

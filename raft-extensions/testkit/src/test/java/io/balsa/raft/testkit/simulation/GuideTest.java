@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the output that the guide shows with the real one. */
 class GuideTest {
-  private static final Path GUIDE = Path.of("../../docs/simulation.md");
+  private static final Path GUIDE = Path.of("../../docs/guides/testing.md");
 
   @Test
   void showsTheReplayCommand() throws IOException {

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.counter;
 
-// docs/simulation.md begins
+// docs/guides/testing.md begins
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.history.History;
@@ -33,4 +33,4 @@ class CounterHistoryTest {
     assertThat(Linearizability.check(new Counter(), history)).matches(Verdict::isLinearizable);
   }
 }
-// docs/simulation.md ends
+// docs/guides/testing.md ends

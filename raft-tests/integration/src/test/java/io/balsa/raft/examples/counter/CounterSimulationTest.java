@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.counter;
 
-// docs/simulation.md begins
+// docs/guides/testing.md begins
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.simulation.Simulation;
@@ -56,4 +56,4 @@ class CounterSimulationTest {
     }
   }
 }
-// docs/simulation.md ends
+// docs/guides/testing.md ends

@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
 
-// docs/state-machines.md begins
+// docs/guides/state-machines.md begins
 /** The active users of the last minute. The result of each command is their number. */
 class Presence implements TypedStateMachine<Presence.Event, Integer> {
   /** A user is active ('a') or leaves ('l'). */
@@ -71,4 +71,4 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
     new String(snapshot.readAllBytes(), UTF_8).lines().forEach(users::add);
   }
 }
-// docs/state-machines.md ends
+// docs/guides/state-machines.md ends

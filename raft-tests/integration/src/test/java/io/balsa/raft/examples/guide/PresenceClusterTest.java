@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link Presence} on a {@link MemoryCluster}. */
 class PresenceClusterTest {
-  // docs/state-machines.md begins
+  // docs/guides/state-machines.md begins
   @Test
   void usersSurviveTheLossOfTheLeader() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
@@ -24,7 +24,7 @@ class PresenceClusterTest {
     }
   }
 
-  // docs/state-machines.md ends
+  // docs/guides/state-machines.md ends
 
   @Test
   void usersSurviveTheRestartOfAllNodes() {

@@ -26,10 +26,10 @@ class PresenceTest {
             .transport(NettyTransport.insecure(address))
             .electionTimeout(Duration.ofMillis(100))
             .start()) {
-      // docs/state-machines.md begins
+      // docs/guides/state-machines.md begins
       int number = Presence.CODEC.send(new Event('a', "ann"), node::propose).join();
       Set<String> users = node.read(presence -> Set.copyOf(presence.users)).join();
-      // docs/state-machines.md ends
+      // docs/guides/state-machines.md ends
       assertThat(number).isEqualTo(1);
       assertThat(users).containsExactly("ann");
     }

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.guide;
 
-// docs/simulation.md begins
+// docs/guides/testing.md begins
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -48,4 +48,4 @@ class SettingFileTest {
     }
   }
 }
-// docs/simulation.md ends
+// docs/guides/testing.md ends

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class JsonUpgradeTest {
   private final TurnCluster cluster = new TurnCluster(THREE);
 
-  // docs/upgrading.md begins
+  // docs/guides/upgrading.md begins
   /** The second release. The first one had no price. */
   static class Seats implements TypedStateMachine<Seats.Reserve, Seats.Booking> {
     record Reserve(String seat, String user, Integer price) {} // the price is null in old commands
@@ -77,7 +77,7 @@ class JsonUpgradeTest {
     }
   }
 
-  // docs/upgrading.md ends
+  // docs/guides/upgrading.md ends
 
   static class FirstSeats implements TypedStateMachine<FirstSeats.Reserve, FirstSeats.Booking> {
     record Reserve(String seat, String user) {}

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rules for the code that the compiler does not check. {@code docs/architecture.md} draws the
- * permitted dependencies.
+ * Rules for the code that the compiler does not check. {@code docs/internals/architecture.md} draws
+ * the permitted dependencies.
  */
 class ArchitectureTest {
   private static final String BASE = "io.balsa.raft";

@@ -144,7 +144,7 @@ public final class PacketDecoder {
     return item;
   }
 
-  /** A sender that keeps the rules of docs/releasing.md never sends an unknown type. */
+  /** A sender that keeps the rules of docs/internals/releasing.md never sends an unknown type. */
   private static EntryType entryType(long code) {
     EntryType known = code >>> 31 == 0 ? EntryType.ofCode((int) code) : null;
     if (known == null) { // no text is built for each entry

@@ -117,11 +117,11 @@ public final class Comparison {
 
   /** Replaces the plot, and the results in the documentation. */
   private static void publish(List<Sample> samples, String report) throws IOException {
-    Path docs = Path.of("../../../docs");
+    Path docs = Path.of("../../../docs/reference");
     Files.writeString(docs.resolve("comparison.svg"), Plot.create(samples));
     String measured = "\n\nMeasured on " + LocalDate.now() + ": " + report;
     replaceResults(docs.resolve("performance.md"), measured);
-    replaceResults(docs.resolve("../README.md"), Report.summary(samples));
+    replaceResults(docs.resolve("../../README.md"), Report.summary(samples));
   }
 
   /** Replaces the text between two comments. */
