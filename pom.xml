@@ -120,6 +120,9 @@
          counter-cluster sets them to "none", so that these plugins are not downloaded. -->
     <phase.rules>validate</phase.rules>
 
+    <!-- The latest release, with which the profile "api" compares. .ci/set-version sets it. -->
+    <api.baseline>none</api.baseline>
+
     <!-- True in modules that are not published. -->
     <maven.deploy.skip>false</maven.deploy.skip>
 
@@ -379,6 +382,7 @@
             <failOnError>true</failOnError>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
+            <use>false</use>
           </configuration>
         </plugin>
         <plugin>
@@ -565,12 +569,11 @@
       </build>
     </profile>
 
-    <!-- mvn -Prelease deploy: signs what is published and uploads it to Maven Central. -->
+    <!-- For .ci/bundle: adds Javadoc and signatures to the published modules. -->
     <profile>
       <id>release</id>
       <properties>
         <gpg.skip>${maven.deploy.skip}</gpg.skip>
-        <skipPublishing>${maven.deploy.skip}</skipPublishing>
       </properties>
       <build>
         <plugins>
@@ -601,11 +604,115 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- mvn verify -Papi: fails if the stable API is not binary compatible with api.baseline. -->
+    <profile>
+      <id>api</id>
+      <build>
+        <plugins>
           <plugin>
-            <groupId>org.sonatype.central</groupId>
-            <artifactId>central-publishing-maven-plugin</artifactId>
-            <version>0.12.0</version>
-            <extensions>true</extensions>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.23.1</version>
+            <executions>
+              <execution>
+                <id>api</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <oldVersion>
+                    <dependency>
+                      <groupId>io.balsa</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${api.baseline}</version>
+                    </dependency>
+                  </oldVersion>
+                  <parameter>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <onlyModified>true</onlyModified>
+                    <!-- Without subpackages. Services only pass the types of "spi" on. -->
+                    <includeExclusively>true</includeExclusively>
+                    <includes>
+                      <include>io.balsa.raft</include>
+                      <include>io.balsa.raft.model</include>
+                      <include>io.balsa.raft.status</include>
+                      <include>io.balsa.raft.storage</include>
+                      <include>io.balsa.raft.transport.netty</include>
+                      <include>io.balsa.raft.client</include>
+                      <include>io.balsa.raft.coordination</include>
+                      <include>io.balsa.raft.micrometer</include>
+                      <include>io.balsa.raft.spring</include>
+                      <include>io.balsa.raft.testkit</include>
+                      <include>io.balsa.raft.testkit.disk</include>
+                      <include>io.balsa.raft.testkit.history</include>
+                      <include>io.balsa.raft.testkit.simulation</include>
+                    </includes>
+                    <!-- Intended changes go here, and into the changelog. -->
+                    <excludes>
+                      <exclude>io.balsa.raft.storage.InspectedGroup</exclude>
+                    </excludes>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- For .ci/site: one Javadoc with the exported packages of all modules. -->
+    <profile>
+      <id>site</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- The starter has no module descriptor, so the packages are listed here. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileIncludes>
+                <include>io/balsa/raft/*.java</include>
+                <include>io/balsa/raft/model/*.java</include>
+                <include>io/balsa/raft/status/*.java</include>
+                <include>io/balsa/raft/spi/*.java</include>
+                <include>io/balsa/raft/storage/*.java</include>
+                <include>io/balsa/raft/transport/netty/*.java</include>
+                <include>io/balsa/raft/client/*.java</include>
+                <include>io/balsa/raft/coordination/*.java</include>
+                <include>io/balsa/raft/micrometer/*.java</include>
+                <include>io/balsa/raft/spring/*.java</include>
+                <include>io/balsa/raft/testkit/*.java</include>
+                <include>io/balsa/raft/testkit/disk/*.java</include>
+                <include>io/balsa/raft/testkit/history/*.java</include>
+                <include>io/balsa/raft/testkit/simulation/*.java</include>
+                <include>io/balsa/raft/core/**/*.java</include>
+              </sourceFileIncludes>
+              <groups>
+                <group>
+                  <title>Library</title>
+                  <packages>io.balsa.raft*</packages>
+                </group>
+                <group>
+                  <title>Extensions</title>
+                  <packages>io.balsa.raft.coordination:io.balsa.raft.micrometer:io.balsa.raft.spring</packages>
+                </group>
+                <group>
+                  <title>Test kit</title>
+                  <packages>io.balsa.raft.testkit*</packages>
+                </group>
+                <group>
+                  <title>Algorithm (unstable)</title>
+                  <packages>io.balsa.raft.core*</packages>
+                </group>
+              </groups>
+            </configuration>
           </plugin>
         </plugins>
       </build>
