@@ -29,13 +29,37 @@ jobs:
         with:
           name: test-reports-${{ matrix.java }}
           path: '**/target/*-reports'
-      # The page "See consensus", which this build has tested.
-      - if: matrix.java == 17
-        run: install -D raft-examples/lecture/target/index.html site/index.html
-      - if: matrix.java == 17
-        uses: actions/upload-pages-artifact@v4
+
+  site:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
-          path: site
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: .ci/site
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: docs/.vitepress/dist
+
+  # Rehearses a release with a throwaway key. Uploads nothing.
+  bundle:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: gpg --batch --passphrase '' --quick-gen-key rehearsal@example.invalid ed25519 sign 1d
+      - run: .ci/set-version 999.0.0
+      - run: .ci/bundle -DskipTests
 
   # The commands of the README, with the Maven wrapper.
   systems:
@@ -61,9 +85,9 @@ jobs:
           path: '**/target/*-reports'
 
   # Needs the setting Pages > Source: GitHub Actions.
-  publish-page:
+  publish-site:
     if: github.event_name == 'push'
-    needs: verify
+    needs: [verify, site]
     concurrency: pages
     runs-on: ubuntu-latest
     permissions:

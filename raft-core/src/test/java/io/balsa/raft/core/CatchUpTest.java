@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * New voters count only after they have caught up (section 4.2.1); see docs/internals/testing.md.
+ * New voters count only after they have caught up (section 4.2.1); see raft-tests/failure-ids.md.
  */
 class CatchUpTest {
   /** A host has too many groups to remember the sizes of more entries. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leadership transfer (section 3.10); see docs/internals/testing.md for the ids. */
+/** Leadership transfer (section 3.10); see raft-tests/failure-ids.md for the ids. */
 class LeadershipTransferTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();

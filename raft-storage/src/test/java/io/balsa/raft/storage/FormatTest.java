@@ -39,7 +39,7 @@ class FormatTest {
   private static final String ADVICE =
       """
       The file format has changed. Earlier builds cannot read these files, or this one cannot read theirs.
-      Read "Compatibility" in docs/internals/formats.md: the format needs a new version number, and the release
+      Read "Compatibility" in docs/internals/releasing.md: the format needs a new version number, and the release
       that introduces it still writes the old one. If the change keeps the rules, record the new bytes:
       mvn -pl raft-storage -am test -Dtest=FormatTest -Dsurefire.failIfNoSpecifiedTests=false \
       -Dgolden.rewrite=true

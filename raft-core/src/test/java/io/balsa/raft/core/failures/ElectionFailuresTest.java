@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Election failures of real systems; the ids are explained in docs/internals/testing.md. */
+/** Election failures of real systems; the ids are explained in raft-tests/failure-ids.md. */
 class ElectionFailuresTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A node that lost its disk has also lost its promises and counts as a new node; see
- * docs/internals/testing.md.
+ * raft-tests/failure-ids.md.
  */
 class LostDiskTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();

@@ -23,7 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Failures of membership changes in real systems; see docs/internals/testing.md for the ids. */
+/** Failures of membership changes in real systems; see raft-tests/failure-ids.md for the ids. */
 class MembershipFailuresTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Failures of linearizable reads in real systems; see docs/internals/testing.md for the ids. */
+/** Failures of linearizable reads in real systems; see raft-tests/failure-ids.md for the ids. */
 class ReadFailuresTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replication failures of real systems; see docs/internals/testing.md for the ids. */
+/** Replication failures of real systems; see raft-tests/failure-ids.md for the ids. */
 class ReplicationFailuresTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
   private static final int HB = Cluster.OPTIONS.heartbeatTicks();

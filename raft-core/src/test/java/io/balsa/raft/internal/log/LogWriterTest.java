@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the order and size of writes, and their acknowledgement; see docs/internals/testing.md for
+ * Tests the order and size of writes, and their acknowledgement; see raft-tests/failure-ids.md for
  * the ids.
  */
 class LogWriterTest {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the responses to clients that are not members; see docs/internals/testing.md for the ids.
+ * Tests the responses to clients that are not members; see raft-tests/failure-ids.md for the ids.
  */
 class ClientRequestHandlerTest {
   private static final SessionKey SESSION = new SessionKey(1, 5);

@@ -33,7 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.junit.jupiter.api.Test;
 
-/** Tests the retries of sessions; see docs/internals/testing.md for the ids. */
+/** Tests the retries of sessions; see raft-tests/failure-ids.md for the ids. */
 class SessionServiceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final SessionKey KEY = new SessionKey(7, Long.MAX_VALUE);

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that each command of a session is executed exactly once; see docs/internals/testing.md for
+ * Tests that each command of a session is executed exactly once; see raft-tests/failure-ids.md for
  * the ids.
  */
 class SessionTableTest {

@@ -1,14 +1,15 @@
 package io.balsa.raft.tests.project;
 
-import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,6 +30,7 @@ class DocumentationTest {
   private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:[.#](\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`([a-z]+[a-z0-9]*(?:_\\w+)+)`");
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
+  private static final Pattern SCENARIO_LINK = Pattern.compile("/balsa/consensus/#([^)\\s]+)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
   /** Two comments with the path of a page enclose the code that the page quotes. */
@@ -42,14 +44,22 @@ class DocumentationTest {
 
   @BeforeAll
   static void readFiles() throws IOException {
-    try (Stream<Path> found = Files.walk(ROOT)) {
-      files =
-          found
-              .filter(f -> f.toString().matches(".*\\.(java|md|proto|txt)"))
-              .filter(f -> !name(f).contains("target/"))
-              .collect(toMap(f -> f, DocumentationTest::read));
-    }
+    files = new HashMap<>();
+    readFiles(ROOT);
     words = files("\\.(java|proto)").flatMap(f -> words(f.getValue())).collect(toSet());
+  }
+
+  private static void readFiles(Path directory) throws IOException {
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+      for (Path child : children) {
+        String name = child.getFileName().toString();
+        if (name.matches(".*\\.(java|md|proto|txt)")) {
+          files.put(child, read(child));
+        } else if (Files.isDirectory(child) && !name.matches("target|node_modules|\\..*")) {
+          readFiles(child);
+        }
+      }
+    }
   }
 
   /** Returns the path in the project, with slashes on all systems. */
@@ -124,15 +134,20 @@ class DocumentationTest {
                           ? page
                           : page.resolveSibling(link.group(1)).normalize();
                   return Files.exists(target)
-                      && (link.group(2) == null || hasSection(target, link.group(2)));
+                      && (link.group(2) == null || anchors(target).contains(link.group(2)));
                 }))
         .isEmpty();
   }
 
-  private static boolean hasSection(Path target, String section) {
-    return target.toString().endsWith(".html")
-        ? Stream.of(section.split("[+/]")).allMatch(DocumentationTest::isNamedByPage)
-        : anchors(target).contains(section);
+  @Test
+  void linksLeadToScenarios() {
+    assertThat(
+            wrong(
+                SCENARIO_LINK,
+                (page, link) ->
+                    Stream.of(link.group(1).split("[+/]"))
+                        .allMatch(DocumentationTest::isNamedByPage)))
+        .isEmpty();
   }
 
   /**

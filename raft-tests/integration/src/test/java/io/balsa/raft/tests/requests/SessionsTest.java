@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Sessions, with real threads. The ids are explained in docs/internals/testing.md. */
+/** Sessions, with real threads. The ids are explained in raft-tests/failure-ids.md. */
 class SessionsTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
