@@ -116,6 +116,7 @@ public final class FileHostStorage implements HostStorage {
    * @return the storage, to be passed to the builder of a host
    * @throws StorageException if the path is a file
    * @throws IOException if the file system fails
+   * @hidden
    */
   public static FileHostStorage open(Path directory, Environment environment) throws IOException {
     return new FileHostStorage(new DataDirectory(directory), null, environment, false);

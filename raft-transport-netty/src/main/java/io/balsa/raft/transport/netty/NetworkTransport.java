@@ -155,7 +155,11 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
     return new LinkUsage(started().peers().queuedBytes(), started().clientCount(), null);
   }
 
-  /** Returns a runner on the thread of this transport. */
+  /**
+   * Returns a runner on the thread of this transport.
+   *
+   * @hidden
+   */
   @Override
   public Runner runner(Environment environment, String name, Duration period) {
     return new ReactorRunner(reactor, period);
