@@ -383,26 +383,8 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <use>false</use>
-            <!-- Only the API. As a module, raft-core would also show its qualified exports. -->
-            <legacyMode>true</legacyMode>
-            <sourceFileIncludes>
-              <include>io/balsa/raft/*.java</include>
-              <include>io/balsa/raft/model/*.java</include>
-              <include>io/balsa/raft/status/*.java</include>
-              <include>io/balsa/raft/spi/*.java</include>
-              <include>io/balsa/raft/storage/*.java</include>
-              <include>io/balsa/raft/transport/netty/*.java</include>
-              <include>io/balsa/raft/client/*.java</include>
-              <include>io/balsa/raft/coordination/*.java</include>
-              <include>io/balsa/raft/micrometer/*.java</include>
-              <include>io/balsa/raft/spring/*.java</include>
-              <include>io/balsa/raft/testkit/*.java</include>
-              <include>io/balsa/raft/testkit/disk/*.java</include>
-              <include>io/balsa/raft/testkit/history/*.java</include>
-              <include>io/balsa/raft/testkit/simulation/*.java</include>
-              <include>io/balsa/raft/core/**/*.java</include>
-              <include>io/balsa/raft/cli/Balsa.java</include>
-            </sourceFileIncludes>
+            <!-- Qualified exports, and the parts of the tool. -->
+            <excludePackageNames>io.balsa.raft.internal.*,io.balsa.raft.cli.*</excludePackageNames>
           </configuration>
         </plugin>
         <plugin>
@@ -695,6 +677,25 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
+              <!-- The starter has no module descriptor, so the packages are listed here. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileIncludes>
+                <include>io/balsa/raft/*.java</include>
+                <include>io/balsa/raft/model/*.java</include>
+                <include>io/balsa/raft/status/*.java</include>
+                <include>io/balsa/raft/spi/*.java</include>
+                <include>io/balsa/raft/storage/*.java</include>
+                <include>io/balsa/raft/transport/netty/*.java</include>
+                <include>io/balsa/raft/client/*.java</include>
+                <include>io/balsa/raft/coordination/*.java</include>
+                <include>io/balsa/raft/micrometer/*.java</include>
+                <include>io/balsa/raft/spring/*.java</include>
+                <include>io/balsa/raft/testkit/*.java</include>
+                <include>io/balsa/raft/testkit/disk/*.java</include>
+                <include>io/balsa/raft/testkit/history/*.java</include>
+                <include>io/balsa/raft/testkit/simulation/*.java</include>
+                <include>io/balsa/raft/core/**/*.java</include>
+              </sourceFileIncludes>
               <groups>
                 <group>
                   <title>Library</title>
