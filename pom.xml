@@ -383,8 +383,6 @@
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
             <use>false</use>
-            <!-- Qualified exports, and the parts of the tool. -->
-            <excludePackageNames>io.balsa.raft.internal.*,io.balsa.raft.cli.*</excludePackageNames>
           </configuration>
         </plugin>
         <plugin>
@@ -582,6 +580,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- Qualified exports, and the parts of the tool. -->
+              <excludePackageNames>io.balsa.raft.internal.*,io.balsa.raft.cli.*</excludePackageNames>
+            </configuration>
             <executions>
               <execution>
                 <id>javadoc</id>
