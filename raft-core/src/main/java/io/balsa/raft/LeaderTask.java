@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *       describes.
  * </ul>
  */
-public final class LeaderTask implements TaskListener {
+public final class LeaderTask implements RaftListener {
   private static final BackgroundLogger LOG = new BackgroundLogger(LeaderTask.class);
   private static final long LONGEST_PAUSE_MILLIS = 30_000;
 
@@ -104,18 +104,36 @@ public final class LeaderTask implements TaskListener {
     Interrupts.send(lost.runner, () -> lost.future.cancel(true));
   }
 
-  @Override
+  /** Returns whether the task of an ended leadership is still running. Thread-safe. */
   public boolean isStopping() {
     Run run = running;
     return run != null && run.isLost;
   }
 
-  @Override
-  public String problem() {
-    Run run = running;
-    return run != null && run.isPausing
-        ? "a LeaderTask threw an exception, and starts again after a pause; see the log"
-        : "";
+  /** The listener as the node sees it, which also reports the state of the task. */
+  final class Watched implements TaskListener {
+    @Override
+    public void leadershipGained(long term) {
+      LeaderTask.this.leadershipGained(term);
+    }
+
+    @Override
+    public void leadershipLost(long term) {
+      LeaderTask.this.leadershipLost(term);
+    }
+
+    @Override
+    public boolean isStopping() {
+      return LeaderTask.this.isStopping();
+    }
+
+    @Override
+    public String problem() {
+      Run run = running;
+      return run != null && run.isPausing
+          ? "a LeaderTask threw an exception, and starts again after a pause; see the log"
+          : "";
+    }
   }
 
   /** Runs the task for one leadership, until the task returns. */

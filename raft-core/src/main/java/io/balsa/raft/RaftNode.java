@@ -127,7 +127,7 @@ public final class RaftNode<M extends StateMachine>
   /**
    * Proposes a command without a session, and does not retry it. Unlike {@link #propose}, the call
    * fails with an {@link OutcomeUnknownException} as soon as the leader is lost. In return, the
-   * call is slightly faster, and is not limited to 256 commands in flight.
+   * call is slightly faster, and is not limited to 1,023 commands in flight.
    *
    * @param command 0 to {@link #maxCommandBytes()} bytes; copied. A command above 4 MiB or heap/64
    *     is sent as by {@link #propose}. In a {@link RaftHost}, this applies above half of the
@@ -493,8 +493,10 @@ public final class RaftNode<M extends StateMachine>
   private void register(RaftListener listener) {
     if (listener instanceof LeaderTask task) {
       task.onError = runtime.status::failWith;
+      runtime.loop.addListener(task.new Watched());
+    } else {
+      runtime.loop.addListener(listener);
     }
-    runtime.loop.addListener(listener);
   }
 
   /** Returns null until a configuration in the log contains this node. */

@@ -89,7 +89,7 @@ class LeaderTaskTest {
     listener.leadershipGained(1);
     assertThat(next()).isEqualTo("begin 1");
     assertThat(next()).isEqualTo("begin 1");
-    assertThat(listener.problem()).isEmpty();
+    assertThat(listener.new Watched().problem()).isEmpty();
   }
 
   /** After a pause of the process, a node can lead the same term again. */

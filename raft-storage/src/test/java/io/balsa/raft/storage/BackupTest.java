@@ -106,7 +106,10 @@ class BackupTest {
     assertThat(written.version()).isEqualTo(3);
     assertThat(written.snapshot()).isEqualTo(snapshot);
     assertThat(written.time()).isEqualTo(QuietEnvironment.TIME);
-    assertThat(Backup.read(file)).isEqualTo(written);
+    assertThat(Backup.read(file))
+        .usingRecursiveComparison()
+        .withEqualsForType(Path::equals, Path.class)
+        .isEqualTo(written);
     assertThat(files()).containsExactly("orders.backup");
   }
 

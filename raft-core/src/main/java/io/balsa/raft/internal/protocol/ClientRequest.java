@@ -69,7 +69,7 @@ public sealed interface ClientRequest {
       SessionKey session, long sequence, long completedBelow, byte[] command, int offset, int size)
       implements ClientRequest, SessionRequest {
     /** The maximum number of commands whose results the cluster keeps for a session. */
-    public static final int MAX_PENDING = 256;
+    public static final int MAX_PENDING = 1024;
 
     /** The maximum size of a part, in bytes. Small commands wait behind at most one part. */
     public static final int PART_BYTES = 1 << 19;

@@ -8,7 +8,6 @@ import io.balsa.raft.examples.guide.Presence.Event;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,6 @@ class PresenceTest {
             .members("n1=" + address)
             .storage(FileStorage.open(directory))
             .transport(NettyTransport.insecure(address))
-            .electionTimeout(Duration.ofMillis(100))
             .start()) {
       // docs/guides/state-machines.md begins
       int number = Presence.CODEC.send(new Event('a', "ann"), node::propose).join();
