@@ -14,11 +14,12 @@
   <artifactId>raft-install-test</artifactId>
   <packaging>pom</packaging>
   <name>Balsa installation test</name>
-  <description>Builds and runs the README's counter with the installed artifacts, as a user does.</description>
+  <description>Builds and runs the code of the README and the tutorial with the installed artifacts, as a user does.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <invoker.test>counter</invoker.test>
   </properties>
 
   <dependencies>
@@ -55,9 +56,11 @@
               <settingsFile>src/it/settings.xml</settingsFile>
               <mergeUserSettings>true</mergeUserSettings>
               <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-              <preBuildHookScript>extract-readme</preBuildHookScript>
+              <preBuildHookScript>extract</preBuildHookScript>
+              <postBuildHookScript>verify</postBuildHookScript>
               <scriptVariables>
-                <readme>${project.basedir}/../../README.md</readme>
+                <root>${project.basedir}/../..</root>
+                <balsaVersion>${project.version}</balsaVersion>
               </scriptVariables>
               <goals>
                 <goal>test</goal>
@@ -71,4 +74,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <invoker.test>counter,tutorial</invoker.test>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>raft-testkit</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

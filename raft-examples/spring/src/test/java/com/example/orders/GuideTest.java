@@ -35,13 +35,6 @@ class GuideTest {
   }
 
   @Test
-  void classesAreThoseOfThisPackage() throws IOException {
-    Path directory = Path.of("src/test/java/com/example/orders");
-    assertThat(block("java", 1)).isEqualTo(Files.readString(directory.resolve("Orders.java")));
-    assertThat(block("java", 2)).isEqualTo(Files.readString(directory.resolve("Settings.java")));
-  }
-
-  @Test
   void excerptsAreThoseOfTheExample() throws IOException {
     Path directory = Path.of("src/main/java/io/balsa/raft/examples/jobs");
     assertThat(Files.readString(directory.resolve("Jobs.java")))

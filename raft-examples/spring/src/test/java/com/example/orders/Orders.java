@@ -7,6 +7,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
+// docs/guides/spring.md begins
 /** Sends invoices every 10 seconds, on one replica. */
 @SpringBootApplication
 @EnableScheduling
@@ -22,3 +23,4 @@ public class Orders {
     System.out.println("sending invoices");
   }
 }
+// docs/guides/spring.md ends

@@ -12,6 +12,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
+// docs/guides/spring.md begins
 /** Shares settings and a printer between all replicas. */
 @RestController
 class Settings {
@@ -43,3 +44,4 @@ class Settings {
     return isPrinted ? "printed" : "the printer is busy, try again later";
   }
 }
+// docs/guides/spring.md ends

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.guide;
 
-// docs/guides/listeners.md begins
 import io.balsa.raft.LeaderTask;
 import io.balsa.raft.RaftNode;
 import java.sql.Connection;
@@ -9,6 +8,7 @@ import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
+// docs/guides/listeners.md begins
 /** Cancels expired orders in a database, once a minute, on the leader only. */
 class ExpiredOrders {
   private final DataSource database;

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.guide;
 
-// docs/guides/coordination.md begins
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
@@ -10,6 +9,7 @@ import io.balsa.raft.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
+// docs/guides/coordination.md begins
 /** Sends reports on one process, and prints invoices on one process at a time. */
 class Invoices {
   public static void main(String[] args) throws Exception {

@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.counter;
 
-// docs/guides/testing.md begins
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.simulation.Simulation;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
+// docs/guides/testing.md begins
 class CounterSimulationTest {
   @Test
   void countsEachAdditionOnceUnderFaults() {

@@ -45,6 +45,7 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
     switch (event.type) {
       case 'a' -> {
         users.add(event.user);
+        context.changed(event.user); // wakes queries that wait for this user
         Instant end = context.time().plus(Duration.ofMinutes(1));
         context.timers().schedule(event.user, end, CODEC.encode(new Event('l', event.user)));
       }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link Presence} on a {@link MemoryCluster}. */
 class PresenceClusterTest {
-  // docs/guides/state-machines.md begins
+  // docs/guides/testing.md begins
   @Test
   void usersSurviveTheLossOfTheLeader() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
@@ -24,7 +24,7 @@ class PresenceClusterTest {
     }
   }
 
-  // docs/guides/state-machines.md ends
+  // docs/guides/testing.md ends
 
   @Test
   void usersSurviveTheRestartOfAllNodes() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The rules of {@link Presence}, without a cluster. */
 class PresenceRulesTest {
-  // docs/guides/state-machines.md begins
+  // docs/guides/testing.md begins
   @Test
   void usersLeaveAfterOneMinute() {
     StateMachineDriver<Presence> driver = new StateMachineDriver<>(new Presence());
@@ -19,5 +19,5 @@ class PresenceRulesTest {
     driver.advance(Duration.ofSeconds(1)); // the timer fires
     assertThat(driver.stateMachine().users).isEmpty();
   }
-  // docs/guides/state-machines.md ends
+  // docs/guides/testing.md ends
 }

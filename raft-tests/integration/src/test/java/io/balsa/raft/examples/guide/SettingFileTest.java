@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.guide;
 
-// docs/guides/testing.md begins
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -48,4 +47,3 @@ class SettingFileTest {
     }
   }
 }
-// docs/guides/testing.md ends

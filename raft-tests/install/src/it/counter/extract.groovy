@@ -12,7 +12,7 @@ def tens = (900..999).toList()
 Collections.shuffle(tens)
 def free = tens.find { ten -> (1..3).every { isFree(ten * 10 + it) } }
 
-def counter = new File(readme).getText('UTF-8').split('```java\n')[1].split('```\n')[0]
+def counter = new File(root, 'README.md').getText('UTF-8').split('```java\n')[1].split('```\n')[0]
 assert counter.contains('localhost:700')
 def sources = new File(basedir, 'src/main/java')
 sources.mkdirs()
