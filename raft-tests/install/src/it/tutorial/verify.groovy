@@ -12,7 +12,8 @@ def readLine = { n ->
 }
 def start = { n, release ->
   def jar = "release-$release/target/store-${release}.jar"
-  nodes[n] = new ProcessBuilder([java, '-Xlog:disable', '-cp', jar, 'Main', n]*.toString())
+  def command = [java, '-Xlog:disable', '-XX:TieredStopAtLevel=1', '-cp', jar, 'Main', n]
+  nodes[n] = new ProcessBuilder(command*.toString())
       .directory(basedir)
       .redirectError(ProcessBuilder.Redirect.appendTo(new File(basedir, "n${n}.log")))
       .start()

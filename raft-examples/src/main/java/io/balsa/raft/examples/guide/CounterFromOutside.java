@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.guide;
 
-import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.client.RaftClient;
 import java.math.BigInteger;
 import java.util.concurrent.CompletionException;
@@ -16,8 +16,8 @@ class CounterFromOutside {
       byte[] sum = client.propose(BigInteger.valueOf(5).toByteArray()).join();
       System.out.println("after adding 5: " + new BigInteger(sum));
     } catch (CompletionException e) {
-      if (e.getCause() instanceof NotExecutedException) {
-        System.out.println("nothing was added: " + e.getCause().getMessage());
+      if (e.getCause() instanceof RaftException failure && !failure.mayBeExecuted()) {
+        System.out.println("nothing was added: " + failure.getMessage());
       } else {
         throw e; // the addition may have been executed
       }
