@@ -1,2 +1,2 @@
 management:
-  endpoints.web.exposure.include: health, metrics, balsa, locks
+  endpoints.web.exposure.include: health, metrics, prometheus, balsa, locks

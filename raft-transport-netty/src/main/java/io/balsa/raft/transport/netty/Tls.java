@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The keys and the authorities come from PEM files, or from key and trust managers. The
  * transport reads them again every 10 s, and uses new keys for new connections. {@code
- * docs/operate/runbooks.md} describes key rotation.
+ * docs/operate/security.md} describes key rotation.
  */
 public final class Tls {
   private final String clusterName;

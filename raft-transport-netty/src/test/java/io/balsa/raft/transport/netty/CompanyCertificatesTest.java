@@ -102,7 +102,7 @@ class CompanyCertificatesTest {
   void connectsNodesAndClientsWithKeyStoresAndFiles() throws Exception {
     KeyManagerFactory keys = keys(COMPANY.issueWithTraditionalKey("RSA", NODE_1));
     TrustManagerFactory trust = trusting(COMPANY);
-    // docs/operate/runbooks.md begins
+    // docs/operate/security.md begins
     Tls tls =
         Tls.builder()
             .clusterName("orders")
@@ -114,7 +114,7 @@ class CompanyCertificatesTest {
                     List.of("shop.example.com", "ops.example.com"))) // the clients
             .authorizer(Authorizer.administrators("ops.example.com"))
             .build();
-    // docs/operate/runbooks.md ends
+    // docs/operate/security.md ends
     Tls ofShop = withKeyStore(COMPANY.issueForOneSide(false, SHOP)).build();
     try (TestNode one = SecureNodes.at("orders-1", tls, new LogLines().logger());
         TestNode two = start("orders-2", withFiles(COMPANY.issue(NODE_2)));

@@ -90,13 +90,13 @@ public final class Comparison {
       Collections.reverse(libraries);
     }
     List<Sample> samples = Sample.readAll(results);
-    String report =
-        options.describe() + "; " + versions(libraries) + "\n\n" + Report.create(samples);
+    String setup = options.describe() + "; " + versions(libraries);
+    String report = setup + "\n\n" + Report.create(samples);
     Path file = Path.of(results.toString().replace(".tsv", ".md"));
     Files.writeString(file, report);
     System.out.println("\n" + report + "saved in " + file);
     if (isPublished) {
-      publish(samples, report);
+      publish(samples, setup);
     }
   }
 
@@ -116,12 +116,13 @@ public final class Comparison {
   }
 
   /** Replaces the plot, and the results in the documentation. */
-  private static void publish(List<Sample> samples, String report) throws IOException {
+  private static void publish(List<Sample> samples, String setup) throws IOException {
+    String summary = Report.summary(samples); // fails before any file has changed
     Path docs = Path.of("../../../docs/reference");
     Files.writeString(docs.resolve("comparison.svg"), Plot.create(samples));
-    String measured = "\n\nMeasured on " + LocalDate.now() + ": " + report;
-    replaceResults(docs.resolve("performance.md"), measured);
-    replaceResults(docs.resolve("../../README.md"), Report.summary(samples));
+    String measured = "\n\nMeasured on " + LocalDate.now() + ": " + setup + ".\n\n";
+    replaceResults(docs.resolve("performance.md"), measured + Report.compact(samples));
+    replaceResults(docs.resolve("../../README.md"), summary);
   }
 
   /** Replaces the text between two comments. */

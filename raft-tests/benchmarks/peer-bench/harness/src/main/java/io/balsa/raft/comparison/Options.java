@@ -26,7 +26,8 @@ record Options(Map<String, String> values) {
         --processes N       1 for all members (default), or the number of members. The resources
                             in the tables are those of the leader's process
         --failovers N       leaders to kill in each round (default 0)
-        --publish           also writes the results to docs/reference/performance.md and docs/reference/comparison.svg
+        --publish           also updates README.md, and the tables and the plot of
+                            docs/reference/performance.md
       """;
 
   private static final String WITH_MANY_GROUPS = "balsa,balsa+at-most-once,ratis,sofajraft";

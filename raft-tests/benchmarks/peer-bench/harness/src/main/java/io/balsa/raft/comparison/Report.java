@@ -1,16 +1,21 @@
 package io.balsa.raft.comparison;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Creates Markdown tables from the results. Each value is the median of all rounds. */
 final class Report {
   private static final String BALSA = "balsa";
+  private static final String AT_MOST_ONCE = "balsa+at-most-once";
   private static final String RATE = "ops/s";
   private static final String TAIL = "p99.9 µs";
 
@@ -33,19 +38,73 @@ final class Report {
     return report.text.toString();
   }
 
-  /** Returns the lines of the README that compare Balsa with the fastest other library. */
+  /** Returns the sentence of the README that compares Balsa with the fastest other library. */
   static String summary(List<Sample> samples) {
-    int most = samples.stream().mapToInt(Sample::outstanding).max().orElseThrow();
-    List<Sample> writes =
-        samples.stream()
-            .filter(s -> s.load().startsWith("writes") && s.outstanding() == most)
-            .toList();
-    return "\n  With %d pending commands, Balsa executes %s times as many durable commands per second"
-        .concat("\n  as the fastest of %d other libraries\n  ")
+    List<Sample> writes = samples.stream().filter(s -> s.load().startsWith("writes")).toList();
+    int most = writes.stream().mapToInt(Sample::outstanding).max().orElseThrow();
+    return """
+
+          Compared with the fastest of %d other Java Raft libraries, Balsa commits %s times as many durable writes per
+          second for one caller, and %s times as many with %d writes in flight (%s times with `proposeAtMostOnce`,
+          which skips the exactly-once session).
+        \s\s"""
         .formatted(
+            distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
+            speedup(writes, BALSA, 1),
+            speedup(writes, BALSA, most),
             most,
-            ratio(writes, RATE, true).replaceFirst(" .*", ""),
-            distinct(writes, s -> Comparison.module(s.subject())).size() - 1);
+            speedup(writes, AT_MOST_ONCE, most));
+  }
+
+  private static String speedup(List<Sample> writes, String subject, int outstanding) {
+    List<Sample> row = writes.stream().filter(s -> s.outstanding() == outstanding).toList();
+    double ratio =
+        best(row, RATE, true)
+            .map(other -> medianOf(row, subject, RATE) / medianOf(row, other, RATE))
+            .orElse(Double.NaN);
+    if (Double.isNaN(ratio)) {
+      throw new IllegalArgumentException(
+          "--publish needs results of %s and of another library with --outstanding %d"
+              .formatted(subject, outstanding));
+    }
+    return format(ratio);
+  }
+
+  /** Returns the tables of the documentation: one for each load, with a row for each library. */
+  static String compact(List<Sample> samples) {
+    Report report = new Report(samples.stream().filter(s -> s.outstanding() > 0).toList());
+    distinct(report.samples, Sample::load).forEach(report::addCompactTable);
+    return report.text
+        + "Other programs used at most %.0f %% of the CPU (median of the rounds).\n\n"
+            .formatted(report.highestMedian("others' CPU %"));
+  }
+
+  private void addCompactTable(String load) {
+    List<Sample> table = select(s -> s.load().equals(load));
+    List<String> header = new ArrayList<>(List.of(load + " per second (p99 in ms)"));
+    outstanding(table).forEach(n -> header.add(n == 1 ? "one caller" : n + " in flight"));
+    addHeader(header);
+    for (String subject : distinct(table, Sample::subject)) {
+      List<String> cells = new ArrayList<>(List.of(subject));
+      for (int outstanding : outstanding(table)) {
+        List<Sample> row = table.stream().filter(s -> s.outstanding() == outstanding).toList();
+        double rate = medianOf(row, subject, RATE);
+        double millis = medianOf(row, subject, "p99 µs") / 1000;
+        cells.add(Double.isNaN(rate) ? "failed" : format(rate) + " (" + format(millis) + ")");
+      }
+      addRow(cells);
+    }
+    text.append('\n');
+  }
+
+  private double highestMedian(String metric) {
+    return select(s -> s.metric().equals(metric)).stream()
+        .collect(Collectors.groupingBy(s -> List.of(s.load(), s.outstanding(), s.subject())))
+        .values()
+        .stream()
+        .mapToDouble(Report::median)
+        .max()
+        .orElse(Double.NaN);
   }
 
   static <T> List<T> distinct(List<Sample> samples, Function<Sample, T> part) {
@@ -103,13 +162,16 @@ final class Report {
     text.append('\n');
   }
 
-  private static String ratio(List<Sample> row, String metric, boolean highest) {
+  /** Returns the other library with the best median of a metric. */
+  private static Optional<String> best(List<Sample> row, String metric, boolean highest) {
     double sign = highest ? -1 : 1;
     return distinct(row, Sample::subject).stream()
         .filter(library -> !Comparison.module(library).equals(BALSA))
-        .min(
-            (a, b) ->
-                Double.compare(sign * medianOf(row, a, metric), sign * medianOf(row, b, metric)))
+        .min(Comparator.comparingDouble(library -> sign * medianOf(row, library, metric)));
+  }
+
+  private static String ratio(List<Sample> row, String metric, boolean highest) {
+    return best(row, metric, highest)
         .map(
             best ->
                 format(medianOf(row, BALSA, metric) / medianOf(row, best, metric))
