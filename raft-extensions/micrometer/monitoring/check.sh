@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks the alert rules and the dashboard against a Prometheus that scrapes the Spring example, while nodes are killed.
-# Needs prometheus, promtool, curl and jq. Takes about 5 minutes.
+# Needs prometheus, promtool, curl and jq. Takes about 6 minutes.
 set -euo pipefail
 cd "$(dirname "$0")"
 example=../../../raft-examples/spring
@@ -12,9 +12,11 @@ step() { echo "$(date +%T) $*"; }
 query() { curl -sf "http://$address/api/v1/query" --data-urlencode "query=$1" | jq -r ".data.result[] | $2"; }
 has_data() { [ -n "$(query "$1" '.value[1] | select(. != "NaN")')" ]; }
 leader() { query 'balsa_raft_is_leader == 1' .metric.node; }
-firing() { query 'ALERTS{alertstate="firing"}' '.metric | .condition // .alertname' | sort -u | xargs; }
+firing() { # without the alert that a busy machine causes
+  query 'ALERTS{alertstate="firing", alertname!="BalsaSlowRequests"}' '.metric | .condition // .alertname' | sort -u | xargs
+}
 fire() { [ "$(firing)" = "$*" ]; }
-is_quiet() { has_data 'sum(balsa_raft_ready) == 3 unless on () ALERTS'; }
+is_quiet() { has_data 'sum(balsa_raft_ready) == 3' && [ -z "$(firing)" ]; }
 await() {
   local end=$((SECONDS + 240))
   until "$@"; do
@@ -50,7 +52,8 @@ $example/cluster.sh &
 cluster=$!
 await write
 await is_quiet
-for _ in $(seq 15); do sleep 1; is_quiet; done
+sleep 70 # longer than a state or condition needs to fire
+[ -z "$(firing)" ] || { echo "firing: $(firing)" >&2; exit 1; }
 check_dashboard 'balsa_raft_(state|condition)'
 
 step "the leader is killed"

@@ -14,6 +14,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,6 +32,23 @@ class TlsSettingsTest {
 
   private static KeyDirectory good() {
     return KeyDirectory.of(AUTHORITY, KeyDirectory.node("n1"));
+  }
+
+  @Test
+  void bindsWithTheDocumentedSettings(@TempDir Path keys) throws IOException {
+    AUTHORITY.issue("raft://orders/node/n1").writeTo(keys, "n1");
+    Files.writeString(keys.resolve("authorities.pem"), AUTHORITY.certificate());
+    // docs/operate/security.md begins
+    Tls tls =
+        Tls.builder()
+            .clusterName("orders")
+            .certificateChain(keys.resolve("n1.pem"))
+            .privateKey(keys.resolve("n1.key"))
+            .trustedAuthorities(keys.resolve("authorities.pem"))
+            .authorizer(Authorizer.administrators("ops"))
+            .build();
+    // docs/operate/security.md ends
+    NettyTransport.bind("127.0.0.1:0", tls).close();
   }
 
   @Test
