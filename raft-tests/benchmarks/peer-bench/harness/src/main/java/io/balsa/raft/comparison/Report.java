@@ -44,9 +44,9 @@ final class Report {
     int most = writes.stream().mapToInt(Sample::outstanding).max().orElseThrow();
     return """
 
-          Compared with the fastest of %d other Java Raft libraries, Balsa commits %s times as many durable writes per
-          second for one caller, and %s times as many with %d writes in flight (%s times with `proposeAtMostOnce`,
-          which skips the exactly-once session).
+          Compared with the fastest of %d other Java Raft libraries, Balsa commits %s times as many
+          durable writes per second for one caller, and %s times as many with %d writes in flight
+          (%s times with `proposeAtMostOnce`, which skips the exactly-once session).
         \s\s"""
         .formatted(
             distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
