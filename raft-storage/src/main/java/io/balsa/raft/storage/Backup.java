@@ -9,7 +9,6 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.protocol.SnapshotContent;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -104,7 +103,7 @@ public final class Backup {
    *
    * @param file the path of the backup; it must not exist
    * @param snapshot the snapshot
-   * @param bytes the bytes of the snapshot, as {@link SnapshotStore#read} returns them
+   * @param bytes the bytes of the snapshot, as {@code RaftAdmin.readSnapshot} returns them
    * @return the written backup
    * @throws StorageException if the file exists or could not be written, or if the bytes do not
    *     match the snapshot
@@ -148,7 +147,7 @@ public final class Backup {
    *
    * @param out the stream; this method flushes it, and does not close it
    * @param snapshot the snapshot
-   * @param bytes the bytes of the snapshot, as {@link SnapshotStore#read} returns them
+   * @param bytes the bytes of the snapshot, as {@code RaftAdmin.readSnapshot} returns them
    * @throws IOException if one of the streams fails or {@code bytes} ends too early
    */
   public static void write(OutputStream out, SnapshotMetadata snapshot, InputStream bytes)
