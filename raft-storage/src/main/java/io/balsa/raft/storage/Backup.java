@@ -9,6 +9,7 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.protocol.SnapshotContent;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
