@@ -28,6 +28,7 @@ module io.balsa.raft.core {
   exports io.balsa.raft.internal.support to
       io.balsa.raft.coordination,
       io.balsa.raft.micrometer,
+      io.balsa.raft.spring,
       io.balsa.raft.storage,
       io.balsa.raft.testkit,
       io.balsa.raft.transport.netty;

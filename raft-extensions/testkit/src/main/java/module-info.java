@@ -13,4 +13,6 @@ module io.balsa.raft.testkit {
   exports io.balsa.raft.testkit.disk;
   exports io.balsa.raft.testkit.history;
   exports io.balsa.raft.testkit.simulation;
+
+  opens io.balsa.raft.testkit; // JUnit calls the tests of the contracts
 }

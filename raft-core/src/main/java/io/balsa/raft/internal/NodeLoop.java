@@ -153,7 +153,7 @@ public final class NodeLoop {
             context.disk(),
             context.link()::problems,
             options.electionTicks());
-    quiescence = new Quiescence(context, clock, requests.openRequests, health, membership);
+    quiescence = new Quiescence(context, clock, requests.timeouts, health, membership);
     leader = new LeaderTracker(events, measurements);
     status = new StatusPublisher(context, listeners, quiescence, mailbox);
     closing = new ClosingNotice(context);
@@ -332,7 +332,7 @@ public final class NodeLoop {
     long ticks = Math.min(behind, options.heartbeatTicks());
     String callbackProblem = context.callbacks().tick(ticks, blockedTicks);
     if (driver.hasEnded()) {
-      requests.openRequests.expire(nanoTime); // the state machine may block some
+      requests.timeouts.expire(nanoTime); // the state machine may block some
       context.sessions().tick();
       return;
     }
@@ -661,7 +661,7 @@ public final class NodeLoop {
 
   /** Ends the requests that still wait for the state machine. Called after the last poll. */
   void abandonRequests() {
-    requests.openRequests.close(
+    requests.timeouts.close(
         "node " + settings.id() + " was closed before the request had a result");
     context.sessions().abandon();
   }

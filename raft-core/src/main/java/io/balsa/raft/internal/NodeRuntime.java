@@ -236,7 +236,7 @@ public final class NodeRuntime {
             settings.group(),
             Membership.identity(store, settings),
             settings.address(),
-            Membership.hasClusterLog(store, settings.joins()),
+            Membership.hasClusterLog(store, settings.joins()) || settings.bootstrapsAlone(),
             new LinkReceiver());
   }
 

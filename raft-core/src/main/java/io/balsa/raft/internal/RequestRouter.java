@@ -43,7 +43,7 @@ final class RequestRouter {
   private final Membership membership;
   private final ForwardedRequests forwarded;
   private final ReadDispatcher reads;
-  final RequestTimeouts openRequests = new RequestTimeouts();
+  final RequestTimeouts timeouts = new RequestTimeouts();
 
   /** The proposals that are in no log, and not on their way to the leader. */
   private List<Proposal> proposals = new ArrayList<>();
@@ -67,7 +67,7 @@ final class RequestRouter {
   }
 
   void add(Proposal proposal) {
-    openRequests.add(proposal.future);
+    timeouts.add(proposal.future);
     enqueue(proposal);
   }
 
@@ -79,7 +79,7 @@ final class RequestRouter {
   }
 
   void add(ReadRequest<?> read, Driver driver) {
-    openRequests.add(read.future);
+    timeouts.add(read.future);
     if (driver.hasEnded()) {
       driver.read(List.of(read), false);
     } else {
@@ -143,7 +143,7 @@ final class RequestRouter {
 
   /** Executes a request on this node if it leads, or forwards it to the leader. */
   void execute(LoopEvent.Execute request, Driver driver) {
-    openRequests.add((RequestFuture.OfOperation) request.completion());
+    timeouts.add((RequestFuture.OfOperation) request.completion());
     NodeId leader = driver.leader();
     if (leader == null || driver.leads()) {
       driver.execute(request);
@@ -225,11 +225,11 @@ final class RequestRouter {
       forwarded.extendOperations(driver.leader(), operationDeadline(nanoTime));
     }
     forwarded.expire(nanoTime);
-    if (!openRequests.mustCheck()) {
+    if (!timeouts.mustCheck()) {
       return 0;
     }
     context.applier().waitingQueries.removeExpired(nanoTime);
-    return openRequests.expire(nanoTime);
+    return timeouts.expire(nanoTime);
   }
 
   /** The response may be lost, and the caller of a membership change waits for many minutes. */

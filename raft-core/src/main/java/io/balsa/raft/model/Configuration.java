@@ -66,6 +66,7 @@ public final class Configuration {
    * Creates a configuration for the algorithm, without checks.
    *
    * @hidden
+   * @hidden
    */
   public Configuration(
       @Nullable UUID clusterId,
@@ -359,6 +360,7 @@ public final class Configuration {
    * Returns the configuration that follows this one, if this configuration is prepared.
    *
    * @return a simple configuration, or null
+   * @hidden
    */
   public @Nullable Configuration next() {
     return next;
@@ -426,7 +428,8 @@ public final class Configuration {
   /**
    * Returns whether this is a prepared configuration, whose new voters first catch up with the log.
    *
-   * @return true if there is a {@link #next()}
+   * @return true while new voters catch up
+   * @hidden
    */
   public boolean isPrepared() {
     return next != null;

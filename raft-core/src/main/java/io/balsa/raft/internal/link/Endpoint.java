@@ -13,7 +13,8 @@ public interface Endpoint extends AutoCloseable {
    * Joins the group.
    *
    * @param address the address of this node among the members, or null if it is not known
-   * @param hasLog whether the node has the log of a cluster
+   * @param hasLog whether the node has the log of a cluster, or is about to write its own. A node
+   *     without a log accepts any cluster, whose entries would then mix with its own
    * @param receiver gets events, possibly before this method returns
    */
   Link join(String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)

@@ -74,6 +74,11 @@ public record NodeSettings(
     return members == null;
   }
 
+  /** Returns whether a node without a log starts a cluster at once, because it awaits no voter. */
+  public boolean bootstrapsAlone() {
+    return !joins() && members.voters().size() == 1 && members.isVoter(id);
+  }
+
   /**
    * Returns the cluster id that a node without a log uses: the id of the cluster to bootstrap, or
    * zero.

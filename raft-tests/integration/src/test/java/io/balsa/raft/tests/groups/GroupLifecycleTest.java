@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.micrometer.HostMetrics;
@@ -18,6 +19,8 @@ import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.tests.support.ForwardingEnvironment;
+import io.balsa.raft.tests.support.ForwardingRunner;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
@@ -54,6 +57,9 @@ class GroupLifecycleTest {
 
   private Predicate<Packet> isLost = packet -> false;
 
+  /** The time until which h2 writes nothing to its log. */
+  private long diskHangsUntil;
+
   private final class LossyTransport extends ForwardingTransport {
     LossyTransport() {
       super(network.transport());
@@ -62,6 +68,28 @@ class GroupLifecycleTest {
     @Override
     public boolean send(ProcessId to, long channel, Packet packet) {
       return isLost.test(packet) || super.send(to, channel, packet);
+    }
+  }
+
+  /** Holds back the thread that writes the log of h2. */
+  private final class HangingDisk extends ForwardingEnvironment {
+    HangingDisk() {
+      super(turns);
+    }
+
+    @Override
+    public Runner runner(String name, long periodNanos) {
+      return new ForwardingRunner(super.runner(name, periodNanos)) {
+        @Override
+        public void start(Runnable poll) {
+          super.start(
+              () -> {
+                turns.runUntil(
+                    () -> !name.equals("balsa-h2-log") || turns.nanoTime() >= diskHangsUntil);
+                poll.run();
+              });
+        }
+      };
     }
   }
 
@@ -84,7 +112,7 @@ class GroupLifecycleTest {
           RaftHost.builder("h" + id, group -> refusing.contains(id) ? null : new Counter())
               .storage(FileHostStorage.open(directory(id), turns))
               .transport(new LossyTransport())
-              .environment(turns)
+              .environment(new HangingDisk())
               .onDelete(group -> deletions.add(group + " on h" + id))
               .start());
     }
@@ -240,6 +268,21 @@ class GroupLifecycleTest {
     assertThat(groupsWith(Condition.TWO_CLUSTERS)).isEqualTo(2);
     assertThat(node(1).ready()).isNotDone();
     assertThat(node(2).ready()).isNotDone();
+  }
+
+  /** Both logs begin with 1@1, so the second creator could take foreign entries for its own. */
+  @Test
+  void secondCreatorGetsNoMessageBeforeItsFirstEntryIsDurable() throws IOException {
+    start(1, 2);
+    runFor(1);
+    List<Packet> exchanged = new ArrayList<>();
+    isLost = packet -> packet instanceof Packet.Raft && !exchanged.add(packet);
+    diskHangsUntil = turns.nanoTime() + 500_000_000;
+    hosts.get(1).createGroup(G, members(1, 2));
+    hosts.get(2).createGroup(G, members(1, 2));
+    runFor(10);
+    assertThat(exchanged).isEmpty();
+    assertThat(groupsWith(Condition.TWO_CLUSTERS)).isEqualTo(2);
   }
 
   // ---- lost replicas
@@ -429,7 +472,7 @@ class GroupLifecycleTest {
               .members(members(1, 2, 3))
               .storage(FileStorage.open(directory(id)))
               .transport(network.transport())
-              .environment(turns)
+              .environment(new HangingDisk())
               .start());
     }
     for (int id = 1; id <= 3; id++) {
