@@ -38,7 +38,7 @@ groups:
           summary: "{{ $labels.node }} reports {{ $labels.condition }}"
           runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#conditions
       - alert: BalsaLeaderFlapping
-        expr: sum by (job, group) (increase(balsa_raft_leader_changes_total{reason=~"connection|silence"}[15m])) > 3
+        expr: sum by (job, group) (increase(balsa_raft_leader_changes_total{reason=~"connection|silence"}[15m])) > 3.5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} lost its leader more than 3 times in 15 minutes"

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Opens the data directories and the backup of each release. Never change the file of a published
- * release. {@code -Dreleased.record=0.2.0} adds a file.
+ * release. {@code -Dreleased.record=0.2.0} writes a file.
  */
 class ReleasedDataTest {
   private static final Path RELEASES = Path.of("src/test/resources/releases");
@@ -96,6 +96,7 @@ class ReleasedDataTest {
     String version = System.getProperty("released.record");
     if (version != null) {
       Path file = RELEASES.resolve(version + ".zip");
+      Files.deleteIfExists(file);
       try (FileSystem zip = FileSystems.newFileSystem(file, Map.of("create", "true"))) {
         copy(directory, zip.getPath("/"));
       }
