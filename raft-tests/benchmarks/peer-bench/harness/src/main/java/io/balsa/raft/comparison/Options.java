@@ -17,9 +17,9 @@ record Options(Map<String, String> values) {
         --outstanding LIST  numbers of outstanding requests (default 1,64,512)
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
-        --rounds N          runs of each library (default 5)
+        --rounds N          runs of each library (default 3)
         --seconds N         measured time for each line of the tables (default 2)
-        --warmup N          time before the first measurement of a process (default 6)
+        --warmup N          time before the first measurement of a process (default 30)
         --sync-micros N     replaces each sync by a pause, as if each member had its own disk
         --groups N          groups with members on each port (default 1). Only the libraries balsa,
                             ratis and sofajraft support more than one. Also measures idle groups
@@ -40,9 +40,9 @@ record Options(Map<String, String> values) {
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--payload", "256"),
           Map.entry("--members", "3"),
-          Map.entry("--rounds", "5"),
+          Map.entry("--rounds", "3"),
           Map.entry("--seconds", "2"),
-          Map.entry("--warmup", "6"),
+          Map.entry("--warmup", "30"),
           Map.entry("--sync-micros", "0"),
           Map.entry("--groups", "1"),
           Map.entry("--processes", "1"),
