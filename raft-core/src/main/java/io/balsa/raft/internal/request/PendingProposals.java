@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.request;
 
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.internal.monitor.CommitTimes;
@@ -38,6 +39,10 @@ public final class PendingProposals {
 
     long lastIndex() {
       return first.index() + proposals.size() - 1;
+    }
+
+    List<Proposal> remaining() {
+      return proposals.subList(next, proposals.size());
     }
 
     long nextIndex() {
@@ -104,23 +109,25 @@ public final class PendingProposals {
   /**
    * Fails all proposals that were not accepted in the given term; 0 fails all proposals.
    *
-   * @param reason creates the exception from the first position and the last index
+   * @param reason reports the loss, and creates the exception from the first position and the last
+   *     index. Not called for mere housekeeping, such as keep-alives
    */
   public void abandon(long exceptTerm, BiFunction<LogPosition, Long, RaftException> reason) {
     if (batches.isEmpty() || batches.peekFirst().first.term() == exceptTerm) {
       return; // terms never decrease, so all batches have this term
     }
     Batch first = batches.peekFirst();
+    LogPosition from = new LogPosition(first.first.term(), first.nextIndex());
     RaftException why =
-        reason.apply(
-            new LogPosition(first.first.term(), first.nextIndex()), batches.peekLast().lastIndex());
+        batches.stream().flatMap(batch -> batch.remaining().stream()).anyMatch(Proposal::isAwaited)
+            ? reason.apply(from, batches.peekLast().lastIndex())
+            : new OutcomeUnknownException("this node lost its leadership");
     batches.removeIf(
         batch -> {
           if (batch.first.term() == exceptTerm) {
             return false;
           }
-          List<Proposal> rest = batch.proposals.subList(batch.next, batch.proposals.size());
-          rest.forEach(p -> p.failed(why));
+          batch.remaining().forEach(p -> p.failed(why));
           return true;
         });
   }

@@ -78,6 +78,12 @@ public final class Proposal implements Completion, LoopEvent.Request {
         : budget.take(bytes(command));
   }
 
+  /** Returns whether a caller may wait for the outcome. Closing a session has none. */
+  boolean isAwaited() {
+    return !isRoutine(type, command)
+        && !(type == EntryType.SESSION && SessionEntry.isClose(command));
+  }
+
   private static boolean isRoutine(EntryType type, byte[] command) {
     return type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
         || type == EntryType.VERSION

@@ -1,0 +1,32 @@
+package io.balsa.raft.tests.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.Session;
+import io.balsa.raft.status.NodeEvent;
+import io.balsa.raft.tests.support.Rows;
+import io.balsa.raft.tests.support.TurnCluster;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class ShutdownOfAllNodesTest {
+  /** The last node cannot commit the end of a session, but no caller waits for that. */
+  @Test
+  void lastLeaderReportsNoLostCommand() {
+    try (TurnCluster cluster = new TurnCluster(TurnCluster.THREE)) {
+      TurnCluster.THREE.forEach(id -> cluster.start(id, new Rows()));
+      cluster.makeLeader("n1");
+      RaftNode<Rows> leader = cluster.node("n1");
+      Session session = cluster.result(leader.openSession(Duration.ofMinutes(1)));
+      cluster.stop("n2");
+      cluster.stop("n3");
+      session.close();
+      cluster.settle();
+      cluster.stop("n1");
+      assertThat(leader.events())
+          .extracting(NodeEvent::kind)
+          .doesNotContain(NodeEvent.Kind.NO_RESULT);
+    }
+  }
+}
