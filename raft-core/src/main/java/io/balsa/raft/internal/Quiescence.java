@@ -186,9 +186,18 @@ final class Quiescence {
     return quiescent && !isLate(event, driver) && end(driver);
   }
 
-  /** Wakes this node if it has been quiescent for long enough. Returns whether it has woken. */
+  /** Wakes this node if its sleep is over, or a timer is due. Returns whether it has woken. */
   boolean endsByTime(long nanoTime, Driver driver) {
-    return quiescent && nanoTime - quiescentSince >= sleepNanos && end(driver);
+    return quiescent
+        && (nanoTime - quiescentSince >= sleepNanos || isTimerDue(driver))
+        && end(driver);
+  }
+
+  /** The log time can reach a timer just before the end of the sleep. */
+  private static boolean isTimerDue(Driver driver) {
+    return driver instanceof RunningDriver running
+        && running.leads()
+        && running.millisToTimer() <= 0;
   }
 
   private boolean end(Driver driver) {
