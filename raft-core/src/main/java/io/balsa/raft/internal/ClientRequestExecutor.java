@@ -8,6 +8,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.request.Proposal;
 import io.balsa.raft.internal.request.ReadRequest;
 import io.balsa.raft.internal.request.RequestContext;
 import io.balsa.raft.internal.request.RequestFuture;
@@ -55,7 +56,8 @@ record ClientRequestExecutor(
       return now(DONE);
     } else if (request instanceof ClientRequest.Command r) {
       RequestFuture.OfCommand proposed =
-          runtime.propose(EntryType.COMMAND, r.command(), context, runtime.clock.deadline());
+          runtime.submit(
+              new Proposal(EntryType.COMMAND, r.command(), context, runtime.clock.deadline()));
       return proposed.thenApply(result -> new ClientResponse.Executed(proposed.index(), result));
     } else if (request instanceof ClientRequest.Groups) {
       return now(new ClientResponse.Groups(List.of(runtime.summary())));

@@ -51,6 +51,11 @@ record NodeContext(
     ClientSessions sessions,
     CallbackExecutor callbacks) {
 
+  /** Returns the memory of the requests without a result, in sessions and in the event loop. */
+  long pendingBytes() {
+    return sessions.pendingBytes() + budget.taken();
+  }
+
   SnapshotContext forSnapshots() {
     return new SnapshotContext(settings, events, disk, link, snapshotRate, snapshots, applier);
   }

@@ -582,7 +582,7 @@ public final class NodeLoop {
 
   private boolean isDrained() {
     return driver instanceof StoppedDriver
-        || context.budget().taken() == 0
+        || context.pendingBytes() == 0
             && (handover == null || handover.isDone())
             && closing.askMembers(driver, now);
   }

@@ -171,7 +171,8 @@ public final class NodeRuntime {
     sessionRequests =
         new SessionService(
             "node " + settings.id(),
-            (data, deadline) -> propose(EntryType.SESSION, data, ownRequests, deadline),
+            (data, startedAt, deadline) ->
+                submit(new Proposal(EntryType.SESSION, data, ownRequests, startedAt, deadline)),
             clock,
             settings.tuning().sessionCommands().share(),
             this::onSessionRequestFailed);
@@ -297,10 +298,12 @@ public final class NodeRuntime {
 
   // ---- requests
 
-  /** Counts the failures that a shortage of this node causes. */
+  /** Counts the failures that the event loop does not see. */
   private void onSessionRequestFailed(Throwable failure) {
     if (failure instanceof NotExecutedException refusal && refusal.isOverload()) {
       measurements.refused(refusal.getMessage());
+    } else if (failure instanceof NotExecutedException && status.published().leader() == null) {
+      measurements.foundNoLeader(1);
     } else if (failure instanceof ResponseLostException) {
       measurements.failed(Throwables.message(failure));
     }
@@ -339,6 +342,11 @@ public final class NodeRuntime {
       ClientRequestHandler handler = clientRequestHandler;
       if (handler == null) {
         reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, "this node is starting"));
+      } else if (isClosing
+          && request instanceof ClientRequest.SessionRequest
+          && !(request instanceof ClientRequest.CloseSession)) {
+        reply.accept(
+            new ClientResponse.Failed(Failure.UNAVAILABLE, closedException().getMessage()));
       } else {
         handler.handle(client, request, reply);
       }
@@ -412,16 +420,15 @@ public final class NodeRuntime {
 
   /** Proposes a command of the service. The caller must not modify the array afterwards. */
   public CompletableFuture<byte[]> propose(byte[] command, long deadline) {
-    return propose(EntryType.COMMAND, command, serviceRequests, deadline);
+    return submit(new Proposal(EntryType.COMMAND, command, serviceRequests, deadline));
   }
 
-  /** A closing node still closes a session, whose last command may only just have ended. */
-  RequestFuture.OfCommand propose(
-      EntryType type, byte[] data, RequestContext requests, long deadline) {
-    Proposal proposal = new Proposal(type, data, requests, deadline);
-    if (!Proposal.fits(type, data, budget)) {
+  /** A closing node finishes the commands of its sessions, which refuse new ones themselves. */
+  RequestFuture.OfCommand submit(Proposal proposal) {
+    if (!Proposal.fits(proposal.type, proposal.command, budget)) {
       proposal.future.completeExceptionally(overloaded());
-    } else if (isClosing && !(type == EntryType.SESSION && SessionEntry.isClose(data))
+    } else if (isClosing
+            && (proposal.type != EntryType.SESSION || SessionEntry.isKeepAlive(proposal.command))
         || !mailbox.putGathered(proposal)) {
       proposal.failed(closedException());
     }
@@ -577,6 +584,7 @@ public final class NodeRuntime {
   /** The event loop must learn the reason, or the status would stay OK. False if it has ended. */
   private boolean refuseRequests(LoopEvent reason) {
     isClosing = true;
+    sessions.drain(closedException());
     return mailbox.put(reason);
   }
 }

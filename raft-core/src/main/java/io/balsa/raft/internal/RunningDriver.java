@@ -660,7 +660,7 @@ final class RunningDriver extends Driver {
         download.status(),
         followerMonitor.followers(),
         unreachablePeers,
-        context.budget().taken(),
+        context.pendingBytes(),
         applier.bytesAhead(),
         applier.state.version(),
         raft.configurationIndex(),

@@ -86,7 +86,7 @@ final class StoppedDriver extends Driver {
         null,
         List.of(),
         List.of(),
-        context.budget().taken(),
+        context.pendingBytes(),
         context.applier().bytesAhead(),
         last.version(),
         last.configurationIndex(),

@@ -56,12 +56,14 @@ public final class Proposal implements Completion, LoopEvent.Request {
 
   /** Creates a proposal of this node's service, or of a remote client. */
   public Proposal(EntryType type, byte[] command, RequestContext context, long deadline) {
+    this(type, command, context, context.measurements().now(), deadline);
+  }
+
+  /** Creates a proposal whose caller has waited since {@code startedAt}. */
+  public Proposal(
+      EntryType type, byte[] command, RequestContext context, long startedAt, long deadline) {
     this(
-        type,
-        command,
-        new RequestFuture.OfCommand(context, deadline),
-        context.budget(),
-        context.measurements().now());
+        type, command, new RequestFuture.OfCommand(context, deadline), context.budget(), startedAt);
   }
 
   public static long bytes(byte[] command) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class SessionService implements ClientSessions.Access {
   /** Proposes the data of an entry of type SESSION. */
   public interface Proposer {
-    RequestFuture.OfCommand propose(byte[] data, long deadline);
+    RequestFuture.OfCommand propose(byte[] data, long startedAt, long deadline);
   }
 
   private final String node;
@@ -63,23 +63,30 @@ public final class SessionService implements ClientSessions.Access {
   @Override
   public CompletableFuture<ClientResponse> execute(
       ClientRequest.SessionRequest request, long deadline) {
-    return execute(node, request, deadline);
+    return execute(node, request, clock.now(), deadline);
+  }
+
+  @Override
+  public CompletableFuture<ClientResponse> propose(
+      ClientRequest.Propose command, long calledAt, long deadline) {
+    return execute(node, command, calledAt, deadline);
   }
 
   /** Executes a request of a remote client. */
   CompletableFuture<ClientResponse> execute(String client, ClientRequest.SessionRequest request) {
-    return execute(client, request, clock.deadline());
+    return execute(client, request, clock.now(), clock.deadline());
   }
 
   private CompletableFuture<ClientResponse> execute(
-      String client, ClientRequest.SessionRequest request, long deadline) {
+      String client, ClientRequest.SessionRequest request, long startedAt, long deadline) {
     CompletableFuture<ClientResponse> future = new CompletableFuture<>();
     ClientRequest.SessionRequest owned =
         request instanceof ClientRequest.OpenSession open
             ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
             : request;
     RequestFuture.OfCommand proposed =
-        proposer.propose(SessionEntry.of(owned, ownCommands.maxCommandBytes()), deadline);
+        proposer.propose(
+            SessionEntry.of(owned, ownCommands.maxCommandBytes()), startedAt, deadline);
     proposed.whenComplete(
         (response, failure) -> {
           if (failure != null) {

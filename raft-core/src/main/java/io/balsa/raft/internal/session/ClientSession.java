@@ -51,6 +51,9 @@ final class ClientSession implements Session {
     final ServiceFuture<byte[]> result;
     long sequence;
 
+    /** The time of the call, or of the response to the previous part of a large command. */
+    long startedAt;
+
     /** The number of bytes that the cluster has of a large command. */
     int received;
 
@@ -294,10 +297,12 @@ final class ClientSession implements Session {
       return CompletableFuture.failedFuture(refusal);
     }
     Command command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
+    command.startedAt = process.clock.now();
     synchronized (monitor) {
-      if (closedBy != null) {
+      RaftException refusal = closedBy == null ? process.refusal : closedBy;
+      if (refusal != null) {
         process.limits.release(copy);
-        return CompletableFuture.failedFuture(closedBy);
+        return CompletableFuture.failedFuture(refusal);
       }
       unsent.add(command);
     }
@@ -383,7 +388,7 @@ final class ClientSession implements Session {
     long sentAt = process.clock.now();
     process
         .access
-        .execute(next(command), command.deadline)
+        .propose(next(command), command.startedAt, command.deadline)
         .whenComplete(
             (response, failure) -> {
               if (failure == null) {
@@ -406,6 +411,7 @@ final class ClientSession implements Session {
   private void settle(Command command, ClientResponse response, Throwable failure) {
     if (response instanceof ClientResponse.Received part) {
       command.received = part.bytes();
+      command.startedAt = process.clock.now();
       send(command);
       return;
     }
@@ -511,9 +517,7 @@ final class ClientSession implements Session {
   private void failExpired(long now, long before) {
     RaftException why =
         key == null ? new NotExecutedException(openFailure) : NotExecutedException.overload(FULL);
-    if (failUnsent(command -> now - command.deadline >= 0, why)) {
-      process.access.onFailed(why);
-    }
+    failUnsent(command -> now - command.deadline >= 0, why);
     // Each request has a result one tick after its deadline, unless an error has lost the result.
     failSent(
         command -> before - command.deadline >= 0,
@@ -538,16 +542,18 @@ final class ClientSession implements Session {
     }
   }
 
-  /** Fails some unsent commands, and returns whether there were any. */
-  private boolean failUnsent(Predicate<Command> isOver, RaftException why) {
+  /** Fails some unsent commands, and reports each of them. */
+  private void failUnsent(Predicate<Command> isOver, RaftException why) {
     List<Command> over;
     synchronized (monitor) {
       over = new ArrayList<>(unsent.size());
       unsent.removeIf(command -> isOver.test(command) && over.add(command));
     }
-    over.forEach(command -> complete(command, null, why));
+    for (Command command : over) {
+      process.access.onFailed(why);
+      complete(command, null, why);
+    }
     closeIfIdle();
-    return !over.isEmpty();
   }
 
   private void failSent(Predicate<Command> isOver, RaftException why) {

@@ -36,6 +36,12 @@ public final class ClientSessions {
      */
     CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
 
+    /** Sends a command whose caller has waited since {@code calledAt}, on the monotonic clock. */
+    default CompletableFuture<ClientResponse> propose(
+        ClientRequest.Propose command, long calledAt, long deadline) {
+      return execute(command, deadline);
+    }
+
     /**
      * Receives a failure of a request before {@link #execute}, for the status or the log. Must not
      * block.
@@ -61,6 +67,9 @@ public final class ClientSessions {
 
   /** The reason why the process sends no more requests, or null. */
   private volatile RaftException ended;
+
+  /** The reason why the process accepts no new commands and sessions, or null. */
+  volatile RaftException refusal;
 
   /**
    * Creates the sessions of a process, which has none yet.
@@ -117,8 +126,9 @@ public final class ClientSessions {
   private ClientSession create(Duration timeout) {
     ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, this);
     sessions.add(session);
-    if (ended != null) {
-      session.end(ended);
+    RaftException why = ended == null ? refusal : ended;
+    if (why != null) {
+      session.end(why);
     }
     return session;
   }
@@ -178,6 +188,16 @@ public final class ClientSessions {
       }
     }
     return false;
+  }
+
+  /** Returns the memory of the commands without a result, in bytes; 0 only if there is none. */
+  public long pendingBytes() {
+    return limits.usedBytes();
+  }
+
+  /** Refuses new commands and sessions. Earlier commands are still sent and repeated. */
+  public void drain(RaftException why) {
+    refusal = why;
   }
 
   /** Sends keep-alives and repeats commands. Called periodically. */

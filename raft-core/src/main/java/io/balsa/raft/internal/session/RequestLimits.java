@@ -106,6 +106,11 @@ public class RequestLimits {
             .formatted(limit - reserved));
   }
 
+  /** Returns the memory of this group's requests, in bytes. */
+  long usedBytes() {
+    return usedByGroup.get();
+  }
+
   /**
    * Releases the memory of a request.
    *

@@ -80,7 +80,7 @@ class ClientRequestHandlerTest {
           refusals::add,
           nodeFailures::add);
 
-  private RequestFuture.OfCommand propose(byte[] data, long deadline) {
+  private RequestFuture.OfCommand propose(byte[] data, long startedAt, long deadline) {
     Proposal proposal =
         new Proposal(
             EntryType.SESSION,

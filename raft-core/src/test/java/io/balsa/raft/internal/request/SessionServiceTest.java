@@ -60,7 +60,7 @@ class SessionServiceTest {
   }
 
   /** Proposes like a node that may be overloaded. */
-  private RequestFuture.OfCommand propose(byte[] data, long deadline) {
+  private RequestFuture.OfCommand propose(byte[] data, long startedAt, long deadline) {
     Proposal proposal =
         new Proposal(
             EntryType.SESSION,

@@ -59,7 +59,8 @@ final class QueueSizes {
   void onTurn(NodeStatus status) {
     if (status != last) {
       last = status;
-      report("pending requests", status.pendingRequestBytes(), limits.proposedBytes());
+      long ofSessions = limits.largeCommandBytes() * 9L / 8 + 512; // see RequestLimits.ofSessions
+      report("pending requests", status.pendingRequestBytes(), limits.proposedBytes() + ofSessions);
       long maxEntry = Math.max(limits.commandBytes(), CONFIGURATION_BYTES) + Entry.OVERHEAD;
       long maxBatch = Math.max(limits.batchBytes(), maxEntry);
       report("state machine", status.applyQueueBytes(), limits.applyBytes() + maxBatch);

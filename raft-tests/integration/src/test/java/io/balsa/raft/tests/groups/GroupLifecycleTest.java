@@ -152,7 +152,7 @@ class GroupLifecycleTest {
   /** Starts three hosts with a group whose value is 42. */
   private void startWithGroup() throws IOException {
     start(1, 2, 3);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
     runFor(5);
   }
 
@@ -193,7 +193,7 @@ class GroupLifecycleTest {
   @Test
   void majorityCreatesAGroupAndTheLastHostJoinsWhenItReturns() throws IOException {
     start(1, 2);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
     runFor(20);
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -208,7 +208,7 @@ class GroupLifecycleTest {
     RaftNode<Counter> node = hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5));
     runFor(5);
     for (RaftNode<Counter> each : List.of(node, node(2))) {
-      assertThatThrownBy(() -> result(each.proposeAtMostOnce(TestCluster.bytes(1))))
+      assertThatThrownBy(() -> result(each.propose(TestCluster.bytes(1))))
           .hasCauseInstanceOf(NotExecutedException.class);
       assertThatThrownBy(() -> result(each.read(Counter::value)))
           .hasCauseInstanceOf(NotExecutedException.class);
@@ -247,11 +247,7 @@ class GroupLifecycleTest {
     assertThat(node(2).status().health().problem()).contains("delete the group");
 
     hosts.get(2).deleteGroup(G);
-    result(
-        hosts
-            .get(1)
-            .createGroup(G, members(1, 2, 3, 4, 5))
-            .proposeAtMostOnce(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5)).propose(TestCluster.bytes(42)));
     runFor(5);
     assertRunsOn(1, 2, 3, 4, 5);
   }
@@ -305,7 +301,7 @@ class GroupLifecycleTest {
     runFor(5);
     start(1);
     CompletableFuture<byte[]> early =
-        hosts.get(1).createGroup(G, members(1, 2, 3)).proposeAtMostOnce(TestCluster.bytes(1));
+        hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(1));
     runFor(10);
     assertThat(early).isCompletedExceptionally();
     assertRunsOn(1, 2, 3);
@@ -421,7 +417,7 @@ class GroupLifecycleTest {
     start(1, 2);
     result(hosts.get(1).createGroup(G, members(1, 2, 3)).ready());
     assertThat(value(1)).isZero();
-    result(node(1).proposeAtMostOnce(TestCluster.bytes(42)));
+    result(node(1).propose(TestCluster.bytes(42)));
     start(3);
     runFor(10);
     assertRunsOn(1, 2, 3);
@@ -479,7 +475,7 @@ class GroupLifecycleTest {
       result(singles.get(id - 1).propose(TestCluster.bytes(7)));
       singles.get(id - 1).close();
       start(id);
-      result(node(id).proposeAtMostOnce(TestCluster.bytes(7)));
+      result(node(id).propose(TestCluster.bytes(7)));
       runFor(70);
       NodeStatus status = node(id).status();
       assertThat(status.unreachablePeers()).isEmpty();

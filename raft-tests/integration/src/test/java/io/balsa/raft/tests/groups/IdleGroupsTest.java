@@ -210,7 +210,7 @@ class IdleGroupsTest {
           }
           return packet instanceof Packet.Quiesce;
         };
-    node(hostWithoutClasses, "g0").proposeAtMostOnce(TestCluster.bytes(1));
+    node(hostWithoutClasses, "g0").propose(TestCluster.bytes(1));
     runFor(5);
     assertThat(node(hostWithoutClasses, "g0").status().health().state())
         .isEqualTo(NodeStatus.State.FAILED);
@@ -233,7 +233,7 @@ class IdleGroupsTest {
                 return null;
               }
             });
-    turns.runUntil(node("h1", SPECIAL).proposeAtMostOnce(new byte[10_000])::isDone);
+    turns.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
     runFor(0.8);
     assertThat(fired[0]).isEqualTo(3 * 10_000);
   }
@@ -256,9 +256,9 @@ class IdleGroupsTest {
                 return value();
               }
             });
-    turns.runUntil(node("h1", SPECIAL).proposeAtMostOnce(new byte[1])::isDone);
+    turns.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
     runFor(3);
-    node("h1", SPECIAL).proposeAtMostOnce(new byte[2]);
+    node("h1", SPECIAL).propose(new byte[2]);
     runFor(5);
     assertThat(node("h3", SPECIAL).status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
   }
@@ -269,7 +269,7 @@ class IdleGroupsTest {
     runFor(3);
     hosts.remove("h3").close();
     runFor(3);
-    node("h1", SPECIAL).proposeAtMostOnce(new byte[1]);
+    node("h1", SPECIAL).propose(new byte[1]);
     runFor(20);
     RaftNode<?> leader = node(leader(SPECIAL), SPECIAL);
     assertThat(leader.status().health().has(NodeStatus.Condition.RESULTS_DIFFER)).isTrue();
@@ -318,7 +318,7 @@ class IdleGroupsTest {
         };
     RaftNode<?> node = createSpecial(id -> counter);
     for (int i = 0; i < 10; i++) {
-      codec.send(new byte[1], node::proposeAtMostOnce);
+      codec.send(new byte[1], node::propose);
       runFor(1);
     }
     assertThat(node.events()).anyMatch(e -> e.text().contains("no schema!"));
@@ -355,7 +355,7 @@ class IdleGroupsTest {
     List<Operation> reads = new ArrayList<>();
     disks.values().forEach(disk -> disk.intercept(reads::add));
     for (int i = 0; i < 100; i++) {
-      node("h1", SPECIAL).proposeAtMostOnce(TestCluster.bytes(1));
+      node("h1", SPECIAL).propose(TestCluster.bytes(1));
       runFor(0.03);
     }
     turns.runUntil(this::allAreQuiescent);
@@ -368,7 +368,7 @@ class IdleGroupsTest {
   @Test
   void quiescentGroupsNoticeThatTheDiskHasSpaceAgain() {
     disks.get("h1").limitSpace(1 << 19);
-    node("h1", "g0").proposeAtMostOnce(TestCluster.bytes(1));
+    node("h1", "g0").propose(TestCluster.bytes(1));
     runFor(10);
     assertThat(allAreQuiescent()).isTrue();
     assertThat(node("h1", "g0").status().health().problem()).contains("the disk is almost full");
@@ -421,7 +421,7 @@ class IdleGroupsTest {
     RaftNode<?> other = hosts.get("h4").createGroup("own", "h4=h4:1");
     runFor(10);
     disks.get("h4").setReadOnly(true);
-    other.proposeAtMostOnce(TestCluster.bytes(1));
+    other.propose(TestCluster.bytes(1));
     runFor(10);
     assertThat(learner.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
     disks.get("h4").setReadOnly(false);
@@ -449,7 +449,7 @@ class IdleGroupsTest {
             operation -> {
               throw new IOException("simulated disk failure");
             });
-    node("h1", "g0").proposeAtMostOnce(TestCluster.bytes(1));
+    node("h1", "g0").propose(TestCluster.bytes(1));
     runFor(5);
     isLost = packet -> packet instanceof Packet.Raft;
     for (RaftNode<?> node : hosts.get("h1").groups().values()) {
@@ -484,7 +484,7 @@ class IdleGroupsTest {
   /** Returns the leader of a group after a command, which wakes the group. */
   private RaftNode<?> awakeLeader() {
     RaftNode<?> leader = node(leader("g0"), "g0");
-    turns.runUntil(leader.proposeAtMostOnce(TestCluster.bytes(1))::isDone);
+    turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
     turns.runUntilIdle();
     return leader;
   }
@@ -495,7 +495,7 @@ class IdleGroupsTest {
     runFor(1.5);
     for (int i = 0; i < 10; i++) {
       long before = leader.status().appliedIndex();
-      turns.runUntil(leader.proposeAtMostOnce(TestCluster.bytes(1))::isDone);
+      turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
       runFor(0.2);
       assertThat(leader.status().appliedIndex()).isGreaterThan(before);
     }
@@ -573,6 +573,6 @@ class IdleGroupsTest {
 
   private static List<CompletableFuture<byte[]>> overload(RaftNode<?> leader) {
     byte[] command = Arrays.copyOf(TestCluster.bytes(1), 10_000);
-    return Stream.generate(() -> leader.proposeAtMostOnce(command)).limit(300).toList();
+    return Stream.generate(() -> leader.propose(command)).limit(300).toList();
   }
 }

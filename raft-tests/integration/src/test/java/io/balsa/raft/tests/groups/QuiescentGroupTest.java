@@ -178,7 +178,7 @@ class QuiescentGroupTest {
 
   @Test
   void timerFiresInTimeAlthoughAnotherHostWasLost() {
-    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
+    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(43);
     assertThat(node.isQuiescent()).isTrue();
     loseOtherHost();
@@ -193,7 +193,7 @@ class QuiescentGroupTest {
   @Test
   void doesNotQuiesceWhileSnapshotsFail() {
     alarm.isDiskFull = true;
-    node.proposeAtMostOnce(new byte[0]);
+    node.propose(new byte[0]);
     node.snapshot();
     runFor(40);
     assertThat(node.isQuiescent()).isFalse();
@@ -207,11 +207,11 @@ class QuiescentGroupTest {
   @Test
   void failedSnapshotIsNoProblemAfterTheStorageHasRecovered() {
     alarm.isDiskFull = true;
-    node.proposeAtMostOnce(new byte[0]);
+    node.propose(new byte[0]);
     node.snapshot();
     runFor(1);
     disk.failForce(1);
-    node.proposeAtMostOnce(new byte[0]);
+    node.propose(new byte[0]);
     turns.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
     alarm.isDiskFull = false;
     runFor(20);
@@ -226,7 +226,7 @@ class QuiescentGroupTest {
           long end = turns.nanoTime() + Duration.ofMillis(300).toNanos();
           turns.runUntil(() -> turns.nanoTime() >= end);
         });
-    Runnable write = () -> turns.runUntil(node.proposeAtMostOnce(new byte[0])::isDone);
+    Runnable write = () -> turns.runUntil(node.propose(new byte[0])::isDone);
     Collections.nCopies(5, write).forEach(Runnable::run);
     assertThat(node.status().health().problem()).isEmpty();
     Collections.nCopies(5, write).forEach(Runnable::run);
@@ -246,7 +246,7 @@ class QuiescentGroupTest {
           runFor(1);
           disk.setReadOnly(true);
         });
-    node.proposeAtMostOnce(new byte[0]);
+    node.propose(new byte[0]);
     runFor(20);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
     assertThat(node.events().toString()).contains("disk is slow").doesNotContain("works normally");
@@ -265,14 +265,14 @@ class QuiescentGroupTest {
         () -> isQuiescent ? other.isQuiescent() && node.isQuiescent() : other.ready().isDone());
 
     disk.setReadOnly(true);
-    other.proposeAtMostOnce(new byte[0]);
+    other.propose(new byte[0]);
     assertThat(node.isQuiescent()).isEqualTo(isQuiescent);
     runFor(isQuiescent ? 3 : 1);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
 
     disk.setReadOnly(false);
     turns.runUntil(node::isQuiescent);
-    CompletableFuture<byte[]> first = node.proposeAtMostOnce(new byte[0]);
+    CompletableFuture<byte[]> first = node.propose(new byte[0]);
     turns.runUntil(first::isDone);
     assertThat(first).isCompleted();
   }
@@ -293,14 +293,14 @@ class QuiescentGroupTest {
 
   @Test
   void executesACommandOfTheLargestSize() {
-    CompletableFuture<byte[]> result = node.proposeAtMostOnce(new byte[node.maxCommandBytes()]);
+    CompletableFuture<byte[]> result = node.propose(new byte[node.maxCommandBytes()]);
     turns.runUntil(result::isDone);
     assertThat(result).isCompleted();
   }
 
   @Test
   void timerFiresInTimeAlthoughTheWallClockWentBack() {
-    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
+    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(60).array());
     runFor(20);
     wallClockOffset = Duration.ofMinutes(-1);
     runFor(39);
@@ -365,8 +365,7 @@ class QuiescentGroupTest {
           seen.add(node.status().health().state());
           onClock = watch;
         };
-    CompletableFuture<byte[]> future =
-        node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).array());
+    CompletableFuture<byte[]> future = node.propose(ByteBuffer.allocate(Long.BYTES).array());
     turns.runUntil(future::isDone);
     onClock = () -> {};
     assertThat(seen).isNotEmpty().containsOnly(NodeStatus.State.OK);
@@ -401,7 +400,7 @@ class QuiescentGroupTest {
   /** With a low rate, the next chunk waits for longer than the group needs to become idle. */
   @Test
   void backupEndsAlthoughTheGroupIsIdle() {
-    node.proposeAtMostOnce(ByteBuffer.allocate(Long.BYTES).putLong(1000).array());
+    node.propose(ByteBuffer.allocate(Long.BYTES).putLong(1000).array());
     response(ClientResponse.Done.class, new ClientRequest.LimitSnapshots(MIB));
     SnapshotMetadata snapshot =
         response(ClientResponse.SnapshotTaken.class, new ClientRequest.TakeSnapshot()).snapshot();

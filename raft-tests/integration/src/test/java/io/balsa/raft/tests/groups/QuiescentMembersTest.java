@@ -69,13 +69,13 @@ class QuiescentMembersTest {
 
   private void failSecondDisk() {
     secondDisk.setReadOnly(true);
-    neighbor.proposeAtMostOnce(TestCluster.bytes(1));
+    neighbor.propose(TestCluster.bytes(1));
   }
 
   @Test
   void leaderNoticesAFollowerThatFailsJustBeforeItQuiesces() {
     for (int delay = 0; delay < 3000; delay += 250) {
-      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      leader.propose(TestCluster.bytes(1));
       runFor(delay);
       failSecondDisk();
       runFor(15_000);

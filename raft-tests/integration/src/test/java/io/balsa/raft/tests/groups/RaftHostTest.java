@@ -179,8 +179,7 @@ class RaftHostTest {
     RaftNode<?> node = node("h2", 0);
     assertThat(node.maxCommandBytes()).isEqualTo(Environment.system().limits().largeCommandBytes());
     byte[] command = Arrays.copyOf(TestCluster.bytes(7), 9 << 20);
-    assertThat(TestCluster.number(node.proposeAtMostOnce(command).get(1, TimeUnit.MINUTES)))
-        .isEqualTo(7);
+    assertThat(TestCluster.number(node.propose(command).get(1, TimeUnit.MINUTES))).isEqualTo(7);
   }
 
   @Test
@@ -193,7 +192,7 @@ class RaftHostTest {
           }
         };
     RaftNode<?> node = create("g0", broken);
-    node.proposeAtMostOnce(TestCluster.bytes(1));
+    node.propose(TestCluster.bytes(1));
     Await.until(
         "the group has failed", () -> node.status().health().state() == NodeStatus.State.FAILED);
     try (RaftAdmin admin = RaftAdmin.connectInsecure(addresses.get("h1"), "g0")) {
@@ -235,7 +234,7 @@ class RaftHostTest {
           }
         };
     RaftNode<?> node = create("g0", blocking);
-    node.proposeAtMostOnce(TestCluster.bytes(1));
+    node.propose(TestCluster.bytes(1));
     try {
       Await.until(
           "the group is blocked", () -> node.status().health().state() == NodeStatus.State.BLOCKED);
@@ -317,7 +316,7 @@ class RaftHostTest {
     CountDownLatch released = new CountDownLatch(1);
     for (int i = 0; i < 100; i++) {
       careless
-          .proposeAtMostOnce(TestCluster.bytes(1))
+          .propose(TestCluster.bytes(1))
           .thenRun(() -> assertThatCode(released::await).doesNotThrowAnyException());
     }
     try {

@@ -33,7 +33,7 @@ class FlightRecorderTest {
       recording.onEvent("io.balsa.raft.status.NodeMetrics", metrics::add);
       recording.startAsync();
       RaftNode<?> node = cluster.start("n1");
-      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
       Await.until(
           "a metrics event with the command",
           () -> metrics.stream().anyMatch(e -> e.getLong("commands") == 1));

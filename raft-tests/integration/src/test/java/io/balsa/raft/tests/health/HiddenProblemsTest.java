@@ -138,7 +138,7 @@ class HiddenProblemsTest {
     arguments.addAll(options);
     long end = System.nanoTime() + Await.LIMIT.toNanos();
     while (true) {
-      nodes.values().forEach(node -> node.proposeAtMostOnce(new byte[] {1}));
+      nodes.values().forEach(node -> node.propose(new byte[] {1}));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       PrintStream printer = new PrintStream(out, true, UTF_8);
       int code = Balsa.run(printer, printer, arguments.toArray(String[]::new));
@@ -213,7 +213,7 @@ class HiddenProblemsTest {
     }
     linksToSecond.exclude("n1");
     awaitProblem("n1 has no connection to n2, although both run: ");
-    nodes.get("n1").proposeAtMostOnce(new byte[] {1}).join();
+    nodes.get("n1").propose(new byte[] {1}).join();
     long index = nodes.get("n1").status().appliedIndex();
     Await.until(
         "n2 gets the command on its own connection",

@@ -135,7 +135,7 @@ class ListenerTest {
       Recorder recorder = listenTo(node);
       recorder.awaitGained();
       broken.set(true);
-      node.proposeAtMostOnce(TestCluster.bytes(1));
+      node.propose(TestCluster.bytes(1));
       recorder.awaitLost();
       Await.until(
           "the listener knows the failure",
@@ -156,7 +156,7 @@ class ListenerTest {
       RaftNode<?> node = cluster.start("n1", failing);
       Recorder recorder = listenTo(node);
       recorder.awaitGained();
-      node.proposeAtMostOnce(TestCluster.bytes(1));
+      node.propose(TestCluster.bytes(1));
       recorder.awaitLost();
       Await.until(
           "the listener knows the failure",
@@ -230,7 +230,7 @@ class ListenerTest {
         node.addListener(
             new LeaderTask(
                 term -> {
-                  node.proposeAtMostOnce(TestCluster.bytes(1)).get();
+                  node.propose(TestCluster.bytes(1)).get();
                   events.add(id);
                   new CountDownLatch(1).await();
                 }));

@@ -151,7 +151,7 @@ class MissingResultsTest {
 
   private void compactLogs() {
     for (int i = 0; i < 2; i++) { // the second snapshot removes the start of the log
-      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      leader.propose(TestCluster.bytes(1));
       runFor(500);
       nodes.forEach(RaftNode::snapshot);
       runFor(500);
@@ -205,7 +205,7 @@ class MissingResultsTest {
     String id = follower.status().id().value();
     nodes.stream().map(n -> n.status().id().value()).forEach(other -> network.cut(id, other));
     for (int i = 0; i < 2; i++) {
-      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      leader.propose(TestCluster.bytes(1));
       runFor(15_000);
       leader.snapshot();
       runFor(500);
@@ -221,7 +221,7 @@ class MissingResultsTest {
   void allNodesAreBlockedWhileTheDisksOfTheFollowersHang() {
     String own = leader.status().id().value();
     hangs = name -> name.endsWith("-log") && !name.contains(own);
-    leader.proposeAtMostOnce(TestCluster.bytes(1));
+    leader.propose(TestCluster.bytes(1));
     runFor(2500);
     assertThat(leader.status().ready().ok()).isTrue();
 
@@ -248,7 +248,7 @@ class MissingResultsTest {
   void slowCommitsAreNoProblem() {
     for (int i = 0; i < 10; i++) {
       hangs = name -> name.endsWith("-log");
-      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      leader.propose(TestCluster.bytes(1));
       runFor(450);
       assertThat(leader.status().lastIndex()).isGreaterThan(leader.status().commitIndex());
       assertThat(leader.status().ready().ok()).isTrue();
@@ -291,7 +291,7 @@ class MissingResultsTest {
       leader.read(
           state -> {
             hangs = name -> name.endsWith("-apply"); // this thread is busy
-            leader.proposeAtMostOnce(TestCluster.bytes(1));
+            leader.propose(TestCluster.bytes(1));
             runFor(1000);
             return problems.add(leader.status().health().problem());
           });
@@ -314,7 +314,7 @@ class MissingResultsTest {
     String id = node.status().id().value();
     hangs = name -> name.endsWith(id + "-apply");
     for (int i = 0; i < 800; i++) {
-      leader.proposeAtMostOnce(TestCluster.bytes(1));
+      leader.propose(TestCluster.bytes(1));
       turns.runUntilIdle();
     }
     runFor(200);
@@ -360,7 +360,7 @@ class MissingResultsTest {
           runners.values().forEach(Runner::wake);
           problems.add(leader.status().health().problem());
         });
-    leader.proposeAtMostOnce(TestCluster.bytes(1));
+    leader.propose(TestCluster.bytes(1));
     turns.runUntil(() -> problems.size() > timersToSchedule);
     assertThat(problems.get(4000)).isEmpty();
     assertThat(problems.get(8000)).startsWith(Condition.LAGGING.name());
@@ -371,7 +371,7 @@ class MissingResultsTest {
   @Test
   void allNodesNameTheProblemOfACommandForSomeTime() {
     for (int i = 0; i < 20; i++) {
-      leader.proposeAtMostOnce(TestCluster.bytes(-1));
+      leader.propose(TestCluster.bytes(-1));
       runFor(100);
     }
     runFor(9000);
@@ -474,7 +474,7 @@ class MissingResultsTest {
           roles.add(askForAClosedLeader(8000).status().role());
           hangs = name -> false;
         });
-    leader.proposeAtMostOnce(TestCluster.bytes(1));
+    leader.propose(TestCluster.bytes(1));
     runFor(100);
     assertThat(roles).containsExactly(Role.LEADER);
   }
@@ -516,7 +516,7 @@ class MissingResultsTest {
           runFor(100);
           throw errorWithoutReport();
         });
-    leader.proposeAtMostOnce(TestCluster.bytes(1));
+    leader.propose(TestCluster.bytes(1));
     turns.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);
     hangs = name -> false;
     runners.values().forEach(Runner::wake);
@@ -533,7 +533,7 @@ class MissingResultsTest {
     String next = followerAfter(2).status().id().value();
     String own = leader.status().id().value();
     network.cutOneWay(from, own); // so that the other follower is the better successor
-    leader.proposeAtMostOnce(TestCluster.bytes(1));
+    leader.propose(TestCluster.bytes(1));
     turns.runUntilIdle();
     network.cutOneWay(next, from);
     if (hasTransferred) {
@@ -549,7 +549,7 @@ class MissingResultsTest {
           runFor(100);
           network.heal();
           hangs = name -> name.endsWith(own + "-loop"); // the command is on its way
-          command.add(late.proposeAtMostOnce(TestCluster.bytes(1)));
+          command.add(late.propose(TestCluster.bytes(1)));
           turns.runUntilIdle();
           if (drained.isDone()) {
             network.cut(own, from);

@@ -20,7 +20,7 @@ final class NodeWithoutFlightRecorder {
             .storage(TestStorage.inMemory())
             .transport(new MemoryNetwork().transport())
             .start()) {
-      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
     }
   }
 }

@@ -106,7 +106,7 @@ class ClosingTest {
             node(FileStorage.open(place), network.transport()).environment(notWaitingFor("-log")));
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
-    CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
+    CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
     await(hangs);
     CompletableFuture.runAsync(node::close).get(2, TimeUnit.MINUTES);
     assertThat(proposal).isDone();
@@ -125,9 +125,9 @@ class ClosingTest {
     RaftNode<?> waiting = created(host, "g2");
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
-    writing.proposeAtMostOnce(TestCluster.bytes(1));
+    writing.propose(TestCluster.bytes(1));
     await(hangs);
-    CompletableFuture<byte[]> proposal = waiting.proposeAtMostOnce(TestCluster.bytes(1));
+    CompletableFuture<byte[]> proposal = waiting.propose(TestCluster.bytes(1));
     try {
       CompletableFuture.runAsync(waiting::close).get(1, TimeUnit.MINUTES);
       assertThat(proposal).isDone();
@@ -273,10 +273,10 @@ class ClosingTest {
                 node.close();
               }
             });
-    node.proposeAtMostOnce(TestCluster.bytes(1));
+    node.propose(TestCluster.bytes(1));
     await(applying);
     CompletableFuture<Void> failed =
-        node.proposeAtMostOnce(TestCluster.bytes(2))
+        node.propose(TestCluster.bytes(2))
             .handle(
                 (response, failure) -> {
                   other.start();

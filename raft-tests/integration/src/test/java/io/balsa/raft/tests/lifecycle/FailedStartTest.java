@@ -142,7 +142,7 @@ class FailedStartTest {
   void interruptedThreadClosesNode() throws IOException {
     RaftNode<?> node = start(freeAddress());
     Await.until("it leads", () -> node.status().commitIndex() > 0);
-    CompletableFuture<byte[]> response = node.proposeAtMostOnce(TestCluster.bytes(7));
+    CompletableFuture<byte[]> response = node.propose(TestCluster.bytes(7));
     Thread.currentThread().interrupt();
     node.close();
     assertThat(Thread.interrupted()).isTrue();

@@ -140,7 +140,7 @@ class FullHeapTest {
       Await.until(
           "the node works or has failed",
           () ->
-              succeeds(node.proposeAtMostOnce(TestCluster.bytes(1)))
+              succeeds(node.propose(TestCluster.bytes(1)))
                   || node.status().health().state() == NodeStatus.State.FAILED);
     }
   }

@@ -48,7 +48,7 @@ class InitialStateTest {
       RaftNode<Rows> founder = cluster.start("n1", rows(1000, isOnDisk, digest));
       cluster.result(founder.ready());
       for (int i = 0; i < commands; i++) {
-        cluster.result(founder.proposeAtMostOnce(command("row")));
+        cluster.result(founder.propose(command("row")));
       }
       if (hasSnapshot) {
         cluster.result(founder.snapshot());
@@ -58,7 +58,7 @@ class InitialStateTest {
         cluster.result(founder.changeConfiguration(members -> members.withVoter(member(id))));
         cluster.makeLeader(id);
       }
-      cluster.result(cluster.node("n2").proposeAtMostOnce(command("row")));
+      cluster.result(cluster.node("n2").propose(command("row")));
       assertRows(cluster, 1001 + commands);
     }
   }
@@ -91,7 +91,7 @@ class InitialStateTest {
   void founderThatLosesItsDiskGetsTheInitialState() {
     try (TurnCluster cluster = new TurnCluster(THREE)) {
       THREE.forEach(id -> cluster.start(id, rows(1000, true, 1)));
-      cluster.result(cluster.node("n1").proposeAtMostOnce(command("row")));
+      cluster.result(cluster.node("n1").propose(command("row")));
       assertRows(cluster, 1001);
       assertThat(cluster.node("n3").status().snapshotIndex()).as("founders need none").isZero();
       cluster.loseDirectory("n3");

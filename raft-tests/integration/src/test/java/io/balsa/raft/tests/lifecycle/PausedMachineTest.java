@@ -48,8 +48,7 @@ class PausedMachineTest {
     long term = nodes.get(0).status().term();
     for (int pause = 0; pause < 10; pause++) {
       environment.pause(Duration.ofMinutes(1));
-      CompletableFuture<byte[]> response =
-          nodes.get(pause % 3).proposeAtMostOnce(TestCluster.bytes(1));
+      CompletableFuture<byte[]> response = nodes.get(pause % 3).propose(TestCluster.bytes(1));
       environment.runUntil(response::isDone);
       assertThat(response).isCompleted();
     }

@@ -36,7 +36,7 @@ class ReadinessTest {
       String restarted = leader.equals("n3") ? "n2" : "n3";
       cluster.stop(restarted);
       for (int i = 0; i < 10; i++) {
-        cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
+        cluster.node(leader).propose(TestCluster.bytes(1)).join();
       }
       Await.until("the leader is ready", () -> cluster.node(leader).status().ready().ok());
       GatedCounter behind = new GatedCounter();
@@ -91,7 +91,7 @@ class ReadinessTest {
           "both followers get entries",
           () -> replications(cluster, leader).equals(Set.of(NodeStatus.Replication.STREAMING)));
       cluster.stop(stopped);
-      cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
+      cluster.node(leader).propose(TestCluster.bytes(1)).join();
       Await.until(
           "one is unreachable",
           () -> replications(cluster, leader).contains(NodeStatus.Replication.UNREACHABLE));

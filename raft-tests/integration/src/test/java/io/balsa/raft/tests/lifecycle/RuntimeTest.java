@@ -163,7 +163,7 @@ class RuntimeTest {
       String leader = cluster.leader();
       cluster.add(leader, 1);
       cluster.followers().forEach(f -> cluster.network.cut(leader, f));
-      CompletableFuture<byte[]> lost = cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1));
+      CompletableFuture<byte[]> lost = cluster.node(leader).propose(TestCluster.bytes(1));
       assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -193,7 +193,7 @@ class RuntimeTest {
     try (cluster) {
       RaftNode<Counter> alone = cluster.start("n1");
       CompletableFuture<Long> read = alone.read(Counter::value);
-      CompletableFuture<byte[]> proposal = alone.proposeAtMostOnce(TestCluster.bytes(1));
+      CompletableFuture<byte[]> proposal = alone.propose(TestCluster.bytes(1));
       assertThatThrownBy(() -> read.get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("found no leader")
@@ -222,8 +222,7 @@ class RuntimeTest {
       assertThat(broken.status().health().problem())
           .contains("threw an exception at index")
           .contains("thirteen");
-      assertThatThrownBy(
-              () -> broken.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> broken.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("thirteen");
       assertThatThrownBy(() -> broken.read(machine -> 1).get(2, TimeUnit.MINUTES))
@@ -255,8 +254,7 @@ class RuntimeTest {
     try (cluster) {
       RaftNode<?> node = cluster.start("n1", new ThrowingCounter(13));
       cluster.add("n1", 1);
-      assertThatThrownBy(
-              () -> node.proposeAtMostOnce(TestCluster.bytes(13)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> node.propose(TestCluster.bytes(13)).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("threw an exception at index");
     }
@@ -272,8 +270,7 @@ class RuntimeTest {
       }
       String leader = cluster.leader();
       long term = cluster.node(leader).status().term();
-      CompletableFuture<byte[]> blocked =
-          cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1));
+      CompletableFuture<byte[]> blocked = cluster.node(leader).propose(TestCluster.bytes(1));
       FastEnvironment.await(4 * TestCluster.ELECTION_TIMEOUT.toNanos());
       assertThat(cluster.node(leader).status().role()).isEqualTo(Role.LEADER);
       assertThat(cluster.node(leader).status().term()).isEqualTo(term);
@@ -307,7 +304,7 @@ class RuntimeTest {
       RaftNode<?> node = cluster.node(cluster.leader());
       List<CompletableFuture<byte[]>> futures = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
-        CompletableFuture<byte[]> future = node.proposeAtMostOnce(TestCluster.bytes(1));
+        CompletableFuture<byte[]> future = node.propose(TestCluster.bytes(1));
         future.whenComplete(
             (r, e) -> {
               throw new IllegalStateException("a callback of the user");
@@ -340,8 +337,7 @@ class RuntimeTest {
         for (String id : List.of("n1", "n2", "n3")) {
           RaftNode<Counter> node = cluster.node(id);
           for (int i = 0; i < 20 * round; i++) {
-            node.proposeAtMostOnce(TestCluster.bytes(1))
-                .whenComplete((r, e) -> responses.incrementAndGet());
+            node.propose(TestCluster.bytes(1)).whenComplete((r, e) -> responses.incrementAndGet());
             node.read(Counter::value).whenComplete((r, e) -> responses.incrementAndGet());
             requests += 2;
           }
@@ -357,11 +353,10 @@ class RuntimeTest {
     try (TestCluster cluster = TestCluster.started(dir, 1)) {
       RaftNode<?> node = cluster.node("n1");
       CompletableFuture<Void> closed =
-          node.proposeAtMostOnce(TestCluster.bytes(1)).thenRun(node::close).thenRun(node::close);
+          node.propose(TestCluster.bytes(1)).thenRun(node::close).thenRun(node::close);
       closed.get(2, TimeUnit.MINUTES);
       assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.CLOSED);
-      assertThatThrownBy(
-              () -> node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("n1 is closed");
       assertThatThrownBy(() -> node.read(machine -> 1).get(2, TimeUnit.MINUTES))
@@ -404,7 +399,7 @@ class RuntimeTest {
       CompletableFuture<byte[]> last = null;
       int accepted = 0;
       while (last == null || !last.isCompletedExceptionally()) {
-        last = alone.proposeAtMostOnce(large);
+        last = alone.propose(large);
         accepted++;
         assertThat((long) accepted * large.length).isLessThan(Runtime.getRuntime().maxMemory() / 4);
       }
@@ -444,7 +439,7 @@ class RuntimeTest {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       String leader = cluster.leader();
       byte[] command = TestCluster.bytes(1);
-      CompletableFuture<byte[]> future = cluster.node(leader).proposeAtMostOnce(command);
+      CompletableFuture<byte[]> future = cluster.node(leader).propose(command);
       command[0] = 77;
       assertThat(TestCluster.number(future.get(2, TimeUnit.MINUTES))).isEqualTo(1);
       for (String id : List.of("n1", "n2", "n3")) {
@@ -457,7 +452,7 @@ class RuntimeTest {
   void refusesInvalidArguments() throws Exception {
     try (TestCluster cluster = TestCluster.started(dir, 1)) {
       RaftNode<?> node = cluster.node("n1");
-      assertThatThrownBy(() -> node.proposeAtMostOnce(new byte[node.maxCommandBytes() + 1]))
+      assertThatThrownBy(() -> node.propose(new byte[node.maxCommandBytes() + 1]))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(Integer.toString(node.maxCommandBytes()));
     }
@@ -488,7 +483,7 @@ class RuntimeTest {
       assertThatIllegalStateException()
           .isThrownBy(builder::start)
           .withMessageContaining("has already been started");
-      assertThat(node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
+      assertThat(node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
     }
   }
 

@@ -89,10 +89,10 @@ class BadCommandTest {
   void callerGetsTheReasonOfARejectionOnEachNode() {
     startAll("");
     for (String id : THREE) {
-      assertRejected(cluster.node(id).proposeAtMostOnce(command("second")));
+      assertRejected(cluster.node(id).propose(command("second")));
       assertRejected(cluster.node(id).propose(command("second")));
     }
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node("n1").propose(command("row")));
     cluster.settle();
     assertRows(1);
     for (String id : THREE) {
@@ -113,7 +113,7 @@ class BadCommandTest {
     CompletableFuture<?> proposal = caller.propose(command("second"));
     cluster.runUntil(() -> cluster.node("n1").status().lastIndex() > before);
     cluster.network.cut("n1", "n3");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node("n1").propose(command("row")));
     assertThat(proposal).isNotDone();
     cluster.network.heal();
     assertRejected(proposal);
@@ -125,8 +125,8 @@ class BadCommandTest {
     Rows.Table disk = new Rows.Table();
     try (TurnCluster alone = new TurnCluster(List.of("n1"))) {
       RaftNode<Rows> node = alone.start("n1", Rows.on(disk).rejecting("invalid"));
-      alone.result(node.proposeAtMostOnce(command("row")));
-      alone.runUntil(node.proposeAtMostOnce(command("invalid"))::isCompletedExceptionally);
+      alone.result(node.propose(command("row")));
+      alone.runUntil(node.propose(command("invalid"))::isCompletedExceptionally);
       alone.result(node.snapshot());
       assertThat(alone.result(alone.start("n1", Rows.on(disk)).read(Rows::count))).isOne();
     }
@@ -137,14 +137,14 @@ class BadCommandTest {
   void skipBringsTheClusterBack(String poison) {
     NodeStatus.State stopped = poison.equals("throws") ? FAILED : OUTDATED;
     startAll("");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node("n1").propose(command("row")));
     cluster.node("n1").propose(command(poison));
     cluster.settle();
     startAll("other:1");
     assertThat(cluster.states()).contains(stopped);
 
     startAll("other:2, " + advisedSkip());
-    cluster.result(cluster.node("n2").proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node("n2").propose(command("row")));
     assertRows(2);
     THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
     startAll("");
@@ -155,7 +155,7 @@ class BadCommandTest {
   void skipOfATimerLetsTheOtherTimersFire() {
     startAll("");
     cluster.makeLeader("n1");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("timers")));
+    cluster.result(cluster.node("n1").propose(command("timers")));
     cluster.settle();
     startAll(advisedSkip());
     assertRows(3);
@@ -165,7 +165,7 @@ class BadCommandTest {
   void nodeThatSkipsAloneDiverges() {
     Rows rows = new Rows();
     THREE.forEach(id -> cluster.start(id, id.equals("n1") ? rows : new Rows()));
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node("n1").propose(command("row")));
     cluster.settle();
     cluster.start("n3", new Rows(), builder -> builder.skip("default:" + rows.table.index));
     cluster.settle();

@@ -139,7 +139,7 @@ class DatabaseTest {
 
   private void write(int rows) {
     for (int i = 0; i < rows; i++) {
-      cluster.result(cluster.node("n1").proposeAtMostOnce(ROW));
+      cluster.result(cluster.node("n1").propose(ROW));
     }
   }
 

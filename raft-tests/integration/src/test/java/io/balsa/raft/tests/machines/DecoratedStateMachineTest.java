@@ -68,7 +68,7 @@ class DecoratedStateMachineTest {
   }
 
   private static byte[] propose(RaftNode<Counter> node, byte[] command) throws Exception {
-    return node.proposeAtMostOnce(command).get(2, TimeUnit.MINUTES);
+    return node.propose(command).get(2, TimeUnit.MINUTES);
   }
 
   /** The node would apply all commands again to a state that contains them. */

@@ -52,7 +52,7 @@ class DivergenceTest {
   }
 
   private void add(String id) {
-    cluster.result(cluster.node(id).proposeAtMostOnce(command("row")));
+    cluster.result(cluster.node(id).propose(command("row")));
   }
 
   private long count(String id) {
@@ -61,8 +61,7 @@ class DivergenceTest {
 
   private void addOneAndRejectOne() {
     add("n1");
-    assertThatThrownBy(
-            () -> cluster.result(cluster.node("n1").proposeAtMostOnce(command("invalid"))))
+    assertThatThrownBy(() -> cluster.result(cluster.node("n1").propose(command("invalid"))))
         .isInstanceOf(CommandRejectedException.class);
     cluster.settle();
   }
@@ -266,7 +265,7 @@ class DivergenceTest {
     cluster.start("n2", new Rows().rejecting("old"));
     cluster.makeLeader("n1");
     cluster.stop("n3");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    cluster.result(cluster.node("n1").propose(command("old")));
     for (int i = 0; i < 2; i++) {
       add("n1");
       cluster.settle();
@@ -284,7 +283,7 @@ class DivergenceTest {
     deploy(Rows::new);
     cluster.start("n3", Rows.on(disk).rejecting("old"));
     cluster.makeLeader("n1");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    cluster.result(cluster.node("n1").propose(command("old")));
     add("n1");
     cluster.settle();
     cluster.start("n3", Rows.on(disk));
@@ -308,7 +307,7 @@ class DivergenceTest {
     add("n1");
     count("n3");
     cluster.stop("n3");
-    cluster.result(cluster.node("n1").proposeAtMostOnce(command("old")));
+    cluster.result(cluster.node("n1").propose(command("old")));
     cluster.start("n3", Rows.on(disk).rejecting("old"));
     cluster.settle();
     assertThat(cluster.states()).containsExactly(OK, OK, DIVERGED);

@@ -190,7 +190,7 @@ class StateOnDiskTest {
         cluster.leader();
         List<CompletableFuture<byte[]>> responses = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
-          responses.add(cluster.node("n1").proposeAtMostOnce(bytes(1)));
+          responses.add(cluster.node("n1").propose(bytes(1)));
         }
         for (CompletableFuture<byte[]> response : responses) {
           response.get(2, TimeUnit.MINUTES);

@@ -106,7 +106,7 @@ class TimersTest {
   }
 
   private static void propose(RaftNode<?> node, String command) {
-    node.proposeAtMostOnce(command.getBytes(UTF_8)).join();
+    node.propose(command.getBytes(UTF_8)).join();
   }
 
   private static List<String> lines(RaftNode<Journal> node) {

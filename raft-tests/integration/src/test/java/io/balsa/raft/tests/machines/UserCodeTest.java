@@ -46,7 +46,7 @@ class UserCodeTest {
           awaitUninterrupted(attached);
           return 0;
         });
-    CompletableFuture<T> result = node.proposeAtMostOnce(TestCluster.bytes(1)).thenApply(callback);
+    CompletableFuture<T> result = node.propose(TestCluster.bytes(1)).thenApply(callback);
     attached.countDown();
     return result;
   }
@@ -84,8 +84,7 @@ class UserCodeTest {
       CompletableFuture<Long> read =
           propose(leader, response -> leader.read(Counter::value).join());
       assertThat(get(read)).isEqualTo(1);
-      assertThat(TestCluster.number(get(leader.proposeAtMostOnce(TestCluster.bytes(1)))))
-          .isEqualTo(2);
+      assertThat(TestCluster.number(get(leader.propose(TestCluster.bytes(1))))).isEqualTo(2);
     }
   }
 
@@ -98,8 +97,7 @@ class UserCodeTest {
       for (int i = 0; i < 20; i++) {
         blocked.add(propose(node, response -> await(released)));
       }
-      assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1)))))
-          .isEqualTo(21);
+      assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(21);
       assertThat(blocked).noneMatch(CompletableFuture::isDone);
       Await.until(
           "the status names the thread",
@@ -128,7 +126,7 @@ class UserCodeTest {
       RaftNode<?> node = cluster.start("n1", broken);
       get(node.ready());
       CompletableFuture<Void> blocked =
-          node.proposeAtMostOnce(TestCluster.bytes(1))
+          node.propose(TestCluster.bytes(1))
               .handle(
                   (response, failure) -> {
                     begun.countDown();
@@ -139,7 +137,7 @@ class UserCodeTest {
       Await.until(
           "the node has failed", () -> node.status().health().state() == NodeStatus.State.FAILED);
       CompletableFuture<Throwable> failure =
-          node.proposeAtMostOnce(TestCluster.bytes(1)).handle((response, why) -> why);
+          node.propose(TestCluster.bytes(1)).handle((response, why) -> why);
       assertThat(get(failure)).isInstanceOf(ClosedException.class);
       released.countDown();
       get(blocked);
@@ -154,7 +152,7 @@ class UserCodeTest {
     for (int i = 0; i < 5; i++) {
       propose(node, response -> await(released));
     }
-    assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1))))).isEqualTo(6);
+    assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(6);
     cluster.close(); // returns although the callbacks still block
     released.countDown();
   }
@@ -181,8 +179,7 @@ class UserCodeTest {
             .start()) {
       get(node.ready());
       propose(node, response -> await(released));
-      assertThat(TestCluster.number(get(node.proposeAtMostOnce(TestCluster.bytes(1)))))
-          .isEqualTo(2);
+      assertThat(TestCluster.number(get(node.propose(TestCluster.bytes(1))))).isEqualTo(2);
       released.countDown();
     }
   }
@@ -275,7 +272,7 @@ class UserCodeTest {
         };
     try (TestCluster cluster = new TestCluster(dir, 1)) {
       RaftNode<?> node = cluster.start("n1", counter);
-      get(node.proposeAtMostOnce(TestCluster.bytes(1)));
+      get(node.propose(TestCluster.bytes(1)));
       assertThat(get(node.snapshot())).isPositive();
     }
   }
@@ -315,7 +312,7 @@ class UserCodeTest {
       RaftNode<?> blocked = cluster.start(leader, blocking);
       try {
         String next = cluster.leader();
-        cluster.node(next).proposeAtMostOnce(TestCluster.bytes(1));
+        cluster.node(next).propose(TestCluster.bytes(1));
         Await.until(
             "the status names the call",
             () -> blocked.status().health().state() == NodeStatus.State.BLOCKED);

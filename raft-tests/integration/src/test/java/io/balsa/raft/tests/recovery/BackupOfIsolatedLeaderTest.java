@@ -45,7 +45,7 @@ class BackupOfIsolatedLeaderTest {
     try (RaftNode<?> n1 = start("n1");
         RaftNode<?> n2 = start("n2");
         RaftNode<?> n3 = start("n3")) {
-      n1.proposeAtMostOnce(TestCluster.bytes(1)).join();
+      n1.propose(TestCluster.bytes(1)).join();
       String leader = String.valueOf(n1.status().leader());
       MEMBERS.forEach(member -> cut(leader, member.substring(0, 2)));
       CompletableFuture<ClientResponse> snapshot = new CompletableFuture<>();
@@ -55,7 +55,7 @@ class BackupOfIsolatedLeaderTest {
           .clientRequested(
               "client", "default", new ClientRequest.TakeSnapshot(), snapshot::complete);
       RaftNode<?> other = leader.equals("n2") ? n3 : n2;
-      other.proposeAtMostOnce(TestCluster.bytes(1)).join();
+      other.propose(TestCluster.bytes(1)).join();
       long acknowledged = other.status().commitIndex();
       assertThat(snapshot).isNotDone();
       network.heal();

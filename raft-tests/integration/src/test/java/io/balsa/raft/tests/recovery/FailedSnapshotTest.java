@@ -53,7 +53,7 @@ class FailedSnapshotTest {
             .start()) {
       long start = FastEnvironment.INSTANCE.nanoTime();
       for (int i = 0; i < 500; i++) {
-        node.proposeAtMostOnce(new byte[DUE_BYTES / 10]).get(2, TimeUnit.MINUTES);
+        node.propose(new byte[DUE_BYTES / 10]).get(2, TimeUnit.MINUTES);
       }
       long pauses = (FastEnvironment.INSTANCE.nanoTime() - start) / PAUSE.toNanos();
       assertThat(captures.get()).isPositive().isLessThanOrEqualTo((int) pauses + 1);

@@ -158,7 +158,7 @@ class FailingDiskTest {
     disks.get(old).setReadOnly(true);
     Await.until(
         "the idle leader reports it", () -> problem(old).toLowerCase().contains("read-only"));
-    CompletableFuture<byte[]> pending = cluster.node(old).proposeAtMostOnce(TestCluster.bytes(1));
+    CompletableFuture<byte[]> pending = cluster.node(old).propose(TestCluster.bytes(1));
     CompletableFuture<Throwable> outcome = pending.handle((result, failure) -> failure);
     Throwable failure = outcome.get(2, TimeUnit.MINUTES);
     assertThat(failure == null || failure instanceof RaftException).isTrue();
@@ -205,7 +205,7 @@ class FailingDiskTest {
     command[7] = 1;
     while (node.status().health().state() == NodeStatus.State.OK) {
       try {
-        node.proposeAtMostOnce(command).get(2, TimeUnit.MINUTES);
+        node.propose(command).get(2, TimeUnit.MINUTES);
         acknowledged++;
       } catch (ExecutionException e) {
         assertThat(e).hasCauseInstanceOf(RaftException.class);
@@ -221,14 +221,14 @@ class FailingDiskTest {
     CompletableFuture<byte[]> last = null;
     while (full.stream()
         .anyMatch(id -> cluster.node(id).status().health().state() == NodeStatus.State.OK)) {
-      last = cluster.node(leader).proposeAtMostOnce(bigCommand());
+      last = cluster.node(leader).propose(bigCommand());
       CompletableFuture<byte[]> settled = last.handle((r, e) -> r);
       Await.until("a response or a failed disk", () -> settled.isDone() || anyFailed(full));
       if (settled.isDone() && settled.get() != null) {
         acknowledged++;
       }
     }
-    CompletableFuture<byte[]> stuck = cluster.node(leader).proposeAtMostOnce(bigCommand());
+    CompletableFuture<byte[]> stuck = cluster.node(leader).propose(bigCommand());
     assertThatThrownBy(() -> stuck.get(2, TimeUnit.MINUTES))
         .hasCauseInstanceOf(RaftException.class);
 
@@ -300,7 +300,7 @@ class FailingDiskTest {
               throw new IOException("injected failure");
             }
           });
-      CompletableFuture<byte[]> lost = node.proposeAtMostOnce(bigCommand());
+      CompletableFuture<byte[]> lost = node.propose(bigCommand());
       assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("the storage failed");

@@ -76,7 +76,7 @@ class LostMajorityTest {
   }
 
   private long add(String id, long number) throws Exception {
-    return number(nodes.get(id).proposeAtMostOnce(bytes(number)).get(2, TimeUnit.MINUTES));
+    return number(nodes.get(id).propose(bytes(number)).get(2, TimeUnit.MINUTES));
   }
 
   private long read(String id) throws Exception {

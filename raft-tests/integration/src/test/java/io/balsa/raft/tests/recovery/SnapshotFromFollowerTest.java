@@ -100,7 +100,7 @@ class SnapshotFromFollowerTest {
   }
 
   private static void add(RaftNode<?> node) {
-    node.proposeAtMostOnce(TestCluster.bytes(1)).join();
+    node.propose(TestCluster.bytes(1)).join();
   }
 
   @AfterEach

@@ -144,7 +144,7 @@ class BlockedCallbacksTest {
 
   @Test
   void areAConditionUntilTheExecutorContinues() {
-    node.proposeAtMostOnce(TestCluster.bytes(1));
+    node.propose(TestCluster.bytes(1));
     environment.runUntil(() -> node.status().health().has(Condition.CALLBACKS_BLOCKED));
     callbacks.forEach(Runnable::run);
     environment.runUntil(() -> node.status().health().conditions().isEmpty());

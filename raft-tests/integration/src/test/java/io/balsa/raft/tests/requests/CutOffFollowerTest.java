@@ -68,7 +68,7 @@ class CutOffFollowerTest {
   }
 
   private CompletableFuture<byte[]> propose() {
-    return nodes.get(follower).withTimeout(LONG).proposeAtMostOnce(TestCluster.bytes(1));
+    return nodes.get(follower).withTimeout(LONG).propose(TestCluster.bytes(1));
   }
 
   private long secondsUntil(CompletableFuture<?> isDone) {

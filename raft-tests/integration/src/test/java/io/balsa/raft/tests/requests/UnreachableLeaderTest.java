@@ -55,7 +55,7 @@ class UnreachableLeaderTest {
           "a follower reports that the leader is unreachable",
           () ->
               List.of(n1, n2).stream()
-                  .map(node -> node.proposeAtMostOnce(TestCluster.bytes(1)))
+                  .map(node -> node.propose(TestCluster.bytes(1)))
                   .map(UnreachableLeaderTest::problem)
                   .anyMatch(problem -> problem.matches(".*could not forward .* n[12]: .*")));
     }

@@ -178,8 +178,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public long add(String id, long number) throws Exception {
-    return number(
-        node(id).withTimeout(LONG).proposeAtMostOnce(bytes(number)).get(2, TimeUnit.MINUTES));
+    return number(node(id).withTimeout(LONG).propose(bytes(number)).get(2, TimeUnit.MINUTES));
   }
 
   public long read(String id) throws Exception {
