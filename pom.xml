@@ -653,13 +653,13 @@
                       <include>io.balsa.raft.micrometer</include>
                       <include>io.balsa.raft.spring</include>
                       <include>io.balsa.raft.testkit</include>
-                      <include>io.balsa.raft.testkit.disk</include>
                       <include>io.balsa.raft.testkit.history</include>
                       <include>io.balsa.raft.testkit.simulation</include>
                     </includes>
                     <!-- Intended changes go here, and into the changelog. -->
                     <excludes>
                       <exclude>io.balsa.raft.storage.InspectedGroup</exclude>
+                      <exclude>io.balsa.raft.storage.Inspection</exclude>
                     </excludes>
                   </parameter>
                 </configuration>

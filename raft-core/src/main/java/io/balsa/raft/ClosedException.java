@@ -10,8 +10,7 @@ public final class ClosedException extends RaftException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Creates the exception. Transports also call this constructor to report the exception to a
-   * client.
+   * Creates the exception.
    *
    * @param message the node and the reason
    * @param cause the failure that stopped the node, or null

@@ -18,8 +18,7 @@ public sealed class NotExecutedException extends RaftException permits CommandRe
   private final Kind kind;
 
   /**
-   * Creates the exception. Transports also call this constructor to report the exception to a
-   * client.
+   * Creates the exception.
    *
    * @param message the reason
    */

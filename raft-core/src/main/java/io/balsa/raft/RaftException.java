@@ -7,19 +7,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link NotExecutedException}: try again, unless the refusal is permanent.
- *   <li>{@link OutcomeUnknownException}: find out first whether the command was executed.
- *   <li>{@link SessionLostException}: find out whether the command was executed, and open another
- *       session.
+ *   <li>{@link OutcomeUnknownException}: find out first whether the command was executed. After a
+ *       {@link SessionLostException}, also open another session.
  *   <li>{@link ResponseLostException}: the command was executed; read the state.
  *   <li>{@link ClosedException}: use another node.
  * </ul>
  */
 public abstract sealed class RaftException extends RuntimeException
-    permits NotExecutedException,
-        OutcomeUnknownException,
-        SessionLostException,
-        ResponseLostException,
-        ClosedException {
+    permits NotExecutedException, OutcomeUnknownException, ResponseLostException, ClosedException {
   private static final long serialVersionUID = 1L;
 
   RaftException(String message, @Nullable Throwable cause) {

@@ -123,8 +123,8 @@ public final class RequestCodec<Q, R> {
    * Encodes and sends a request, and decodes its result.
    *
    * @param request the request
-   * @param target sends the bytes, for example {@code node::propose}, or {@code bytes ->
-   *     node.propose(bytes, timeout)}
+   * @param target sends the bytes, for example {@code node::propose}, or {@code
+   *     node.withTimeout(timeout)::propose}
    * @return the result. The future fails like that of {@code target}, and with a {@link
    *     CommandRejectedException} if the state machine could not decode the request.
    * @throws IllegalArgumentException if the request cannot be encoded, or is too large

@@ -16,8 +16,7 @@ public final class ResponseLostException extends RaftException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Creates the exception. Transports also call this constructor to report the exception to a
-   * client.
+   * Creates the exception.
    *
    * @param message the reason
    */

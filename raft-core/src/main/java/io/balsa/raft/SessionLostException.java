@@ -5,16 +5,15 @@ package io.balsa.raft;
  * command before the session ended, because a command can be sent several times. The caller can
  * read the state and then open another session.
  */
-public final class SessionLostException extends RaftException {
+public final class SessionLostException extends OutcomeUnknownException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Creates the exception. Transports also call this constructor to report the exception to a
-   * client.
+   * Creates the exception.
    *
    * @param message the session and the reason
    */
   public SessionLostException(String message) {
-    super(message, null);
+    super(message);
   }
 }

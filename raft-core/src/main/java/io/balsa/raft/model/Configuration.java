@@ -66,7 +66,6 @@ public final class Configuration {
    * Creates a configuration for the algorithm, without checks.
    *
    * @hidden
-   * @hidden
    */
   public Configuration(
       @Nullable UUID clusterId,

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       blocks of the latest snapshots are verified, too.
  *   <li>No node can open the directory until this object is closed.
  * </ul>
+ *
+ * <p><b>Unstable:</b> any release may change this class incompatibly.
  */
 public final class Inspection implements Closeable {
   private final DataDirectory directory;

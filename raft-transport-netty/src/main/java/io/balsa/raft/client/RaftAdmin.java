@@ -8,6 +8,7 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.internal.support.ServiceFuture;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
@@ -200,18 +201,21 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   @Override
   public CompletableFuture<Void> changeConfiguration(UnaryOperator<Configuration> change) {
     long start = System.nanoTime();
-    return status()
-        .thenCompose(
-            status -> {
-              if (!status.configuration().isSimple()) {
-                throw new NotExecutedException(
-                    "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node");
-              }
-              Configuration target = change.apply(status.configuration());
-              return after(start)
-                  .execute(
-                      new AdminOperation.ChangeConfiguration(status.configurationIndex(), target));
-            });
+    CompletableFuture<Void> changed =
+        status()
+            .thenCompose(
+                status -> {
+                  if (!status.configuration().isSimple()) {
+                    throw new NotExecutedException(
+                        "another change of the members is in progress: try again when it is complete. To cancel the addition of a voter, stop that node");
+                  }
+                  Configuration target = change.apply(status.configuration());
+                  return after(start)
+                      .execute(
+                          new AdminOperation.ChangeConfiguration(
+                              status.configurationIndex(), target));
+                });
+    return ServiceFuture.forService(changed, thread.callbacks());
   }
 
   /** Returns a view with the rest of the timeout, for the second step of a request. */
@@ -247,7 +251,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   /** {@inheritDoc} Needs a majority of the voters, like {@link #snapshotForBackup}. */
   @Override
   public CompletableFuture<Long> snapshot() {
-    return snapshotForBackup().thenApply(SnapshotMetadata::index);
+    return ServiceFuture.forService(
+        snapshotForBackup().thenApply(SnapshotMetadata::index), thread.callbacks());
   }
 
   /**
@@ -357,7 +362,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
     if (!thread.execute(() -> connection.send(group, request, isChange, limit, response))) {
       response.completeExceptionally(new ClosedException("the connection is closed", null));
     }
-    return response.thenApplyAsync(result, thread.callbacks());
+    return ServiceFuture.forService(response.thenApply(result), thread.callbacks());
   }
 
   /** Closes the connection. Pending requests fail. Blocks for a few seconds at most. */

@@ -185,15 +185,18 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> requireVersion(int version) {
-    return clusterStatus()
-        .thenAccept(
-            status -> {
-              if (status.version() < version) {
-                throw new NotExecutedException(
-                    "version %d of the state machine is not active: the cluster uses version %d"
-                        .formatted(version, status.version()));
-              }
-            });
+    return execute(
+        new ClientRequest.GetClusterStatus(),
+        response -> {
+          int active = ((ClientResponse.Status) response).version();
+          if (active < version) {
+            throw new NotExecutedException(
+                "version %d of the state machine is not active: the cluster uses version %d"
+                    .formatted(version, active));
+          }
+          return null;
+        },
+        () -> {});
   }
 
   private static void checkSize(String what, int bytes, int most) {

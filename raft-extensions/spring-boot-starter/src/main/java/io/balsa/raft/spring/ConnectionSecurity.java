@@ -86,7 +86,7 @@ final class ConnectionSecurity {
   /** A new node adds itself to the cluster; see {@link ClusterJoiner}. */
   private static Authorizer authorizer(List<String> administrators) {
     Authorizer rules = Authorizer.administrators(administrators.toArray(String[]::new));
-    Set<Action> ofNodes = EnumSet.of(Action.ADMIN, Action.MEMBERSHIP);
+    Set<Action> ofNodes = EnumSet.of(Action.MONITOR, Action.MEMBERSHIP);
     return (principal, action, group) ->
         rules.permits(principal, action, group)
             || principal instanceof Principal.Node && ofNodes.contains(action);

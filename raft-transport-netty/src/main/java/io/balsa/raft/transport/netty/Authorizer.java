@@ -36,10 +36,15 @@ public interface Authorizer {
     /** Transfer the leadership. */
     TRANSFER,
     /**
-     * Read the complete status of nodes, hold and activate versions of the state machine, limit the
-     * rate of snapshots, end the sessions of other clients, and propose commands without a session,
-     * for example to revoke a lock. Delete a group or a replica. To list the groups, an operator
-     * needs this permission for the same group as a {@link #PEER}.
+     * Read the status, events and metrics of nodes. A membership change and the command-line tool
+     * read the status first. To list the groups, an operator needs this permission for the same
+     * group as a {@link #PEER}.
+     */
+    MONITOR,
+    /**
+     * Hold and activate versions of the state machine, limit the rate of snapshots, end the
+     * sessions of other clients, and propose commands without a session, for example to revoke a
+     * lock. Delete a group or a replica.
      */
     ADMIN
   }
@@ -53,7 +58,7 @@ public interface Authorizer {
           switch (action) {
             case PEER -> principal instanceof Principal.Node;
             case CLIENT_READ, CLIENT_WRITE -> !(principal instanceof Principal.Anonymous);
-            case SNAPSHOT, MEMBERSHIP, TRANSFER, ADMIN -> false;
+            case SNAPSHOT, MEMBERSHIP, TRANSFER, MONITOR, ADMIN -> false;
           };
 
   /**

@@ -4,6 +4,7 @@ import static io.balsa.raft.transport.netty.Authorizer.Action.ADMIN;
 import static io.balsa.raft.transport.netty.Authorizer.Action.CLIENT_READ;
 import static io.balsa.raft.transport.netty.Authorizer.Action.CLIENT_WRITE;
 import static io.balsa.raft.transport.netty.Authorizer.Action.MEMBERSHIP;
+import static io.balsa.raft.transport.netty.Authorizer.Action.MONITOR;
 import static io.balsa.raft.transport.netty.Authorizer.Action.PEER;
 import static io.balsa.raft.transport.netty.Authorizer.Action.SNAPSHOT;
 import static io.balsa.raft.transport.netty.Authorizer.Action.TRANSFER;
@@ -56,7 +57,7 @@ class PermissionsTest {
   /** The permissions. All other combinations are refused. */
   private static final Map<Caller, Set<Action>> TABLE =
       Map.ofEntries(
-          row(READER, MAIN, CLIENT_READ),
+          row(READER, MAIN, CLIENT_READ, MONITOR),
           row(WRITER, MAIN, CLIENT_WRITE),
           row(WRITER, OTHER, CLIENT_READ, SNAPSHOT, ADMIN),
           row(OPERATOR, MAIN, CLIENT_READ, ADMIN),
@@ -80,10 +81,10 @@ class PermissionsTest {
     REQUESTS.put(new ClientRequest.KeepAlive(SESSION, 1), CLIENT_WRITE);
     REQUESTS.put(new ClientRequest.CloseSession(SESSION), CLIENT_WRITE);
     REQUESTS.put(new ClientRequest.Propose(SESSION, 1, 1, new byte[1]), CLIENT_WRITE);
-    REQUESTS.put(new ClientRequest.GetNodeStatus(), ADMIN);
-    REQUESTS.put(new ClientRequest.Events(), ADMIN);
-    REQUESTS.put(new ClientRequest.Metrics(), ADMIN);
-    REQUESTS.put(new ClientRequest.Groups(), ADMIN);
+    REQUESTS.put(new ClientRequest.GetNodeStatus(), MONITOR);
+    REQUESTS.put(new ClientRequest.Events(), MONITOR);
+    REQUESTS.put(new ClientRequest.Metrics(), MONITOR);
+    REQUESTS.put(new ClientRequest.Groups(), MONITOR);
     REQUESTS.put(new ClientRequest.DeleteGroup(), ADMIN);
     REQUESTS.put(new ClientRequest.DiscardReplica(), ADMIN);
     REQUESTS.put(new ClientRequest.LimitSnapshots(1), ADMIN);

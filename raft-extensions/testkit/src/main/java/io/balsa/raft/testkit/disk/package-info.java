@@ -7,6 +7,8 @@
  *   <li>{@link io.balsa.raft.testkit.disk.CrashStates} gives a test each state in which a crash can
  *       leave the disk.
  * </ul>
+ *
+ * <p><b>Unstable:</b> any release may change this package incompatibly.
  */
 @NullMarked
 package io.balsa.raft.testkit.disk;

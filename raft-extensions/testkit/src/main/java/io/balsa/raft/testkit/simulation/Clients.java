@@ -5,7 +5,6 @@ import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ResponseLostException;
-import io.balsa.raft.SessionLostException;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.history.History;
 import io.balsa.raft.testkit.history.Linearizability;
@@ -190,9 +189,7 @@ final class Clients<M extends StateMachine, S, I, O> {
       responseCount++;
       history.completed(request.id, output, now);
       responses.add(new Response(request.input, output, Response.hash(output)));
-    } else if (cause instanceof OutcomeUnknownException
-        || cause instanceof SessionLostException
-        || cause instanceof ResponseLostException) {
+    } else if (cause instanceof OutcomeUnknownException || cause instanceof ResponseLostException) {
       history.unknown(request.id, now);
     } else if (cause instanceof NotExecutedException || cause instanceof ClosedException) {
       responseCount += cause instanceof CommandRejectedException ? 1 : 0;

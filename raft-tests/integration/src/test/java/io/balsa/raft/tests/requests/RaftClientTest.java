@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -272,13 +271,9 @@ class RaftClientTest {
     }
   }
 
+  /** Returns the exception that a callback gets. */
   private static Throwable failure(CompletableFuture<?> future) {
-    try {
-      future.join();
-      return null;
-    } catch (CompletionException e) {
-      return e.getCause();
-    }
+    return future.handle((result, failure) -> failure).join();
   }
 
   @Test

@@ -168,6 +168,11 @@ final class ClientConnection implements MessageStream.Handler {
     } else if (request instanceof ClientRequest.TakeSnapshot
         || request instanceof ClientRequest.ReadSnapshot) {
       return Authorizer.Action.SNAPSHOT;
+    } else if (request instanceof ClientRequest.GetNodeStatus
+        || request instanceof ClientRequest.Events
+        || request instanceof ClientRequest.Metrics
+        || request instanceof ClientRequest.Groups) {
+      return Authorizer.Action.MONITOR;
     }
     return request instanceof ClientRequest.Administrative
         ? Authorizer.Action.ADMIN
