@@ -21,6 +21,9 @@ import java.util.Objects;
  * </ul>
  */
 final class SnapshotFileWriter extends SnapshotStore.Writer {
+  /** An fsync of the log can wait for all unsynced bytes of a snapshot, so these stay few. */
+  private static final int SYNC_BYTES = 4 << 20;
+
   private final FileSnapshots store;
   private final Path file;
   private final SnapshotHeader header;
@@ -75,6 +78,9 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
     failed = true;
     try {
       FileIo.write(channel, block.putInt(0, chain), size);
+      if (size % SYNC_BYTES < length && size >= SYNC_BYTES) {
+        channel.force(false);
+      }
     } catch (IOException e) {
       failure = e;
       throw e;
