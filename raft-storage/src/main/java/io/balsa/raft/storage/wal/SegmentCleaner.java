@@ -176,9 +176,9 @@ final class SegmentCleaner {
       return STATE;
     }
     List<Entry> entries = new ArrayList<>();
-    try {
+    try (LogReader reader = log.reader()) {
       for (GroupIndex.Run run : runs) {
-        entries.addAll(log.read(group, run.first(), run.last(), Long.MAX_VALUE));
+        entries.addAll(reader.read(group.number(), run, run.first()));
       }
     } catch (CorruptDataException e) {
       if (groups.all().size() == 1) {

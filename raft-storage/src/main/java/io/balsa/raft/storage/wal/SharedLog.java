@@ -483,12 +483,16 @@ public final class SharedLog implements HostLog {
     return sync;
   }
 
+  LogReader reader() {
+    return new LogReader(directory.wal(), owner);
+  }
+
   /** Reads consecutive entries of a group. They belong to one state of its log. */
   List<Entry> read(GroupLog group, long first, long last, long maxBytes) throws IOException {
     List<GroupIndex.Run> runs = find(group, first, last);
     List<Entry> entries = new ArrayList<>();
     long left = maxBytes;
-    try (LogReader reader = new LogReader(directory.wal(), owner)) {
+    try (LogReader reader = reader()) {
       for (GroupIndex.Run run : runs) {
         for (Entry entry : reader.read(group.number(), run, first)) {
           left -= entry.size();
