@@ -174,7 +174,7 @@ public final class NodeRuntime {
             (data, startedAt, deadline) ->
                 submit(new Proposal(EntryType.SESSION, data, ownRequests, startedAt, deadline)),
             clock,
-            settings.tuning().sessionCommands().share(),
+            settings.tuning().sessionCommands().share(limits.proposedBytes() / 4),
             this::onSessionRequestFailed);
     sessions =
         new ClientSessions(

@@ -83,6 +83,9 @@ final class ClientSession implements Session {
 
   private long lastSequence;
 
+  /** The size of the sent commands. A large one counts with one part. */
+  private long sentBytes;
+
   /** All commands with lower sequence numbers are completed. Never decreases. */
   private volatile long completedBelow = 1;
 
@@ -367,10 +370,12 @@ final class ClientSession implements Session {
     long deadline;
     synchronized (monitor) {
       boolean hasRoom = lastSequence - completedBelow < sent.length - 1;
+      hasRoom &= sentBytes <= process.limits.windowBytes;
       isSending = key != null && !unsent.isEmpty() && hasRoom && !hasEnded;
       if (isSending) {
         Command next = unsent.remove();
         next.sequence = ++lastSequence;
+        sentBytes += weight(next);
         sent[(int) (lastSequence % sent.length)] = next;
         return next;
       } else if (key != null || isOpening || hasEnded || unsent.isEmpty() && !isAwaited()) {
@@ -382,6 +387,10 @@ final class ClientSession implements Session {
     }
     open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline);
     return null;
+  }
+
+  private int weight(Command command) {
+    return Math.min(command.bytes.length, process.limits.partBytes);
   }
 
   private void send(Command command) {
@@ -446,6 +455,7 @@ final class ClientSession implements Session {
         return;
       }
       sent[place] = null;
+      sentBytes -= weight(command);
       while (completedBelow <= lastSequence && sent[(int) (completedBelow % sent.length)] == null) {
         completedBelow++;
       }

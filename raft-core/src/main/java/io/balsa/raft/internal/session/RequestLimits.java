@@ -19,6 +19,10 @@ public class RequestLimits {
   private final long limit;
   private final int maxCommandBytes;
   final int partBytes;
+
+  /** A session sends no further command while it has this many bytes in flight. */
+  final long windowBytes;
+
   private final AtomicLong used;
   private final AtomicInteger groups;
   private final AtomicLong usedByGroup = new AtomicLong();
@@ -31,7 +35,7 @@ public class RequestLimits {
    * @param partBytes the maximum size of a part of a large command, in bytes
    */
   public RequestLimits(long limit, int maxCommandBytes, int partBytes) {
-    this(limit, maxCommandBytes, partBytes, new AtomicLong(), new AtomicInteger());
+    this(limit, maxCommandBytes, partBytes, limit, new AtomicLong(), new AtomicInteger());
   }
 
   /** Returns the limits for the commands in the sessions of a process. */
@@ -44,7 +48,13 @@ public class RequestLimits {
   }
 
   private RequestLimits(
-      long limit, int maxCommandBytes, int partBytes, AtomicLong used, AtomicInteger groups) {
+      long limit,
+      int maxCommandBytes,
+      int partBytes,
+      long windowBytes,
+      AtomicLong used,
+      AtomicInteger groups) {
+    this.windowBytes = windowBytes;
     this.limit = limit;
     this.maxCommandBytes = maxCommandBytes;
     this.partBytes = partBytes;
@@ -58,8 +68,13 @@ public class RequestLimits {
    * @return the limits of the group
    */
   public RequestLimits share() {
+    return share(windowBytes);
+  }
+
+  /** Like {@link #share()}, with a limit for the bytes that each session has in flight. */
+  public RequestLimits share(long window) {
     groups.incrementAndGet();
-    return new RequestLimits(limit, maxCommandBytes, partBytes, used, groups);
+    return new RequestLimits(limit, maxCommandBytes, partBytes, window, used, groups);
   }
 
   /**
