@@ -1,6 +1,7 @@
 package io.balsa.raft;
 
-import io.balsa.raft.core.Configurations;
+import io.balsa.raft.internal.protocol.Packet.Standing;
+import io.balsa.raft.internal.store.Departure.Kind;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.host.Departures;
@@ -42,6 +43,9 @@ import org.slf4j.event.Level;
  *   <li>Only {@link #create} bootstraps a cluster. Every other start opens stored data or joins.
  *   <li>A node that joins accepts only the cluster that has invited it. Until a configuration in
  *       its log contains it, no quorum depends on it, and the host may drop it.
+ *   <li>A host with data or a trace of a group joins no other creation of that name.
+ *   <li>A replica whose configuration is founding has no command, so it may give way to a founded
+ *       cluster. Only the creator knows that no other replica has one, and writes the tombstone.
  *   <li>A trace of a group is durable before its data is deleted, unless the disk is full.
  * </ul>
  */
@@ -83,6 +87,15 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   private record Removal(HostedGroup report, long at) {}
 
+  /** A node without the log of its cluster, and the latest time at which it has known a leader. */
+  private record Join(HostedGroup invitation, long at) {}
+
+  /** The data to delete. The service may have had its state before the replica began. */
+  private enum Extent {
+    LOG,
+    LOG_AND_STATE
+  }
+
   private interface Step {
     void run() throws IOException;
   }
@@ -99,8 +112,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   private final SortedMap<String, RaftNode<M>> nodes = new ConcurrentSkipListMap<>();
   private final SortedMap<String, Setback> failures = new ConcurrentSkipListMap<>();
 
-  /** The nodes that join, with the latest time at which each has known a leader. */
-  private final Map<String, Long> joining = new ConcurrentSkipListMap<>();
+  private final Map<String, Join> joining = new ConcurrentSkipListMap<>();
 
   /** The latest reports of other hosts, by group, kind and cluster. They are repeated. */
   private final Map<String, HostedGroup> reports = new ConcurrentSkipListMap<>();
@@ -172,26 +184,22 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   // ---- starting
 
-  synchronized RaftNode<M> create(String group, Configuration members) throws IOException {
+  synchronized RaftNode<M> create(String group, Configuration first) throws IOException {
     checkOpen();
-    Setback setback = failures.get(group);
-    if (setback != null && setback.isDeletion) {
-      setback.retry.run();
-    }
-    RaftNode<M> node = nodes.get(group);
-    if (node == null && storage.groups().contains(group)) {
-      node = openStored(group);
-    }
+    completeDeletion(group);
+    RaftNode<M> node = runningOrStored(group);
     if (node == null && departures.movedCluster(group) != null) {
-      throw new IllegalStateException(hasMoved(group));
+      throw new IllegalStateException(
+          ("group %s has moved away from host %s, so a new one with this name would split its"
+                  + " clients. If the group no longer exists, `balsa groups delete` frees the name")
+              .formatted(group, id));
     }
-    return node == null ? start(group, Configurations.foundedBy(members, id), NO_CLUSTER) : node;
+    return node == null ? start(group, first, NO_CLUSTER) : node;
   }
 
-  private String hasMoved(String group) {
-    return ("group %s has moved away from host %s, so a new one with this name would split its"
-            + " clients. To use the name again, delete the group on all its hosts and on this one")
-        .formatted(group, id);
+  private @Nullable RaftNode<M> runningOrStored(String group) throws IOException {
+    RaftNode<M> node = nodes.get(group);
+    return node == null && storage.groups().contains(group) ? openStored(group) : node;
   }
 
   /** Returns null if the data belongs to no cluster, and is now deleted. */
@@ -202,7 +210,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
       dropJoiner(group, node);
       return null;
     } else if (departures.isDeleted(group, cluster)) {
-      remove(group, null);
+      remove(group, null, departures.isAbandoned(group, cluster) ? Extent.LOG : Extent.LOG_AND_STATE);
       return null;
     }
     return announce(group, node);
@@ -256,58 +264,118 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
   }
 
-  private void onInvited(String group, UUID cluster, boolean isFounding) throws IOException {
+  private void onInvited(HostedGroup invitation) throws IOException {
+    String group = invitation.name();
+    UUID cluster = invitation.clusterId();
     if (failures.containsKey(group) || departures.isDeleted(group, cluster)) {
       return;
     }
+    boolean isFounded = invitation.standing() == Standing.MEMBER;
+    RaftNode<M> node = runningOrStored(group);
+    if (node != null && isFounded) {
+      giveWay(group, node, cluster);
+    }
     UUID moved = departures.movedCluster(group);
-    if (isFounding && moved != null && !moved.equals(cluster) && !nodes.containsKey(group)) {
-      fail(group, hasMoved(group), false, () -> failures.remove(group));
+    boolean isAbsent = !nodes.containsKey(group) && !storage.groups().contains(group);
+if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
+      start(group, null, cluster);
+      joining.put(group, new Join(invitation, environment.nanoTime()));
+    }
+  }
+
+  // ---- a creation whose group exists
+
+  private void onNameTaken(String group, UUID founded) throws IOException {
+    RaftNode<M> node = nodes.get(group);
+    if (node != null && isCreator(group, node) && !departures.isDeleted(group, founded)) {
+      giveWay(group, node, founded);
+    }
+  }
+
+  /** Removes a node if it belongs to an unfinished creation, and not to the founded cluster. */
+  private void giveWay(String group, RaftNode<M> node, UUID founded) throws IOException {
+    if (!isOtherCreation(group, node, founded)) {
       return;
     }
-    RaftNode<M> node = nodes.get(group);
-    if (node != null && !isFounding) {
-      giveUpCreation(group, node, cluster);
+    closeAtOnce(node);
+    if (!isOtherCreation(group, node, founded)) { // the creation has just been completed
+      openStored(group);
+      return;
     }
-    boolean isAbsent =
-        !nodes.containsKey(group)
-            && !(storage.groups().contains(group) && openStored(group) != null);
-    if (isAbsent) {
-      start(group, null, cluster);
-      joining.put(group, environment.nanoTime());
-    }
-  }
-
-  /** The service has repeated a creation after the loss of this host's disk. */
-  private void giveUpCreation(String group, RaftNode<M> node, UUID existing) throws IOException {
-    UUID own = node.clusterId();
-    if (own != null && !own.equals(existing) && isOnlyFounder(node)) {
-      closeAtOnce(node);
-      if (isOnlyFounder(node)) { // otherwise, the creation has just been completed
-        log(Level.WARN, group, "the group exists already, so this host joins it");
-        remove(group, new Departure(group, own, true));
-      }
+    log(Level.WARN, group, "the creation gives way, because the group exists as cluster " + founded);
+    if (isCreator(group, node)) {
+      remove(group, new Departure(group, clusterOf(group, node), Kind.ABANDONED), Extent.LOG);
+    } else {
+      remove(group, null, writtenBy(node));
     }
   }
 
-  private boolean isOnlyFounder(RaftNode<M> node) {
+  /** Returns the invitation of a node that still joins. Its log may have old configurations. */
+  private @Nullable HostedGroup invitation(String group, RaftNode<M> node) {
+    Join join = node.clusterId() == null ? joining.get(group) : null;
+    return join == null ? null : join.invitation;
+  }
+
+  private @Nullable UUID clusterOf(String group, RaftNode<M> node) {
+    HostedGroup invitation = invitation(group, node);
+    UUID cluster = invitation == null ? node.clusterId() : invitation.clusterId();
+    return cluster == null ? node.status().configuration().clusterId() : cluster;
+  }
+
+  private boolean isOtherCreation(String group, RaftNode<M> node, UUID founded) {
+    HostedGroup invitation = invitation(group, node);
+    boolean isFounding = invitation == null
+        ? node.status().configuration().isFounding()
+        : invitation.standing() == Standing.FOUNDING_MEMBER;
+    return isFounding && !founded.equals(clusterOf(group, node));
+  }
+
+  private boolean isCreator(String group, RaftNode<M> node) {
+    if (invitation(group, node) != null) {
+      return false;
+    }
     Configuration members = node.status().configuration();
-    return members.isFounding() && members.hasQuorum(id::equals);
+    return members.isFounding() && members.isVoter(id);
   }
 
   // ---- deleting
 
   synchronized void deleteGroup(String group) throws IOException {
     checkOpen();
+    completeDeletion(group);
+    Setback failure = failures.get(group);
+    RaftNode<M> node = failure == null ? runningOrStored(group) : null;
+    if (node != null && isMember(node)) {
+      purgeGroup(group);
+    } else if (node != null || failure != null || !departures.endsWithDeletion(group)) {
+      throw new IllegalStateException(
+          ("host %s cannot delete group %s: %s. Call deleteGroup on a member that runs the group, or"
+                  + " discardReplica for the data of this host only")
+              .formatted(id, group, failure == null ? "it is no member" : failure.reason));
+    }
+  }
+
+  /** Deletes the group if this host runs a member, and otherwise the remains and the trace. */
+  synchronized void purgeGroup(String group) throws IOException {
+    checkOpen();
     RaftNode<M> node = nodes.get(group);
-    Configuration members = node == null ? Configuration.NONE : node.status().configuration();
-    UUID cluster = members.member(id) == null ? NO_CLUSTER : members.clusterId();
-    if (node != null
-        || failures.containsKey(group)
-        || departures.movedCluster(group) != null
-        || storage.groups().contains(group)) {
-      remove(group, new Departure(group, cluster, true));
+    UUID cluster = node != null && isMember(node) ? clusterOf(group, node) : null;
+    if (node != null || failures.containsKey(group) || storage.groups().contains(group)) {
+      remove(new Departure(group, cluster == null ? NO_CLUSTER : cluster, Kind.DELETED));
       log(Level.INFO, group, "deleted the group");
+    } else if (departures.movedCluster(group) != null) {
+      addDurably(new Departure(group, NO_CLUSTER, Kind.DELETED));
+    }
+  }
+
+  private boolean isMember(RaftNode<M> node) {
+    return node.clusterId() == null || node.status().configuration().member(id) != null;
+  }
+
+  private void completeDeletion(String group) throws IOException {
+    Setback setback = failures.get(group);
+    if (setback != null && setback.isDeletion) {
+      setback.retry.run();
     }
   }
 
@@ -332,15 +400,17 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
                       : status.safeToStop().reason()));
     }
     UUID cluster = node == null ? null : node.clusterId();
-    remove(group, new Departure(group, cluster == null ? NO_CLUSTER : cluster, false));
+    remove(new Departure(group, cluster == null ? NO_CLUSTER : cluster, Kind.MOVED));
     log(Level.INFO, group, "deleted the replica of this host");
   }
 
   private void onDeleted(String group, UUID cluster) throws IOException {
     RaftNode<M> node = nodes.get(group);
     if (node != null && cluster.equals(node.clusterId())) {
-      remove(group, new Departure(group, cluster, true));
+      remove(new Departure(group, cluster, Kind.DELETED));
       log(Level.INFO, group, "deleted the group, as another host has");
+    } else if (node == null && cluster.equals(departures.movedCluster(group))) {
+      addDurably(new Departure(group, cluster, Kind.DELETED));
     }
   }
 
@@ -351,7 +421,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     if (node != null && report.clusterId().equals(node.clusterId()) && isRemoved(node, report)) {
       node.close();
       if (isRemoved(node, report)) { // otherwise, the leader invites this host again
-        remove(group, new Departure(group, report.clusterId(), false));
+        remove(new Departure(group, report.clusterId(), Kind.MOVED));
         log(Level.INFO, group, "deleted the replica, because this host is no longer a member");
       }
     }
@@ -365,24 +435,37 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   private void dropJoiner(String group, RaftNode<M> node) throws IOException {
     closeAtOnce(node);
     if (node.clusterId() == null) {
-      UUID cluster = node.status().configuration().clusterId();
-      remove(group, cluster == null ? null : new Departure(group, cluster, false));
+      Configuration members = node.status().configuration();
+      UUID founded = members.isFounding() ? null : members.clusterId();
+      remove(group, founded == null ? null : new Departure(group, founded, Kind.MOVED), writtenBy(node));
     }
   }
 
+  /** A node without entry and snapshot has not changed the state of the service. */
+  private static Extent writtenBy(RaftNode<?> node) {
+    NodeStatus status = node.status();
+    return status.lastIndex() == 0 && status.snapshotIndex() == 0 ? Extent.LOG : Extent.LOG_AND_STATE;
+  }
+
+  private void remove(Departure trace) throws IOException {
+    remove(trace.group(), trace, Extent.LOG_AND_STATE);
+  }
+
   /** Closes the node of a group, and deletes its data. Half of the data must never be opened. */
-  private void remove(String group, @Nullable Departure trace) throws IOException {
+  private void remove(String group, @Nullable Departure trace, Extent extent) throws IOException {
     try {
-      removeOnce(group, trace);
+      removeOnce(group, trace, extent);
     } catch (IOException | RuntimeException e) {
-      fail(group, "the group could not be deleted: " + e, true, () -> remove(group, trace));
+      fail(group, "the group could not be deleted: " + e, true, () -> remove(group, trace, extent));
       throw e;
     }
   }
 
-  private void removeOnce(String group, @Nullable Departure trace) throws IOException {
+  private void removeOnce(String group, @Nullable Departure trace, Extent extent) throws IOException {
     IOException failure = null;
-    if (trace != null) {
+    if (trace != null && trace.kind() == Kind.ABANDONED) {
+      addDurably(trace); // after a crash, the joiners would report it back as a deletion
+    } else if (trace != null) {
       departures.add(trace); // first, so that the closing node tells the others of a tombstone
       try {
         storage.addDeparture(trace);
@@ -394,13 +477,20 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     if (node != null) {
       closeAtOnce(node);
     }
-    service.deleting(group);
+    if (extent == Extent.LOG_AND_STATE) {
+service.deleting(group);
+}
     storage.delete(group);
     failures.remove(group);
     joining.remove(group);
     if (failure != null) {
       storage.addDeparture(trace);
     }
+  }
+
+  private void addDurably(Departure trace) throws IOException {
+    storage.addDeparture(trace);
+    departures.add(trace);
   }
 
   private static void closeAtOnce(RaftNode<?> node) {
@@ -423,8 +513,8 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   private void handle(HostedGroup report) throws IOException {
     switch (report.standing()) {
-      case MEMBER -> onInvited(report.name(), report.clusterId(), false);
-      case FOUNDING_MEMBER -> onInvited(report.name(), report.clusterId(), true);
+      case MEMBER, FOUNDING_MEMBER -> onInvited(report);
+      case NAME_TAKEN -> onNameTaken(report.name(), report.clusterId());
       case DELETED -> onDeleted(report.name(), report.clusterId());
       case REMOVED ->
           removals.putIfAbsent(key(report), new Removal(report, environment.nanoTime()));
@@ -459,12 +549,13 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   /** The leader that has invited a node may have been replaced, or may have given up the change. */
   private void checkJoin(String group, long now) throws IOException {
     RaftNode<M> node = nodes.get(group);
-    if (node == null || node.clusterId() != null) {
+    Join join = joining.get(group);
+if (join == null || node == null || node.clusterId() != null) {
       joining.remove(group);
     } else if (node.status().leader() != null
         || node.status().health().state() != NodeStatus.State.WAITING) {
-      joining.put(group, now);
-    } else if (now - joining.get(group) >= JOIN_TIMEOUT * electionNanos) {
+      joining.put(group, new Join(join.invitation, now));
+    } else if (now - join.at >= JOIN_TIMEOUT * electionNanos) {
       dropJoiner(group, node);
     }
   }
@@ -503,11 +594,16 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
   }
 
   @Override
+  public @Nullable UUID movedCluster(String group) {
+    return departures.movedCluster(group);
+  }
+
+  @Override
   public boolean serve(String group, ClientRequest request, Consumer<ClientResponse> reply) {
     if (request instanceof ClientRequest.Groups) {
       reply.accept(new ClientResponse.Groups(summaries()));
-    } else if (request instanceof ClientRequest.DeleteGroup) {
-      submit(() -> deleteGroup(group), reply);
+    } else if (request instanceof ClientRequest.DeleteGroup deletion) {
+submit(deletion.purges() ? () -> purgeGroup(group) : () -> deleteGroup(group), reply);
     } else if (request instanceof ClientRequest.DiscardReplica) {
       submit(() -> discardReplica(group), reply);
     } else {

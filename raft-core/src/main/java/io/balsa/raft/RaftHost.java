@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.link.GroupEndpoint;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * RaftNode<Orders> orders = host.createGroup("orders-17", "h1=h1:7001", "h2=h2:7001", "h3=h3:7001");
  * }</pre>
  *
- * <p>The service creates each group once, on one host. From then on, the hosts know their groups:
+ * <p>Each group has one fixed creator. After the creation, the hosts know their groups:
  *
  * <ul>
  *   <li>A host opens its stored groups when it starts.
@@ -124,12 +125,15 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
   /**
    * Creates a group, or returns its node if this host has the group. Blocks until the storage of
    * the group is open. This host begins alone, and adds the other members, which start the group by
-   * themselves. The group serves requests once a majority of the members has joined: see {@link
-   * RaftNode#ready}. The others join when they return.
+   * themselves. The group serves requests once <b>all</b> members have joined: see {@link
+   * RaftNode#ready}. Until then, the status of the node reports the missing members.
    *
-   * <p>Call this method on one host only, which the service chooses. After a crash or an exception,
-   * repeat the call there: a creation on another host would be a second cluster. If the chosen host
-   * is lost before the group is ready, {@linkplain #deleteGroup delete} the group on the others.
+   * <p>Choose one fixed host for each name. That host may repeat the call at each start, also after
+   * the loss of its disk. If a listed member has the group already, or knows that it has moved, the
+   * creation gives way. The returned node then closes, and executes no command: its futures fail
+   * with a {@link ClosedException}. Ask {@link #group} for the node of the existing group.
+   *
+   * <p>The call starts a second cluster only if no listed member has data or a trace of the first.
    *
    * @param name 1 to 64 letters, digits, '.', '_' or '-'. The name of a deleted group gives a new
    *     cluster, whose indexes and fencing tokens begin again
@@ -153,13 +157,35 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * @throws IOException if the storage fails
    */
   public RaftNode<M> createGroup(String name, Collection<String> members) throws IOException {
+    return groups.create(RaftNode.Builder.checkGroup(name), Configurations.foundedBy(voters(members), id));
+  }
+
+  /**
+   * Creates a group whose name has never been used, such as that of a new tenant, even while a host
+   * is down. The group serves requests once a majority of the members has joined. The others join
+   * when they return. Otherwise, the call works and fails like {@link #createGroup(String,
+   * String...)}.
+   *
+   * <p><b>Never call this method as part of a start.</b> If the group exists, a majority without its
+   * data forms a second cluster, for example after a restore.
+   *
+   * @param name a name that no group has had
+   * @param members each {@code id=host:port}, with this host
+   * @return the node of the group on this host
+   * @throws IOException if the storage fails
+   */
+  public RaftNode<M> createGroupWithNewName(String name, Collection<String> members) throws IOException {
+    return groups.create(RaftNode.Builder.checkGroup(name), Configurations.foundedByMajority(voters(members), id));
+  }
+
+  private Configuration voters(Collection<String> members) {
     Configuration voters = Configuration.of(members.stream().map(Member::parse).toList());
     if (!voters.isVoter(id)) {
       throw new IllegalArgumentException(
           "host %s is not one of the members %s: create the group on a member"
               .formatted(id, voters.voters()));
     }
-    return groups.create(RaftNode.Builder.checkGroup(name), voters);
+    return voters;
   }
 
   /**
@@ -198,10 +224,13 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * Deletes a group with its data, <b>on all its hosts</b>. Blocks until this host has done so. The
    * others follow in the background, and an absent host when it reaches one of them.
    *
-   * <p>If this host runs no member of the group, the call only deletes what this host has of it.
+   * <p>The call always means the whole group, <b>also on a host that has missed a move</b>: the
+   * present members delete the group as soon as they hear from this host. To clean up one host, call
+   * {@link #discardReplica}. A failed replica on another host stays until its restart, or until {@code
+   * balsa groups delete}. Idempotent.
    *
    * @param name the name of the group
-   * @throws IllegalStateException if the host is closed
+   * @throws IllegalStateException if this host knows that it is no member, cannot start the group, or is closed
    * @throws IOException if the storage fails; repeat the call
    */
   public void deleteGroup(String name) throws IOException {
@@ -209,7 +238,19 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Deletes the data of a group on this host only, for example because it is corrupt. If this host
+   * Does the part of {@code balsa groups delete} that concerns this host. A member deletes the
+   * group. Any other host deletes its remains, and frees the name.
+   *
+   * @param name the name of the group
+   * @throws IOException if the storage fails; repeat the call
+   * @hidden
+   */
+  public void purgeGroup(String name) throws IOException {
+    groups.purgeGroup(name);
+  }
+
+  /**
+   * Deletes the data of a group on this host only, for example because it is corrupt, or the group has moved. If this host
    * is a member, the leader gives it a new replica. Blocks. Has no effect without data.
    *
    * <p>Check first that the other members have a leader. A replica that does not run, or reaches no
@@ -498,6 +539,10 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
      * Sets a function that deletes what the service itself stores for a group, such as a state on
      * disk. The host calls it when a replica leaves: after the node is closed, and before its log
      * is deleted. If the function throws, the log stays.
+     *
+     * <p>Unless a caller has asked for the deletion, the host keeps a state that the group has never
+     * changed. This applies to the creator of an interrupted or abandoned creation, and to a replica
+     * without entry and snapshot.
      *
      * @param action gets the name of the group; it must be idempotent
      * @return this

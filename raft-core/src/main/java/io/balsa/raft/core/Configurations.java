@@ -21,6 +21,7 @@ public final class Configurations {
   private static final String VOTER = "voter";
   private static final String REJOINING = "rejoining";
   private static final String FOUNDING = "founding";
+  private static final String INVITED = "invited";
 
   private Configurations() {}
 
@@ -103,12 +104,30 @@ public final class Configurations {
 
   /**
    * Returns the first configuration of a group that one of its voters creates alone. The other
-   * voters are {@linkplain Configuration#isFounding founding} members.
+   * voters are {@linkplain Configuration#isFounding founding} members, and all of them must join.
    */
   public static Configuration foundedBy(Configuration c, NodeId creator) {
+    return withOnlyVoter(c, creator, FOUNDING);
+  }
+
+  /** Does the same as {@link #foundedBy}, but only a majority of the voters must join. */
+  public static Configuration foundedByMajority(Configuration c, NodeId creator) {
+    return withOnlyVoter(c, creator, INVITED);
+  }
+
+  /** Returns whether a founding configuration needs all its members, and not only a majority. */
+  public static boolean awaitsAll(Configuration c) {
+    return c.roles().containsValue(FOUNDING);
+  }
+
+  private static boolean isFounder(@Nullable String role) {
+    return FOUNDING.equals(role) || INVITED.equals(role);
+  }
+
+  private static Configuration withOnlyVoter(Configuration c, NodeId creator, String roleOfOthers) {
     Configuration first = c;
     for (Member m : c.voters()) {
-      first = m.id().equals(creator) ? first : withRole(first, m, FOUNDING);
+      first = m.id().equals(creator) ? first : withRole(first, m, roleOfOthers);
     }
     return first;
   }
@@ -120,7 +139,7 @@ public final class Configurations {
   public static Configuration founded(Configuration c, Predicate<NodeId> hasJoined) {
     Configuration result = c;
     for (Member m : c.learners()) {
-      if (FOUNDING.equals(c.roles().get(m.id()))) {
+      if (isFounder(c.roles().get(m.id()))) {
         result = withRole(result, m, hasJoined.test(m.id()) ? VOTER : REJOINING);
       }
     }
@@ -158,7 +177,7 @@ public final class Configurations {
    */
   public static boolean isKnown(Configuration c) {
     return c.roles().values().stream()
-            .allMatch(role -> role.equals(REJOINING) || role.equals(FOUNDING))
+            .allMatch(role -> role.equals(REJOINING) || isFounder(role))
         && (c.next() == null || isKnown(c.next()));
   }
 

@@ -30,7 +30,7 @@ import java.util.UUID;
  *   <li>A member with a new incarnation has lost its disk. It becomes a learner under that
  *       incarnation, and a voter again once it has caught up. The configuration marks it as
  *       rejoining, so every leader can continue.
- *   <li>The creator of a group makes its founding members voters, once they form a majority.
+ *   <li>The creator of a group makes its founding members voters, once they have joined. It makes no other change before.
  * </ul>
  */
 final class Reconfiguration {
@@ -96,6 +96,8 @@ final class Reconfiguration {
     } else if (!Configurations.isKnown(e.target())) {
       return "the requested configuration has a role that the leader does not know: upgrade the"
           + " leader";
+    } else if (raft.configuration().isFounding()) {
+      return "the group is being created: start all its members first";
     } else if (!leader.hasCommittedInTerm()) {
       return "the leader has not committed an entry of its term yet";
     } else if (!isIdle()) {
@@ -361,12 +363,13 @@ final class Reconfiguration {
     }
   }
 
-  /** Waits an election timeout for all members, because one change is faster than two. */
+  /** Even a majority waits an election timeout for the others, because one change is faster than two. */
   private void endFounding(Configuration current) {
     Configuration complete = Configurations.founded(current, id -> true);
     Configuration target = Configurations.founded(current, this::hasCaughtUp);
-    if (target.equals(complete)
-        || leader.now() >= raft.options.electionTicks() && complete.hasQuorum(target::isVoter)) {
+    boolean acceptsMajority =
+        !Configurations.awaitsAll(current) && leader.now() >= raft.options.electionTicks();
+    if (target.equals(complete) || acceptsMajority && complete.hasQuorum(target::isVoter)) {
       begin(target);
     }
   }

@@ -41,10 +41,6 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class Membership {
-  private static final String FOUNDING =
-      "the group is being created, and accepts no request until a majority of its members has joined."
-          + " If its creator is lost and all other members report this, delete the group, and create it again";
-
   static final String REMOVED =
       "this node was removed from the cluster: shut it down, or add it again";
 
@@ -117,6 +113,21 @@ final class Membership {
     if (!hasClusterLog && !joining) {
       bootstrap = new ClusterBootstrap(self, settings.members(), settings.initialDigest());
       follow(settings.members(), 0);
+    } else if (!joining) {
+      reportIgnoredMembers(settings.members(), latestConfiguration(store));
+    }
+  }
+
+  /** A longer list looks like a way to add members. */
+  private void reportIgnoredMembers(Configuration listed, Configuration stored) {
+    List<NodeId> ignored =
+        listed.members().stream().map(Member::id).filter(id -> stored.member(id) == null).toList();
+    if (!ignored.isEmpty()) {
+      events.info(
+          Kind.MEMBERS,
+          ("members(...) also lists %s, but only the stored members count: %s. Change them with"
+                  + " `balsa members add`")
+              .formatted(ignored, stored.members()));
     }
   }
 
@@ -151,7 +162,11 @@ final class Membership {
   }
 
   private static UUID latestCluster(LogStore store) {
-    return configurations(store).reduce((a, b) -> b).map(Configuration::clusterId).orElse(null);
+    return latestConfiguration(store).clusterId();
+  }
+
+  private static Configuration latestConfiguration(LogStore store) {
+    return configurations(store).reduce(Configuration.NONE, (a, b) -> b);
   }
 
   /** Returns the cluster of this node, or null; thread-safe. */
@@ -205,9 +220,27 @@ final class Membership {
   /** Returns the condition for which the node waits before it can take part, or an empty text. */
   String waitingFor() {
     if (hasClusterLog) {
-      return followed != null && followed.isFounding() ? FOUNDING : "";
+      return followed != null && followed.isFounding() ? waitingForFounders() : "";
     }
     return bootstrap == null ? invitation : bootstrap.waitingFor();
+  }
+
+  private String waitingForFounders() {
+    NodeId creator = followed.voters().get(0).id();
+    if (!creator.equals(self.nodeId())) {
+      return ("the group is being created by " + creator)
+          + ", and accepts no request yet. If that host is lost and all other members report this,"
+          + " delete the group, and create it again";
+    }
+    List<NodeId> missing = current.keySet().stream().filter(id -> !hasJoined(id)).toList();
+    return "the group is being created, and accepts no request until "
+        + (Configurations.awaitsAll(followed) ? "all" : "most")
+        + " members have joined"
+        + (missing.isEmpty() ? "" : "; waiting for " + missing);
+  }
+
+  private boolean hasJoined(NodeId id) {
+    return connected.contains(id) && incarnations.get(id).equals(incarnationsWithLog.get(id));
   }
 
   private void logCondition() {

@@ -81,7 +81,7 @@ public final class Configuration {
     this.roles = Map.copyOf(roles);
     this.next = next;
     members = allMembers();
-    isFounding = roles.containsValue(ConfigurationCodec.FOUNDING);
+    isFounding = roles.containsValue(ConfigurationCodec.FOUNDING) || roles.containsValue(ConfigurationCodec.INVITED);
   }
 
   /**
@@ -337,10 +337,10 @@ public final class Configuration {
   }
 
   /**
-   * Returns whether the group is being created. It accepts no request until a majority of its
-   * intended members can vote.
+   * Returns whether the group is being created. Until its members have joined, it accepts no request,
+   * and its creator is the only voter.
    *
-   * @return true if some intended voters wait for that majority as learners
+   * @return true if the other intended voters are still learners
    */
   public boolean isFounding() {
     return isFounding;

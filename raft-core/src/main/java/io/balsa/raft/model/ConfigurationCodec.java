@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   learner n3=host3:7000
  *   rejoining n4=host4:7000            a learner that lost its disk as a voter
  *   founding n6=host6:7000             a future voter of a new group that serves nothing yet
+ *   invited n7=host7:7000              the same, if a majority completes the creation
  *   next-voter n5=host5:7000           a member of the next configuration, while prepared
  *   next-learner n3=host3:7000
  *   next-rejoining n4=host4:7000
@@ -32,6 +33,7 @@ final class ConfigurationCodec {
   private static final String LEARNER = "learner";
   static final String REJOINING = "rejoining";
   static final String FOUNDING = "founding";
+  static final String INVITED = "invited";
   private static final String NEXT = "next-";
 
   /** The cluster id, and the members before and after a change. */

@@ -29,6 +29,7 @@ import java.util.UUID;
 final class DepartureFile {
   private static final long MAGIC = 0x42414C5341444550L; // "BALSADEP"
   private static final int VERSION = 1;
+  private static final Departure.Kind[] KINDS = Departure.Kind.values();
   private static final int HEADER = 24;
   private static final int RECORD_FIELDS = Integer.BYTES + Short.BYTES + 2 * Long.BYTES + 1;
 
@@ -76,7 +77,11 @@ final class DepartureFile {
     byte[] name = new byte[in.getChar()];
     in.get(name);
     UUID cluster = new UUID(in.getLong(), in.getLong());
-    return new Departure(new String(name, StandardCharsets.UTF_8), cluster, in.get() == 1);
+    int kind = Byte.toUnsignedInt(in.get());
+    if (kind >= KINDS.length) {
+      throw corrupt(at);
+    }
+    return new Departure(new String(name, StandardCharsets.UTF_8), cluster, KINDS[kind]);
   }
 
   private CorruptDataException corrupt(long offset) {
@@ -146,7 +151,7 @@ final class DepartureFile {
     out.putShort((short) name.length).put(name);
     out.putLong(departure.clusterId().getMostSignificantBits());
     out.putLong(departure.clusterId().getLeastSignificantBits());
-    out.put((byte) (departure.isTombstone() ? 1 : 0));
+    out.put((byte) departure.kind().ordinal());
     return out.putInt(0, FileIo.checksum(0, out.slice(4, out.limit() - 4))).flip();
   }
 }

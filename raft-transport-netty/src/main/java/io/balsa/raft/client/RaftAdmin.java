@@ -179,10 +179,20 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
    * io.balsa.raft.RaftHost#deleteGroup}. Idempotent.
    *
    * @return a future that completes when this host has deleted the group. The other hosts follow in
-   *     the background. A single node refuses the request.
+   *     the background. A single node refuses the request, and so does a host that knows that it is no member.
    */
   public CompletableFuture<Void> deleteGroup() {
-    return change(new ClientRequest.DeleteGroup(), LONG_TIMEOUT, response -> null);
+    return change(new ClientRequest.DeleteGroup(false), LONG_TIMEOUT, response -> null);
+  }
+
+  /**
+   * Calls {@code RaftHost.purgeGroup}, for the command-line tool.
+   *
+   * @return see {@link #deleteGroup}
+   * @hidden
+   */
+  public CompletableFuture<Void> purgeGroup() {
+    return change(new ClientRequest.DeleteGroup(true), LONG_TIMEOUT, response -> null);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.host;
 
+import io.balsa.raft.internal.store.Departure.Kind;
 import io.balsa.raft.internal.store.Departure;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The groups that have left a host. Thread-safe, and never blocks. */
 public final class Departures {
   private final Set<Departure> tombstones = ConcurrentHashMap.newKeySet();
+  private final Set<String> deletedNames = ConcurrentHashMap.newKeySet();
   private final Map<String, UUID> moved = new ConcurrentHashMap<>();
 
   /** Creates the set from the stored traces, the oldest first. */
@@ -17,20 +19,34 @@ public final class Departures {
     stored.forEach(this::add);
   }
 
-  /** Adds a trace. A tombstone frees the name for a new group. */
+  /** Adds a trace. A deletion frees the name for a new group. */
   public void add(Departure departure) {
-    if (!departure.isTombstone()) {
-      moved.put(departure.group(), departure.clusterId());
-      return;
+    if (departure.kind() == Kind.DELETED) {
+      moved.remove(departure.group());
+      deletedNames.add(departure.group());
+    } else {
+      deletedNames.remove(departure.group());
     }
-    moved.remove(departure.group());
-    if (!departure.clusterId().equals(new UUID(0, 0))) { // the id of each node that joins
+    if (departure.kind() == Kind.MOVED) {
+      moved.put(departure.group(), departure.clusterId());
+    } else if (!departure.clusterId().equals(new UUID(0, 0))) { // the id of each node that joins
       tombstones.add(departure);
     }
   }
 
+  /** Returns whether a cluster has a tombstone of either kind. */
   public boolean isDeleted(String group, UUID clusterId) {
-    return tombstones.contains(new Departure(group, clusterId, true));
+    return tombstones.contains(new Departure(group, clusterId, Kind.DELETED))
+        || isAbandoned(group, clusterId);
+  }
+
+  public boolean isAbandoned(String group, UUID clusterId) {
+    return tombstones.contains(new Departure(group, clusterId, Kind.ABANDONED));
+  }
+
+  /** Returns whether the latest trace of a name is a deletion. */
+  public boolean endsWithDeletion(String group) {
+    return deletedNames.contains(group);
   }
 
   /** Returns the cluster with this name that has left, and may run elsewhere, or null. */

@@ -63,6 +63,9 @@ public final class HostLink implements Transport.Receiver {
 
     boolean isDeleted(String group, UUID clusterId);
 
+    /** Returns the cluster with this name that has left the host, or null. */
+    UUID movedCluster(String group);
+
     /** Serves a request and returns true, unless the request is for a node that runs. */
     boolean serve(String group, ClientRequest request, Consumer<ClientResponse> reply);
   }
@@ -373,7 +376,8 @@ public final class HostLink implements Transport.Receiver {
   private void onIdentity(ProcessId from, HostedGroup identity) {
     String name = identity.name();
     if (owner != null && identity.clusterId() != null) {
-      if (identity.incarnation() != null && owner.isDeleted(name, identity.clusterId())) {
+      boolean claimsName = identity.incarnation() != null || identity.standing() == Standing.NAME_TAKEN;
+      if (claimsName && owner.isDeleted(name, identity.clusterId())) {
         present(from, absence(name, identity.clusterId(), Standing.DELETED));
         return;
       } else if (identity.standing() != Standing.UNKNOWN) {
@@ -383,6 +387,11 @@ public final class HostLink implements Transport.Receiver {
     SharedLink group = groups.get(name);
     if (group != null) {
       group.onPresented(from, identity);
+    } else if (owner != null && identity.standing() == Standing.FOUNDING_MEMBER) {
+      UUID moved = owner.movedCluster(name);
+      if (moved != null && !moved.equals(identity.clusterId())) {
+        present(from, absence(name, moved, Standing.NAME_TAKEN));
+      }
     }
   }
 

@@ -25,7 +25,7 @@ final class RemoteNode {
   ProcessId process;
 
   /** The identity that the other node has presented, or null. */
-  Packet.HostedGroup presented;
+  volatile Packet.HostedGroup presented;
 
   /** The identity that the local node has presented to the other one, or null. */
   Packet.HostedGroup sent;

@@ -196,11 +196,9 @@ final class SharedLink implements Link {
       if (remote.isOpen || now.inForce.member(remote.id) == null) {
         continue;
       }
-      if (remote.refusal == Refusal.OTHER_CLUSTER) {
-        String detail =
-            "member %s runs another cluster with the name %s. Compare the two with `balsa status`, and delete the wrong one"
-                .formatted(remote.id, group);
-        problems = with(problems, Condition.TWO_CLUSTERS, detail);
+      String conflict = remote.refusal == Refusal.OTHER_CLUSTER ? conflict(remote, now.inForce) : null;
+      if (conflict != null) {
+        problems = with(problems, Condition.TWO_CLUSTERS, conflict);
       }
       if (now.leads && isMissingVoter(remote, now.inForce)) {
         String detail =
@@ -210,6 +208,22 @@ final class SharedLink implements Link {
       }
     }
     return problems;
+  }
+
+  /** Returns the advice about a member with another cluster, or null if only the creator has one. */
+  private String conflict(RemoteNode remote, Configuration members) {
+    HostedGroup other = remote.presented;
+    if (!members.isFounding()) {
+      return "member %s runs another cluster with the name %s. Compare the two with `balsa status`, and delete the wrong one"
+          .formatted(remote.id, group);
+    } else if (other == null || !members.isVoter(id) && !members.isVoter(remote.id)) {
+      return null;
+    }
+    // A creation cannot end if its creator runs another one.
+    UUID obsolete = members.isVoter(id) ? other.clusterId() : members.clusterId();
+    return ("this unfinished creation of group %s waits for another one on member %s. If all members"
+            + " run and none is ready, run `balsa groups delete %s --cluster %s`")
+        .formatted(group, remote.id, group, obsolete);
   }
 
   private boolean isMissingVoter(RemoteNode remote, Configuration members) {
@@ -305,12 +319,16 @@ final class SharedLink implements Link {
 
   private Standing standing(RemoteNode other) {
     boolean runsCluster = other.presented != null && clusterId.equals(other.presented.clusterId());
-    if (view.inForce.member(other.id) == null) {
-      return runsCluster && view.finalIndex > 0 ? Standing.REMOVED : Standing.UNKNOWN;
-    } else if (view.leads && other.inbound == 0 && !runsCluster) {
+    boolean isMember = view.inForce.member(other.id) != null;
+    if (runsCluster) {
+      return !isMember && view.finalIndex > 0 ? Standing.REMOVED : Standing.UNKNOWN;
+    } else if (isMember && view.leads && other.inbound == 0) {
       return view.inForce.isFounding() ? Standing.FOUNDING_MEMBER : Standing.MEMBER;
     }
-    return Standing.UNKNOWN;
+    boolean isFounded = view.inForce != Configuration.NONE && !view.inForce.isFounding();
+    boolean isCreator =
+        other.presented != null && other.presented.standing() == Standing.FOUNDING_MEMBER;
+    return isFounded && isCreator ? Standing.NAME_TAKEN : Standing.UNKNOWN;
   }
 
   // ---- accepting other nodes

@@ -226,8 +226,11 @@ public sealed interface ClientRequest {
    */
   record Command(byte[] command) implements ClientRequest, Administrative {}
 
-  /** Deletes the group on the host that receives the request, and so on all its hosts. */
-  record DeleteGroup() implements ClientRequest, Administrative {}
+  /** Deletes the group on the host that receives the request, and so on all its hosts.
+   *
+   * @param purges whether a host that is no member deletes its remains, instead of refusing
+   */
+  record DeleteGroup(boolean purges) implements ClientRequest, Administrative {}
 
   /** Deletes the replica of the host that receives the request. A member gets a new one. */
   record DiscardReplica() implements ClientRequest, Administrative {}

@@ -223,7 +223,9 @@ public sealed interface Packet {
     /** The cluster was deleted. */
     DELETED,
     /** An older process uses the same data directory as the receiver, or a copy. */
-    DUPLICATE
+    DUPLICATE,
+    /** The receiver creates a group whose name this founded cluster has, here or elsewhere. */
+    NAME_TAKEN
   }
 
   /**

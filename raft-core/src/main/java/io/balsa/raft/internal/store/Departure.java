@@ -8,6 +8,16 @@ import java.util.UUID;
  *
  * @param group the name of the group
  * @param clusterId the id of its cluster; all bits are 0 if the host did not know it
- * @param isTombstone true if the whole group was deleted, false if only this replica has left
+ * @param kind the reason why the host no longer stores the cluster
  */
-public record Departure(String group, UUID clusterId, boolean isTombstone) {}
+public record Departure(String group, UUID clusterId, Kind kind) {
+  /** The order of the constants is part of the file format. */
+  public enum Kind {
+    /** Only this replica has left, so the cluster may run elsewhere. */
+    MOVED,
+    /** The tombstone of a cluster that was deleted. */
+    DELETED,
+    /** The tombstone of a creation that this host has begun, and that has given way. */
+    ABANDONED
+  }
+}

@@ -74,6 +74,9 @@ final class DeleteGroupCommand implements Callable<Integer> {
           name);
       Set<String> spared = new HashSet<>();
       all.replicas().forEach(replica -> spared.add(replica.address()));
+      if (all.clusters().areSeveral()) { // former hosts protect the name of the other cluster
+        view.hosts().stream().filter(HostView::responds).map(HostView::address).forEach(spared::add);
+      }
       group.replicas().forEach(replica -> spared.remove(replica.address()));
       view.hosts().stream()
           .filter(host -> !spared.contains(host.address()))
@@ -101,7 +104,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
       return;
     }
     try {
-      hosts.group(host.address(), name).deleteGroup().join();
+      hosts.group(host.address(), name).purgeGroup().join();
       deleted.add(host.name());
     } catch (CompletionException e) {
       absent.put(host.name(), Failures.failure(e));

@@ -28,10 +28,10 @@ class DeparturesTest {
   private static final String FILE = "/h1/departures";
   private static final List<Departure> TRACES =
       List.of(
-          new Departure("orders", new UUID(1, 2), true),
-          new Departure("größe".repeat(51), new UUID(-3, 4), false),
-          new Departure("orders", new UUID(0, 0), true));
-  private static final Departure LATER = new Departure("later", new UUID(5, 6), true);
+          new Departure("orders", new UUID(1, 2), Departure.Kind.DELETED),
+          new Departure("größe".repeat(51), new UUID(-3, 4), Departure.Kind.MOVED),
+          new Departure("orders", new UUID(0, 0), Departure.Kind.DELETED));
+  private static final Departure LATER = new Departure("later", new UUID(5, 6), Departure.Kind.ABANDONED);
 
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
 

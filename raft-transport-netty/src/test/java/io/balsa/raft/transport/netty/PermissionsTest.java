@@ -85,7 +85,7 @@ class PermissionsTest {
     REQUESTS.put(new ClientRequest.Events(), MONITOR);
     REQUESTS.put(new ClientRequest.Metrics(), MONITOR);
     REQUESTS.put(new ClientRequest.Groups(), MONITOR);
-    REQUESTS.put(new ClientRequest.DeleteGroup(), ADMIN);
+    REQUESTS.put(new ClientRequest.DeleteGroup(false), ADMIN);
     REQUESTS.put(new ClientRequest.DiscardReplica(), ADMIN);
     REQUESTS.put(new ClientRequest.LimitSnapshots(1), ADMIN);
     REQUESTS.put(new ClientRequest.EndSessions("shop"), ADMIN);

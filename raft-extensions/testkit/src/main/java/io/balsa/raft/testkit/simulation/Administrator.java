@@ -196,7 +196,7 @@ final class Administrator<M extends StateMachine> {
     Configuration common = commonConfiguration();
     boolean isExpendable =
         cluster.isBootstrapped()
-            && cluster.otherGroups().canLoseDisk()
+            && cluster.otherGroups().canLoseDisk(target)
             && common != null
             && common.isSimple()
             && (!common.isVoter(target.id()) || common.voters().size() > 2);

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Configuration;
@@ -26,8 +28,11 @@ import java.util.concurrent.CompletableFuture;
  * RaftHost}.
  *
  * <ul>
- *   <li>One host creates the group, and repeats the call until the group is deleted or the host
- *       loses its disk. It does so even after the group has moved away.
+ *   <li>One host creates the group from its existing data. It repeats the call at each start until the
+ *       group is deleted, also after the loss of its disk, and after the group has moved away.
+ *   <li>One listed member keeps data or a trace of the group, as the guarantees require.
+ *   <li>An operator deletes an unfinished creation if the status of the creator says so.
+ *   <li>{@code onDelete} removes the last copy of the data only after a deletion.
  *   <li>The name is used again when the deleted cluster has at most one replica left.
  *   <li>Only the latest cluster executes requests. It loses no acknowledged number, and has none of
  *       an earlier cluster.
@@ -61,7 +66,28 @@ final class OtherGroup {
   /** Null if no host may repeat the creation. */
   private SimulatedHost<?> creator;
 
-  private List<String> founders;
+  private List<SimulatedHost<?>> founders;
+
+  /** Whether the creator has yet to make a call without a failure in its present process. */
+  private boolean isCreationDue;
+
+  /** Whether the next call is the first for this name, and needs only a majority. */
+  private boolean usesNewName;
+
+  /** The numbers that the creator had before the group. */
+  private Set<Long> existing;
+
+  /** The hosts whose service stores the existing numbers. */
+  private final Set<NodeId> copies = new TreeSet<>();
+
+  /** The listed members that have data or a trace of the latest cluster. */
+  private final Set<NodeId> witnesses = new TreeSet<>();
+
+  /** The clusters that hosts have begun to create, with these hosts. */
+  private final Map<UUID, NodeId> creations = new HashMap<>();
+
+  /** The unfinished creations whose creators have lost their disks. */
+  private final Set<UUID> orphaned = new HashSet<>();
 
   /** Null until the creation is complete. */
   private UUID clusterId;
@@ -78,17 +104,22 @@ final class OtherGroup {
     this.cluster = cluster;
     this.random = random;
     this.name = name;
+usesNewName = random.nextInt(4) == 0;
     planCreation();
   }
 
   private void planCreation() {
-    List<SimulatedHost<?>> chosen = randomHosts();
-    creator = chosen.stream().filter(h -> !holders.contains(h.id())).findFirst().orElseThrow();
-    founders = chosen.stream().map(host -> member(host).toString()).toList();
+    founders = randomHosts();
+    creator = founders.stream().filter(h -> !holders.contains(h.id())).findFirst().orElseThrow();
     clusterId = null;
     isDeleting = false;
     acknowledged = new TreeSet<>();
     firstNumber = lastNumber + 1;
+    // The rest of a deleted cluster may still invite the creator, and replace its state.
+    existing = holders.isEmpty() ? Set.of(++lastNumber) : Set.of();
+    copies.clear();
+    copies.add(creator.id());
+    witnesses.clear();
   }
 
   /** Returns three hosts, sometimes five, or all if there are fewer. */
@@ -155,27 +186,102 @@ final class OtherGroup {
 
   // ---- the life cycle
 
-  void onStart(SimulatedHost<?> host) {
+  NumberSet newStateMachine(SimulatedHost<?> host) {
     holders.add(host.id());
+    return new NumberSet(
+        copies.contains(host.id()) ? existing : Set.of(),
+        restored -> {
+          if (restored.containsAll(existing)) {
+            copies.add(host.id());
+          }
+        });
+  }
+
+  void onHostStarted(SimulatedHost<?> host) {
+    if (host == creator) {
+      isCreationDue = true;
+      call(creator, this::create);
+    }
+  }
+
+  void onDelete(SimulatedHost<?> host) {
+    if (copies.remove(host.id()) && copies.isEmpty() && !existing.isEmpty() && !isDeleting) {
+      cluster.fail(new AssertionError("onDelete on " + host + " removes the last copy of " + name));
+    }
   }
 
   void onDiskLost(SimulatedHost<?> host) {
     hasLostDisk = true;
-    creator = host == creator ? null : creator;
+    witnesses.remove(host.id());
+    copies.remove(host.id());
+    if (host == creator && clusterId == null) {
+      existing = Set.of();
+    }
+    creations.forEach(
+        (begun, by) -> {
+          if (by.equals(host.id()) && !begun.equals(clusterId)) {
+            orphaned.add(begun);
+          }
+        });
+  }
+
+  /**
+   * Lets former hosts forget the group, as if they had started with new disks. A run has too few
+   * losses of whole disks for several to follow a move.
+   */
+  void loseTraces() {
+    for (SimulatedHost<?> host : founders) {
+      if (!isDeleting && lacksGroup(host) && hasWitnessBesides(host) && witnesses.remove(host.id())) {
+        cluster.note(host.id(), "forgets " + name);
+        call(host, raftHost -> raftHost.purgeGroup(name));
+        isCreationDue = true;
+      }
+    }
+  }
+
+  private boolean lacksGroup(SimulatedHost<?> host) {
+    return host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name));
+  }
+
+  private boolean hasWitnessBesides(SimulatedHost<?> host) {
+    return witnesses.stream().anyMatch(witness -> !witness.equals(host.id()));
   }
 
   /** Continues the creation or the deletion. Called periodically. */
   void advance() {
     checkClusters();
-    hasLostDisk &= !isSettled();
+    if (isSettled()) {
+      hasLostDisk = false;
+      members().stream().map(Replica::host).filter(founders::contains).forEach(host -> witnesses.add(host.id()));
+    }
     if (isDeleting) {
       advanceDeletion();
-    } else if (creator != null) {
-      if (clusterId == null && !deleted.isEmpty()) {
+    } else if (clusterId == null) {
+      if (!deleted.isEmpty()) {
         freeName();
       }
+      resolveCreations();
+      call(creator, this::create);
+    } else if (isCreationDue) {
       call(creator, this::create);
     }
+  }
+
+  /** Follows the advice of the creator, whose condition is that all members run and none is ready. */
+  private void resolveCreations() {
+    Replica own = replicaOn(creator);
+    for (Replica replica : replicas()) {
+      if (own != null
+          && founders.stream().allMatch(host -> replicaOn(host) != null)
+          && own.status.health().problem().contains("--cluster " + replica.cluster())) {
+        cluster.note(replica.host.id(), "deletes an unfinished creation of " + name);
+        call(replica.host, host -> host.purgeGroup(name));
+      }
+    }
+  }
+
+  private Replica replicaOn(SimulatedHost<?> host) {
+    return replicas().stream().filter(replica -> replica.host == host).findAny().orElse(null);
   }
 
   private void checkClusters() {
@@ -195,28 +301,36 @@ final class OtherGroup {
   }
 
   private void create(RaftHost<?> host) throws IOException {
+    List<String> members = founders.stream().map(founder -> member(founder).toString()).toList();
+    boolean isNew = usesNewName;
+    usesNewName = false;
     try {
-      host.createGroup(name, founders);
+      RaftNode<?> node = isNew ? host.createGroupWithNewName(name, members) : host.createGroup(name, members);
+      Configuration first = node.status().configuration();
+      if (first.isFounding()) {
+        creations.putIfAbsent(first.clusterId(), host.id());
+      }
     } catch (IllegalStateException moved) {
       cluster.note(host.id(), "refused to create " + name + " again");
     }
+    isCreationDue = false;
   }
 
   /** The hosts from which the deleted cluster had moved away still protect its name. */
   private void freeName() {
     for (SimulatedHost<?> host : cluster.hosts()) {
-      if (host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name))) {
-        call(host, raftHost -> raftHost.deleteGroup(name));
-      }
-    }
-  }
+      if (lacksGroup(host)) {
+        call(host, raftHost -> raftHost.purgeGroup(name));
+}
+}
+}
 
   /** Moves the group to other hosts, or deletes it. */
   void change() {
     List<Replica> leaders = current().stream().filter(r -> r.status.role() == Role.LEADER).toList();
     if (isDeleting || leaders.isEmpty()) {
       return;
-    } else if (random.nextInt(3) == 0) {
+    } else if (random.nextInt(3) == 0 && !mayRepeatCreation()) {
       isDeleting = true;
       creator = null;
       cluster.counts().groupDeleted();
@@ -235,6 +349,11 @@ final class OtherGroup {
     }
   }
 
+  /** A repeated creation that outlasts a deletion rightly gives a new group. */
+  private boolean mayRepeatCreation() {
+    return !witnesses.contains(creator.id()) && !lacksGroup(creator) && current().stream().noneMatch(replica -> replica.host == creator);
+  }
+
   private boolean isMoving() {
     return mover != null && !mover.hasEnded();
   }
@@ -242,7 +361,7 @@ final class OtherGroup {
   /** Deletes the group on one host at a time, so that most hosts learn of it from the others. */
   private void advanceDeletion() {
     for (SimulatedHost<?> host : cluster.hosts()) {
-      if (host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name))) {
+      if (lacksGroup(host)) {
         holders.remove(host.id());
       }
     }
@@ -251,15 +370,22 @@ final class OtherGroup {
       deleted.add(clusterId);
       planCreation();
     } else if (!left.isEmpty()) {
-      SimulatedHost<?> host = left.get(random.nextInt(left.size())).host;
-      cluster.note(host.id(), "deletes " + name);
-      call(host, raftHost -> raftHost.deleteGroup(name));
+      Replica any = left.get(random.nextInt(left.size()));
+      boolean isMember = any.status.configuration().member(any.host.id()) != null;
+      cluster.note(any.host.id(), "deletes " + name);
+      call(any.host, isMember ? host -> host.deleteGroup(name) : host -> host.purgeGroup(name));
     }
   }
 
-  /** Returns whether the group keeps a quorum without any one disk. */
-  boolean canLoseDisk() {
-    return !isDeleting && !hasLostDisk && !isMoving() && isSettled() && members().size() >= 3;
+  /** Returns whether the group keeps a quorum and a witness without a disk, or has served nothing. */
+  boolean canLoseDisk(SimulatedHost<?> host) {
+    if (isDeleting || hasLostDisk || isMoving()) {
+      return false;
+    } else if (clusterId == null) {
+      Replica own = replicaOn(creator);
+      return own != null && own.status.configuration().isFounding() && own.status.configuration().isSimple();
+    }
+    return isSettled() && members().size() >= 3 && hasWitnessBesides(host);
   }
 
   /** Returns whether all members run and vote, and no change is in progress. */
@@ -338,7 +464,7 @@ final class OtherGroup {
       return false;
     }
     TreeSet<Long> first = numbers(members.get(0));
-    return first.containsAll(acknowledged)
+    return first.containsAll(acknowledged) && first.containsAll(existing)
         && first.lower(firstNumber) == null
         && queries.stream().allMatch(CompletableFuture::isDone)
         && members.stream()
@@ -355,9 +481,9 @@ final class OtherGroup {
   private void discardOrphans() {
     List<Replica> members = members();
     for (Replica replica : replicas()) {
-      if (deleted.contains(replica.cluster())) {
-        call(replica.host, host -> host.deleteGroup(name));
-      } else if (isSettled() && replica.cluster() != null && replica.status.leader() == null) {
+      if (deleted.contains(replica.cluster()) || clusterId != null && orphaned.contains(replica.cluster())) {
+        call(replica.host, host -> host.purgeGroup(name));
+      } else if (isSettled() && clusterId.equals(replica.cluster()) && replica.status.leader() == null) {
         Configuration known = replica.status.configuration();
         boolean hasUndoneChange =
             latestConfiguration().member(replica.host.id()) == null

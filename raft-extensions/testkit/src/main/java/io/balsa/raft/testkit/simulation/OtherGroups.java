@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import java.util.function.Consumer;
+import java.util.Set;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -34,7 +36,13 @@ import java.util.stream.Collectors;
 final class OtherGroups {
   /** A set of numbers, each added at most once. */
   static final class NumberSet implements StateMachine {
-    TreeSet<Long> numbers = new TreeSet<>();
+    private final Consumer<Set<Long>> onRestored;
+    TreeSet<Long> numbers;
+
+    NumberSet(Set<Long> existing, Consumer<Set<Long>> onRestored) {
+      this.onRestored = onRestored;
+      numbers = new TreeSet<>(existing);
+    }
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
@@ -60,7 +68,8 @@ final class OtherGroups {
       numbers = new TreeSet<>();
       for (int left = data.readInt(); left > 0; left--) {
         numbers.add(data.readLong());
-      }
+}
+onRestored.accept(numbers);
     }
   }
 
@@ -85,8 +94,15 @@ final class OtherGroups {
 
   /** Returns the state machine for a node that a host starts. */
   StateMachine newStateMachine(SimulatedHost<?> host, String group) {
-    groups.get(group).onStart(host);
-    return new NumberSet();
+    return groups.get(group).newStateMachine(host);
+  }
+
+  void onHostStarted(SimulatedHost<?> host) {
+    groups.values().forEach(group -> group.onHostStarted(host));
+  }
+
+  void onDelete(SimulatedHost<?> host, String group) {
+    groups.get(group).onDelete(host);
   }
 
   /** Starts to create and change the groups, and to send requests. */
@@ -94,7 +110,8 @@ final class OtherGroups {
     for (OtherGroup group : groups.values()) {
       repeat(group::advance, 2 * RunParameters.SECOND, () -> true);
       repeat(group::request, LONGEST_PAUSE, () -> !stopped);
-      repeat(group::change, LONGEST_PAUSE, () -> !cluster.parameters().faults().isEmpty());
+      repeat(group::loseTraces, LONGEST_PAUSE / 4, () -> !cluster.parameters().faults().isEmpty());
+repeat(group::change, LONGEST_PAUSE, () -> !cluster.parameters().faults().isEmpty());
     }
   }
 
@@ -111,8 +128,8 @@ final class OtherGroups {
             });
   }
 
-  boolean canLoseDisk() {
-    return groups.values().stream().allMatch(OtherGroup::canLoseDisk);
+  boolean canLoseDisk(SimulatedHost<?> host) {
+    return groups.values().stream().allMatch(group -> group.canLoseDisk(host));
   }
 
   void onDiskLost(SimulatedHost<?> host) {

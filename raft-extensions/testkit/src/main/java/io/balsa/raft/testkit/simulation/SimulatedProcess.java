@@ -135,10 +135,18 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
                   }
                 })
             .onOpen(this::onOpen)
+.onDelete(this::onDelete)
             .start();
     if (host == cluster.hosts().get(0) && !cluster.isFounded() && machine == null) {
       cluster.onCreation();
       raftHost.createGroup(MAIN_GROUP, cluster.members());
+    }
+    cluster.otherGroups().onHostStarted(host);
+  }
+
+  private void onDelete(String group) {
+    if (!ended && !group.equals(MAIN_GROUP)) {
+      cluster.otherGroups().onDelete(host, group);
     }
   }
 
