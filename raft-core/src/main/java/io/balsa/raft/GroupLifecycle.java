@@ -297,12 +297,14 @@ if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
     if (!isOtherCreation(group, node, founded)) {
       return;
     }
-    closeAtOnce(node);
+    String reason = "the creation gives way, because the group exists as cluster " + founded;
+    node.endLoop(reason + ". Ask the host for the group again");
+    node.close();
     if (!isOtherCreation(group, node, founded)) { // the creation has just been completed
       openStored(group);
       return;
     }
-    log(Level.WARN, group, "the creation gives way, because the group exists as cluster " + founded);
+    log(Level.WARN, group, reason + ". If it was deleted, `balsa groups delete` frees the name");
     if (isCreator(group, node)) {
       remove(group, new Departure(group, clusterOf(group, node), Kind.ABANDONED), Extent.LOG);
     } else {

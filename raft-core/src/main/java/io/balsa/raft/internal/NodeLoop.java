@@ -253,8 +253,8 @@ public final class NodeLoop {
       onSuspended(m);
     } else if (event instanceof LoopEvent.Drain m) {
       drain(m.drained());
-    } else if (event instanceof LoopEvent.Close) {
-      close();
+    } else if (event instanceof LoopEvent.Close m) {
+close(m.why());
     } else if (event instanceof LoopEvent.Captured m
         && (driver instanceof StoppedDriver || m.log() != openStore)) {
       SnapshotWorker.release(m, context.forSnapshots());
@@ -600,13 +600,13 @@ public final class NodeLoop {
     events.error(Kind.NODE, "the node has failed: " + problem, cause);
   }
 
-  private void close() {
+  private void close(ClosedException why) {
     driver.transferLeadership(now);
     if (!driver.hasEnded()) {
       end(
           NodeStatus.State.CLOSED,
           "closed",
-          new ClosedException("node " + settings.id() + " is closed", null));
+          why);
       events.info(Kind.NODE, "the service has closed this node");
     }
   }

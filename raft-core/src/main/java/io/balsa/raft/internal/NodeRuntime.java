@@ -108,6 +108,8 @@ public final class NodeRuntime {
   /** Refuses new requests, while those in progress end. */
   private volatile boolean isClosing;
 
+private volatile String closedText = " is closed";
+
   /** Completes when the closing node has no requests in progress. Null before. */
   private CompletableFuture<Void> drained;
 
@@ -415,7 +417,7 @@ public final class NodeRuntime {
   }
 
   public ClosedException closedException() {
-    return new ClosedException("node " + id() + " is closed", null);
+    return new ClosedException("node " + id() + closedText, null);
   }
 
   /** Proposes a command of the service. The caller must not modify the array afterwards. */
@@ -578,7 +580,13 @@ public final class NodeRuntime {
 
   /** Lets the event loop end all requests and notify the listeners. Does not wait for it. */
   public void endLoop() {
-    refuseRequests(new LoopEvent.Close());
+    refuseRequests(new LoopEvent.Close(closedException()));
+  }
+
+  /** Does the same as {@link #endLoop()}, and tells the callers of requests the reason. */
+  public void endLoop(String reason) {
+    closedText = " is closed: " + reason;
+    endLoop();
   }
 
   /** The event loop must learn the reason, or the status would stay OK. False if it has ended. */

@@ -258,7 +258,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   }
 
   /**
-   * Closes the session and the connection. Pending requests fail with a {@link ClosedException}, or
+   * Closes the implicit session and the connection. A session of {@link #openSession} that is still open expires after its timeout, as after a kill. Pending requests fail with a {@link ClosedException}, or
    * with an {@link io.balsa.raft.OutcomeUnknownException} if the cluster may have executed the
    * command. Idempotent. Blocks for a few seconds at most.
    */

@@ -48,6 +48,10 @@ public final class ReplicatedStateMachine {
       "If a healthy majority has the data, start this node with an empty directory and an empty"
           + " state";
 
+  private static final String UNSTABLE_DIGEST =
+      ". If digest() uses the hashCode of an enum or an array, which differs between processes,"
+          + " deploy a release without digest(), run `balsa snapshot`, and then correct the formula";
+
   /** The last executed command, the last call, the hold of the version, checkpoints, digest. */
   private static final int PROGRESS_BYTES = 2 * Long.BYTES + 1 + Checkpoints.BYTES + Long.BYTES;
 
@@ -325,7 +329,7 @@ public final class ReplicatedStateMachine {
     }
     if (Checkpoint.differ(own.digest(), digest)) {
       throw diverged(
-          "the digest() at index " + index + " differs from that of the majority", false);
+          "the digest() at index " + index + " differs from that of the majority" + UNSTABLE_DIGEST, false);
     }
   }
 
@@ -484,7 +488,7 @@ public final class ReplicatedStateMachine {
     restoreMachine(new SnapshotInput(snapshot));
     if (Checkpoint.differ(progress.getLong(), digest())) {
       throw diverged(
-          "after restore(...), the digest() differs from that of the state in " + metadata,
+          "after restore(...), the digest() differs from that of the state in " + metadata + UNSTABLE_DIGEST,
           isOnDisk()); // a restart would continue with this state
     }
     return true;

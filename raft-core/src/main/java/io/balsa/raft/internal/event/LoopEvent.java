@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.event;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.core.AdminOperation;
@@ -131,5 +132,5 @@ public sealed interface LoopEvent {
   record Wake() implements LoopEvent {}
 
   /** The service closes the node. */
-  record Close() implements LoopEvent {}
+  record Close(ClosedException why) implements LoopEvent {}
 }

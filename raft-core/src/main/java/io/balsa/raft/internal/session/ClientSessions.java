@@ -218,9 +218,15 @@ public final class ClientSessions {
     }
   }
 
-  /** Asks the cluster to end all sessions, without waiting for their commands. */
-  public void closeInCluster() {
-    sessions.forEach(ClientSession::closeInCluster);
+  /** Asks the cluster to end the shared session, without waiting for its commands. */
+  public void closeSharedInCluster() {
+    ClientSession session;
+    synchronized (this) {
+      session = shared;
+    }
+    if (session != null) {
+      session.closeInCluster();
+    }
   }
 
   /**

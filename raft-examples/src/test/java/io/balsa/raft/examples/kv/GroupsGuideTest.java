@@ -30,7 +30,7 @@ class GroupsGuideTest {
             .transport(transport)
             .start();
 
-    // Once, on one of the members, which are for example h1=h1:7001, h2=h2:7001 and h3=h3:7001:
+    // On one fixed member. The members are for example h1=h1:7001, h2=h2:7001 and h3=h3:7001:
     RaftNode<KeyValueStore> orders = host.createGroup("orders-17", members);
     // docs/guides/multi-raft.md ends
     try (host;

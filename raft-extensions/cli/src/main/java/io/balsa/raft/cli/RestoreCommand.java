@@ -171,9 +171,9 @@ final class RestoreCommand implements Callable<Integer> {
     String group = backups.size() == 1 ? backups.get(0).group() : "GROUP";
     return """
         %s has the state of the backup. Its node is the only voter so far.
-        1. Start %s with its usual command, and wait until it leads.
-        2. Start the other nodes one at a time, each when the one before votes: together, they could
-           create empty groups. Use their usual commands, without data of the restored groups.
+        1. Start %s with its usual command.
+        2. Start the other nodes, without data of the restored groups. Their lists of members must
+           contain the restored node, or they could form a second, empty cluster.
            A single node needs an empty directory. A RaftHost keeps its other groups.
         3. %s\
         """

@@ -1,5 +1,7 @@
 package io.balsa.raft.cli;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.balsa.raft.NotExecutedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One command saves all groups of some hosts, and one restores them. */
 class BackupAllGroupsTest {
-  private static final List<String> GROUPS = List.of("Orders", "default", "orders");
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+private static final List<String> GROUPS = List.of("Orders", "default", "orders");
 
   @TempDir Path directory;
   private final List<RaftHost<Register>> hosts = new ArrayList<>();
@@ -56,7 +59,7 @@ class BackupAllGroupsTest {
           RaftHost.builder(id, name -> new Register())
               .storage(FileHostStorage.open(directory.resolve(disks).resolve(id)))
               .transport(transport)
-              .electionTimeout(Duration.ofMillis(500))
+              .electionTimeout(ELECTION_TIMEOUT)
               .start());
     }
     return members(transports);
@@ -83,11 +86,12 @@ class BackupAllGroupsTest {
 
   private RaftNode<Register> awaitVoter(RaftHost<Register> host, String group)
       throws InterruptedException {
-    while (host.group(group) == null
-        || !host.group(group).status().configuration().isVoter(host.id())) {
+    RaftNode<Register> node = host.group(group);
+    while (node == null || !node.status().ready().ok() || !node.status().configuration().isVoter(host.id())) {
       Thread.sleep(10);
+      node = host.group(group);
     }
-    return host.group(group);
+    return node;
   }
 
   @Test
@@ -104,15 +108,22 @@ class BackupAllGroupsTest {
     Object[] restore = {
       "restore",
       backup,
-      "--data=" + directory.resolve("new/h1"),
-      "--node=h1",
-      "--address=" + transports.get(1).address(),
+      "--data=" + directory.resolve("new/h2"), "--node=h2", "--address=" + transports.get(2).address(),
       "--members=" + String.join(",", members(transports))
     };
     balsa(ExitCode.OK, restore);
     balsa(ExitCode.OK, restore); // as after an interruption
-    assertThat(balsa(ExitCode.OK, "log", "snapshot", directory.resolve("new/h1"))).contains(GROUPS);
-    start("new", transports);
+    assertThat(balsa(ExitCode.OK, "log", "snapshot", directory.resolve("new/h2"))).contains(GROUPS);
+    // The empty hosts start first, and each creates the groups that a fixed rule gives it.
+    start("new", transports.subList(0, 2));
+    for (int i = 0; i < 2; i++) {
+      hosts.get(i).createGroup(GROUPS.get(i), members(transports));
+    }
+    RaftNode<Register> empty = hosts.get(0).group(GROUPS.get(0));
+    assertThatThrownBy(empty.withTimeout(ELECTION_TIMEOUT.multipliedBy(3)).propose(new byte[1])::join)
+        .hasCauseInstanceOf(NotExecutedException.class);
+    start("new", transports.subList(2, 3));
+    hosts.get(2).createGroup(GROUPS.get(2), members(transports));
     for (RaftHost<Register> host : hosts) {
       for (String group : GROUPS) {
         RaftNode<Register> node = awaitVoter(host, group);

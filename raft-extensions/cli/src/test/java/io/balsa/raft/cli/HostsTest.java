@@ -116,7 +116,8 @@ class HostsTest {
   void statusNamesOnlySomeGroupsWithAProblem() throws IOException {
     for (int i = 0; i < 5; i++) {
       hosts.refused.add("h3/new-" + i);
-      hosts.create("new-" + i, "h1", "h2", "h3");
+      List<String> members = List.of(hosts.member("h1"), hosts.member("h2"), hosts.member("h3"));
+hosts.host("h1").createGroupWithNewName("new-" + i, members).ready().join();
     }
     assertThat(hosts.awaitBalsa(NO, "status", "new-0 on h3", "2 more on h3"))
         .doesNotContain("new-4 on h3");
@@ -232,7 +233,7 @@ class HostsTest {
         hosts
             .host("h4")
             .createGroup("orders", hosts.member("h2"), hosts.member("h3"), hosts.member("h4"));
-    await(() -> second.status().leader() != null, "the second cluster");
+    await(second.ready()::isCompletedExceptionally, "the second creation gives way");
     String running = hosts.nodes("h2", "h3", "h4");
     hosts.awaitBalsa(OK, "backup --group=orders " + backups.resolve("orders") + running);
 
@@ -269,6 +270,20 @@ class HostsTest {
     hosts.start("h3");
     hosts.balsa(OK, "groups delete orders --yes");
     assertThat(hosts.host("h3").groups()).containsOnlyKeys("bills");
+  }
+
+  @Test
+  void deletionRemovesFailedReplicasAndFreesTheNameOnFormerHosts() throws IOException {
+    hosts.start("h4");
+    hosts.awaitBalsa(OK, "groups move orders h1 " + hosts.member("h4"));
+    awaitDeletion("h1", "orders");
+    hosts.refused.add("h3/orders");
+    hosts.stop("h3");
+    hosts.start("h3");
+    hosts.balsa(OK, "groups delete orders --yes");
+    hosts.refused.clear();
+    hosts.create("orders", "h1", "h3");
+    assertHasData("h3", "orders");
   }
 
   @Test

@@ -55,8 +55,7 @@ final class Claim {
   /** Completes when the release has an outcome, or if the claim has ended without one. */
   final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
-  /** The thread that waits for the grant, or null if the caller has a future. */
-  final @Nullable Thread caller;
+  
 
   private final Claims claims;
   private final RequestSender sender;
@@ -85,11 +84,10 @@ final class Claim {
 
   private @Nullable Future<?> limitTimer;
 
-  Claim(Claims claims, RequestSender sender, Acquire command, @Nullable Thread caller) {
+  Claim(Claims claims, RequestSender sender, Acquire command) {
     this.claims = claims;
     this.sender = sender;
     this.command = command;
-    this.caller = caller;
     guard = sender.guard(result);
   }
 

@@ -34,9 +34,9 @@ final class Claims {
     this.sessionTimeout = sessionTimeout;
   }
 
-  /** Begins a claim for a thread that waits, or for a future if the caller is null. */
-  Claim request(Acquire command, @Nullable Thread caller) {
-    Claim claim = new Claim(this, sender, command, caller);
+  /** Begins a claim. */
+  Claim request(Acquire command) {
+    Claim claim = new Claim(this, sender, command);
     if (add(claim)) {
       claim.start();
     } else {
@@ -143,9 +143,7 @@ final class Claims {
     for (Claim claim : all()) {
       claim.result.completeExceptionally(Coordination.closedException());
       claim.lose();
-      if (claim.caller == Thread.currentThread()) {
-        claim.end();
-      }
+      
     }
     if (awaitReleases(WAIT_FOR_HOLDERS)) {
       return true;

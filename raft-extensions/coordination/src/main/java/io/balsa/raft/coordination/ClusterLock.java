@@ -69,9 +69,9 @@ public final class ClusterLock {
     return await(claim, LEAVE_LIMIT);
   }
 
-  /** Begins a claim for which the current thread waits. */
+  
   Claim claim(boolean waits) {
-    return sender.claims().request(command.waiting(waits), Thread.currentThread());
+    return sender.claims().request(command.waiting(waits));
   }
 
   /**
@@ -147,7 +147,7 @@ public final class ClusterLock {
    *     {@link ClosedException} if the node or the {@link Coordination} is closed
    */
   public CompletableFuture<Grant> acquireAsync() {
-    return sender.claims().request(command, null).result;
+    return sender.claims().request(command).result;
   }
 
   /**
@@ -156,7 +156,7 @@ public final class ClusterLock {
    * @return the grant, or null if another caller has the lock; see {@link #acquireAsync}
    */
   public CompletableFuture<@Nullable Grant> tryAcquireAsync() {
-    return sender.claims().request(command.waiting(false), null).result;
+    return claim(false).result;
   }
 
   /**

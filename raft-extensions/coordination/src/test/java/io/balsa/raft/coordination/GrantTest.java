@@ -437,8 +437,8 @@ class GrantTest {
   }
 
   @Test
-  void closeOfTheProcessKeepsALockInUseAsLongAsAKillWould() {
-    ann.lock("a").acquireAsync();
+  void closeOfTheProcessKeepsALockInUseAsLongAsAKillWould() throws Exception {
+ ann.lock("a").acquire(); // the closing thread may have given the grant to a worker
     CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
     ann.close();
     cluster.advance(Coordination.SHORTEST_SESSION.minus(MILLISECOND));

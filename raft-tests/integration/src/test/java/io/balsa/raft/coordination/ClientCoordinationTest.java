@@ -97,6 +97,17 @@ class ClientCoordinationTest extends CoordinationTest {
     }
   }
 
+  /** The task of the holder may still run. */
+  @Test
+  void lockOfAClosedClientDoesNotPassOnAtOnce() throws Exception {
+    Coordination stopping = Coordination.connect(clients.get(0));
+    Grant grant = stopping.lock("a").acquire();
+    clients.get(0).close();
+    stopping.close();
+    assertThat(grant.isValid()).isFalse();
+    assertThat(Coordination.connect(clients.get(1)).lock("a").tryAcquire()).isNull();
+  }
+
   /** A program can use one client for many of them. */
   @Test
   void closedCoordinationLeavesNoSession() throws Exception {
@@ -106,7 +117,7 @@ class ClientCoordinationTest extends CoordinationTest {
     for (int i = 0; i < 3; i++) {
       try (Coordination coordination = Coordination.connect(clients.get(0))) {
         coordination.counter("c").add(1).join();
-        coordination.lock("a").acquire();
+        coordination.lock("a").acquire().close();
       }
     }
     while (nodes.get(0).metrics().sessions() > before && !Thread.interrupted()) {

@@ -61,7 +61,9 @@ public final class NettyTransport extends NetworkTransport {
    *     machine, or the port is in use; the message says which
    */
   public static NettyTransport bind(String hostPort, Tls tls) throws IOException {
-    return open(hostPort, Security.tls(tls, LOG));
+    NettyTransport transport = open(hostPort, Security.tls(tls, LOG));
+    LOG.info("listening on {} ({})", transport.address(), transport.network.boundAddress());
+    return transport;
   }
 
   /**
@@ -82,9 +84,8 @@ public final class NettyTransport extends NetworkTransport {
 
     LOG.log(
         transport.network.isLoopback() ? Level.INFO : Level.WARN,
-        "listening on {} without TLS: traffic is not encrypted and peers are not authenticated;"
-            + " restrict access to trusted hosts",
-        transport.address());
+        "listening on {} ({}) without TLS: traffic is not encrypted and peers are not"
+ + " authenticated; restrict access to trusted hosts", transport.address(), transport.network.boundAddress());
     return transport;
   }
 

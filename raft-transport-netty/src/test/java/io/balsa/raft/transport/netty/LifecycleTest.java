@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty;
 
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -201,6 +202,20 @@ class LifecycleTest {
       assertThat(b.send(a.id(), TestNode.heartbeat(1))).isFalse();
       TestNode.until(() -> a.inbox.connected.isEmpty());
       TestNode.at("n2", b.address()).close();
+    }
+  }
+
+  @Test
+  void logsTheAddressToWhichItsNameResolves() throws IOException {
+    PrintStream before = System.err;
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true));
+    try (NettyTransport transport = NettyTransport.insecure("localhost:0")) {
+      assertThat(BackgroundLogger.flush(120_000)).isTrue();
+      String bound = InetAddress.getByName("localhost").getHostAddress();
+      assertThat(log.toString().lines()).anyMatch(line -> line.contains(transport.address()) && line.contains(bound));
+    } finally {
+      System.setErr(before);
     }
   }
 

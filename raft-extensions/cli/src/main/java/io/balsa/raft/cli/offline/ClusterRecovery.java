@@ -44,6 +44,15 @@ public final class ClusterRecovery {
   /** The name of the user if the operating system does not provide one. */
   private static final String UNKNOWN = "unknown";
 
+  private static final String OTHER_NODES =
+      """
+      .
+      Start the other nodes with empty directories, without their state on disk, and with
+      joinExistingCluster(...): with members(...), they could form a second, empty cluster.
+      Then add each with `balsa members add`. With Spring, list the recovered node in
+      balsa.members of the others instead, and they join by themselves.\
+      """;
+
   /**
    * The environment of the command.
    *
@@ -235,7 +244,7 @@ public final class ClusterRecovery {
     text.println(
         ("Done. Start " + taken.node() + " with its usual command. It is the only voter of the")
             + " new cluster"
-            + (group == null ? "" : ". Recover each other group of the directory separately"));
+            + (group == null ? OTHER_NODES : ". Recover each other group of the directory separately"));
     if (facts.json()) {
       String cluster = context.cluster.toString();
       facts.print(

@@ -57,7 +57,7 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
 
   @Override
   public long digest() {
-    return users.hashCode(); // the nodes compare it
+    return users.stream().mapToLong(String::hashCode).sum(); // the nodes compare it
   }
 
   @Override

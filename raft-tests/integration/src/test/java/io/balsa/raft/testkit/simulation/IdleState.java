@@ -61,6 +61,7 @@ final class IdleState {
           "SharedLink.remotes",
           // the groups that have left a host
           "DepartureFile.departures",
+          "Departures.deletedNames",
           "Departures.moved",
           "Departures.tombstones",
           // the state machine and its decorators

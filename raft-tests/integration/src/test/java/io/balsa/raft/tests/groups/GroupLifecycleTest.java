@@ -1,5 +1,9 @@
 package io.balsa.raft.tests.groups;
 
+import io.balsa.raft.model.NodeId;
+import java.util.stream.Stream;
+import java.util.UUID;
+import io.balsa.raft.ClosedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -191,9 +195,27 @@ class GroupLifecycleTest {
   }
 
   @Test
+  void groupServesOnlyAfterAllMembersHaveJoined() throws IOException {
+    start(1, 2);
+    hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(5);
+    stop(1);
+    start(1);
+    runFor(20);
+    assertThat(node(1).ready()).isNotDone();
+    assertThat(node(1).status().configuration().voters()).hasSize(1);
+    assertThat(node(1).status().health().problem()).contains("[h3]").doesNotContain("h2");
+    assertThatThrownBy(() -> moveTo(1, 1, 2)).hasCauseInstanceOf(NotExecutedException.class);
+
+    start(3);
+    result(node(1).propose(TestCluster.bytes(42)));
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
   void majorityCreatesAGroupAndTheLastHostJoinsWhenItReturns() throws IOException {
     start(1, 2);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
     runFor(20);
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -205,7 +227,7 @@ class GroupLifecycleTest {
   @Test
   void minorityServesNothingAndContinuesTheCreationAfterARestart() throws IOException {
     start(1, 2);
-    RaftNode<Counter> node = hosts.get(1).createGroup(G, members(1, 2, 3, 4, 5));
+    RaftNode<Counter> node = hosts.get(1).createGroupWithNewName(G, members(1, 2, 3, 4, 5));
     runFor(5);
     for (RaftNode<Counter> each : List.of(node, node(2))) {
       assertThatThrownBy(() -> result(each.propose(TestCluster.bytes(1))))
@@ -224,8 +246,9 @@ class GroupLifecycleTest {
   @Test
   void hostThatRefusesTheNameIsAMissingVoterUntilItAcceptsIt() throws IOException {
     refusing.add(3);
-    startWithGroup();
-    runFor(3);
+start(1, 2, 3);
+result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+runFor(8);
     assertThat(node(3)).isNull();
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -281,6 +304,140 @@ class GroupLifecycleTest {
     assertThat(groupsWith(Condition.TWO_CLUSTERS)).isEqualTo(2);
   }
 
+  @Test
+  void statusReportsTheDeletionThatResolvesTwoUnfinishedCreations() throws IOException {
+    start(1, 2);
+    hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(5);
+    UUID orphan = node(2).status().configuration().clusterId();
+    loseDisk(1);
+    start(1, 3);
+    hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(10);
+    assertThat(Stream.of(1, 2).map(id -> node(id).status().health().problem()))
+        .allMatch(problem -> problem.contains("balsa groups delete g --cluster " + orphan));
+    assertThat(node(3).status().health().problem()).doesNotContain("--cluster");
+
+    hosts.get(2).deleteGroup(G);
+    result(node(1).propose(TestCluster.bytes(42)));
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
+  void crashBeforeTheFirstEntryKeepsTheStateOfTheCreator() throws IOException {
+    start(1);
+    hosts.get(1).createGroup(G, members(1));
+    restartFrom(1, disks.get(1).copy());
+    assertThat(node(1)).isNull();
+    result(hosts.get(1).createGroup(G, members(1)).ready());
+    assertThat(deletions).isEmpty();
+  }
+
+  private void restartFrom(int id, SimulatedDisk crashed) throws IOException {
+    stop(id);
+    crashed.killProcess();
+    disks.put(id, crashed);
+    start(id);
+  }
+
+  @Test
+  void deletionOfAnUnfinishedCreationIncludesTheState() throws IOException {
+    start(1);
+    hosts.get(1).createGroup(G, members(1, 2));
+    hosts.get(1).deleteGroup(G);
+    assertThat(deletions).containsExactly("g on h1");
+  }
+
+  // ---- repeated creations
+
+  @Test
+  void creatorThatWasReplacedSplitsNoGroupAfterTheNextRepair() throws IOException {
+    startWithGroup();
+    loseDisk(1);
+    start(4);
+    runFor(5);
+    moveTo(2, 2, 3, 4);
+    start(1);
+    RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
+    assertThatThrownBy(() -> result(second.ready())).hasCauseInstanceOf(ClosedException.class).hasMessageContaining(node(2).status().configuration().clusterId().toString());
+    assertThatThrownBy(() -> hosts.get(1).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
+
+    loseDisk(3);
+    start(3);
+    runFor(5);
+    assertRunsOn(2, 3, 4);
+    assertThat(deletions).isEmpty();
+  }
+
+  /** The group runs on h3 alone, which is down. h2 has joined a second creation by h1. */
+  private void startSecondCreation() throws IOException {
+    start(3);
+    result(hosts.get(3).createGroup(G, members(3)).propose(TestCluster.bytes(42)));
+    stop(3);
+    start(1, 2);
+    hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(5);
+    assertThat(node(2).status().configuration().isFounding()).isTrue();
+  }
+
+  @Test
+  void tombstoneOfTheCreatorFreesTheJoiners() throws IOException {
+    startSecondCreation();
+    start(3);
+    runFor(5);
+    assertRunsOn(3);
+    assertThat(deletions).containsExactly("g on h2");
+  }
+
+  @Test
+  void joinerFollowsAFoundedClusterAndLeavesTheDecisionToItsCreator() throws IOException {
+    startSecondCreation();
+    stop(1);
+    start(3);
+    runFor(5);
+    assertThat(deletions).isEmpty();
+    moveTo(3, 2, 3);
+    assertRunsOn(2, 3);
+    stop(2);
+    try (FileHostStorage storage = FileHostStorage.open(directory(2), turns)) {
+      storage.claim(new NodeId("h2"));
+      assertThat(storage.departures()).isEmpty();
+    }
+  }
+
+  @Test
+  void crashWhileACreationGivesWayKeepsTheStateOfTheCreator() throws IOException {
+    startSecondCreation();
+    stop(2);
+    List<SimulatedDisk> crashes = new ArrayList<>();
+    SimulatedDisk disk = disks.get(1);
+    disk.intercept(operation -> crashes.add(disk.copy()));
+    start(3);
+    runFor(5);
+    disk.heal();
+    assertThat(crashes).isNotEmpty();
+    for (SimulatedDisk crashed : crashes) {
+      restartFrom(1, crashed);
+      runFor(5);
+      assertRunsOn(3);
+    }
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void joinersLearnOfNoTombstoneThatTheCreatorCanForget() throws IOException {
+    startSecondCreation();
+    disks.get(1).setReadOnly(true);
+    start(3);
+    runFor(5);
+    assertThat(hosts.get(1).failedGroups()).containsKey(G);
+    stop(1, 3);
+    disks.get(1).setReadOnly(false);
+    start(1);
+    runFor(5);
+    assertThat(deletions).isEmpty();
+  }
+
   // ---- lost replicas
 
   @Test
@@ -303,7 +460,8 @@ class GroupLifecycleTest {
     CompletableFuture<byte[]> early =
         hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(1));
     runFor(10);
-    assertThat(early).isCompletedExceptionally();
+    assertThatThrownBy(early::join).hasCauseInstanceOf(ClosedException.class);
+assertThat(deletions).isEmpty();
     assertRunsOn(1, 2, 3);
   }
 
@@ -351,18 +509,13 @@ class GroupLifecycleTest {
     start(1);
     RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
     runFor(20);
-    assertThat(second.ready()).isNotDone();
-    assertThat(hosts.get(2).failedGroups()).containsKey(G);
+    assertThat(second.ready()).isCompletedExceptionally();
+assertRunsOn(4, 5, 6);
   }
 
   @Test
   void hostThatMissedItsRemovalDeletesItsReplica() throws IOException {
-    startWithGroup();
-    stop(3);
-    start(4);
-    moveTo(1, 1, 2, 4);
-    runFor(30);
-    start(3);
+startHostThatHasMissedAMove();
     runFor(5);
     assertRunsOn(1, 2, 4);
   }
@@ -393,17 +546,76 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void deletionOnAFormerHostDoesNotReachTheGroup() throws IOException {
+  void deletionFailsOnAHostThatKnowsThatItIsNoMember() throws IOException {
     startWithGroup();
     start(4);
-    moveTo(1, 1, 2, 4);
-    hosts.get(3).deleteGroup(G);
+    assertThatThrownBy(() -> hosts.get(4).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
+moveTo(1, 1, 2, 4);
+assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
     runFor(5);
     moveTo(1, 1, 2, 3);
     assertRunsOn(1, 2, 3);
   }
 
+  private void startHostThatHasMissedAMove() throws IOException {
+    startWithGroup();
+    stop(3);
+    start(4);
+    moveTo(1, 1, 2, 4);
+    runFor(30);
+    start(3);
+    runFor(0.5);
+  }
+
+  @Test
+  void hostThatHasMissedAMoveDiscardsOnlyItsReplica() throws IOException {
+    startHostThatHasMissedAMove();
+    hosts.get(3).discardReplica(G);
+    assertThat(deletions).containsExactly("g on h3");
+    runFor(5);
+    assertRunsOn(1, 2, 4);
+  }
+
   // ---- deletion
+
+  @Test
+  void hostThatHasMissedAMoveDeletesTheWholeGroup() throws IOException {
+    startHostThatHasMissedAMove();
+    hosts.get(3).deleteGroup(G);
+    runFor(5);
+    assertRunsOn();
+  }
+
+  @Test
+  void deletionFailsOnAHostThatCannotTellTheOthers() throws IOException {
+    startWithGroup();
+    stop(3);
+    refusing.add(3);
+    start(3);
+    assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void deletionReachesTheOthersAfterTheServiceHasClosedTheNode() throws IOException {
+    startWithGroup();
+    node(3).close();
+    hosts.get(3).deleteGroup(G);
+    runFor(5);
+    assertRunsOn();
+  }
+
+  @Test
+  void creatorThatKnowsOfTheDeletionFreesTheNameOnAFormerHost() throws IOException {
+    startWithGroup();
+    moveTo(1, 1, 2);
+    runFor(30);
+    stop(3);
+    hosts.get(1).deleteGroup(G);
+    start(3);
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    assertRunsOn(1, 2, 3);
+  }
 
   @Test
   void deletionReachesAbsentHostsAndFreesTheName() throws IOException {
@@ -412,13 +624,15 @@ class GroupLifecycleTest {
     hosts.get(2).deleteGroup(G);
     runFor(0.1);
     assertThat(node(1)).isNull();
+hosts.get(1).deleteGroup(G); // idempotent
 
     stop(1, 2);
     start(1, 2);
-    result(hosts.get(1).createGroup(G, members(1, 2, 3)).ready());
+    RaftNode<Counter> next = hosts.get(1).createGroup(G, members(1, 2, 3));
+start(3);
+result(next.ready());
     assertThat(value(1)).isZero();
     result(node(1).propose(TestCluster.bytes(42)));
-    start(3);
     runFor(10);
     assertRunsOn(1, 2, 3);
   }

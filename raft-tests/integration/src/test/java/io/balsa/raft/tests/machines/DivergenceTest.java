@@ -95,6 +95,23 @@ class DivergenceTest {
     assertThat(cluster.node("n1").events()).anyMatch(e -> e.text().contains("RESULTS_DIFFER"));
   }
 
+  /** The hashCode of an enum differs between processes. */
+  @Test
+  void digestThatChangesWithEachProcessHasAWayBack() {
+    deploy(() -> new Rows().withDigest(1));
+    add("n1");
+    cluster.settle();
+    THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    deploy(() -> new Rows().withDigest(2));
+    assertThat(cluster.states()).containsOnly(DIVERGED);
+    assertThat(cluster.health("n1").problem()).contains("enum", "without digest()");
+
+    deploy(Rows::new);
+    THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    deploy(() -> new Rows().withDigest(3));
+    assertThat(THREE).allMatch(id -> count(id) == 1);
+  }
+
   @Test
   void firstDigestOfAServiceStopsNoNode() {
     deploy(Rows::new);

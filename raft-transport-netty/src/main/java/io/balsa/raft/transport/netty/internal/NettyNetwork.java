@@ -114,6 +114,11 @@ public final class NettyNetwork implements Network {
     return new HostPort(requested.host(), bound.getPort());
   }
 
+  /** Returns the IP address to which the requested host has resolved. */
+  public String boundAddress() {
+    return bound.getAddress().getHostAddress();
+  }
+
   public boolean isLoopback() {
     return bound.getAddress().isLoopbackAddress();
   }
