@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.testkit.schedule.Fault;
 import java.util.HashMap;
 import java.util.Map;
 import io.balsa.raft.RaftHost;
@@ -307,13 +308,20 @@ usesNewName = random.nextInt(4) == 0;
     try {
       RaftNode<?> node = isNew ? host.createGroupWithNewName(name, members) : host.createGroup(name, members);
       Configuration first = node.status().configuration();
-      if (first.isFounding()) {
-        creations.putIfAbsent(first.clusterId(), host.id());
+      if (first.isFounding() && creations.putIfAbsent(first.clusterId(), host.id()) == null) {
+        interruptSometimes();
       }
     } catch (IllegalStateException moved) {
       cluster.note(host.id(), "refused to create " + name + " again");
     }
     isCreationDue = false;
+  }
+
+  /** A crash at a random time would rarely hit a creation. */
+  private void interruptSometimes() {
+    if (cluster.parameters().faults().containsKey(Fault.CRASH_BETWEEN_OPERATIONS) && random.nextInt(3) == 0) {
+      creator.crashAfterOperations(random.nextInt(1 << random.nextInt(7)), random.nextBoolean());
+    }
   }
 
   /** The hosts from which the deleted cluster had moved away still protect its name. */
