@@ -37,8 +37,14 @@ public interface RaftGroup {
 
   /**
    * Proposes a command, and retries it across a failover until the timeout. The cluster never
-   * executes the command twice (dissertation section 6.3). The cluster may execute concurrent
-   * commands in any order.
+   * executes the command twice (dissertation section 6.3).
+   *
+   * <p>The commands of this node or client run in the order of their calls, also across failovers.
+   * A failed command does not stop later ones; with an unknown outcome, it runs before them or
+   * never. A large command delays later ones. Reads and callbacks have no such order.
+   *
+   * <p>Under overload, a command is {@linkplain NotExecutedException#isOverload refused}: at once
+   * if the memory for requests is full, or after half of its timeout behind earlier commands.
    *
    * <p>All calls share an implicit session, which opens on demand and closes when it is idle. Use
    * {@link #openSession} for state that must end with this process.

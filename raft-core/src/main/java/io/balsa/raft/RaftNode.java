@@ -127,7 +127,8 @@ public final class RaftNode<M extends StateMachine>
   /**
    * Proposes a command without a session, and does not retry it. Unlike {@link #propose}, the call
    * fails with an {@link OutcomeUnknownException} as soon as the leader is lost. In return, the
-   * call is slightly faster, and is not limited to 1,023 commands in flight.
+   * call is slightly faster, and is not limited to 1,024 commands in flight. Pending commands may
+   * run in any order.
    *
    * @param command 0 to {@link #maxCommandBytes()} bytes; copied. A command above 4 MiB or heap/64
    *     is sent as by {@link #propose}. In a {@link RaftHost}, this applies above half of the
@@ -413,8 +414,7 @@ public final class RaftNode<M extends StateMachine>
 
   /**
    * Returns the maximum size of a command in bytes: 64 MiB, or a sixteenth of the heap if that is
-   * less. A group of a {@link RaftHost} accepts 4 MiB, or 1/64 of the heap. Use the same heap size
-   * on all nodes.
+   * less. Use the same heap size on all nodes.
    *
    * @return a number of bytes
    */

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
  * the session alive as long as the node can reach the cluster. Close a session that you no longer
  * need.
  *
- * <p>Thread-safe. No method blocks. The cluster may execute concurrent commands of a session in any
- * order.
+ * <p>Thread-safe. No method blocks. The commands of a session run in the order of their calls, as
+ * for {@link RaftGroup#propose}.
  */
 public interface Session extends AutoCloseable {
   /**

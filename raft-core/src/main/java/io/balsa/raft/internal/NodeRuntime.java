@@ -143,7 +143,7 @@ public final class NodeRuntime {
     clock = new Deadlines(environment::nanoTime, settings.requestTimeout());
     serviceRequests = new RequestContext(budget, readTokenIndex, callbacks, measurements);
     ownRequests = new RequestContext(budget, readTokenIndex, ServiceFuture.IN_PLACE, measurements);
-    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
+    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits, settings.tuning().unsentResults());
     applier = new Applier(settings, applierTasks, mailbox, outcomes, events, measurements);
     disk =
         new DiskMonitor(
@@ -174,6 +174,7 @@ public final class NodeRuntime {
             (data, startedAt, deadline) ->
                 submit(new Proposal(EntryType.SESSION, data, ownRequests, startedAt, deadline)),
             clock,
+            this::responseTimeoutNanos,
             settings.tuning().sessionCommands().share(limits.proposedBytes() / 4),
             this::onSessionRequestFailed);
     sessions =
@@ -297,6 +298,11 @@ public final class NodeRuntime {
   }
 
   // ---- requests
+
+  private long responseTimeoutNanos() {
+    NodeId leader = status.published().leader();
+    return leader == null || leader.equals(id()) ? 0 : 2 * settings.electionTimeout().toNanos();
+  }
 
   /** Counts the failures that the event loop does not see. */
   private void onSessionRequestFailed(Throwable failure) {

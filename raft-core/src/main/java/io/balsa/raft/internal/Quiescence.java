@@ -129,6 +129,7 @@ final class Quiescence {
         && !membership.hasFormerMembers()
         && requests.needNoTicks()
         && !context.sessions().needsTicks()
+        && context.outcomes().isEmpty()
         && context.callbacks().isIdle()
         && !health.needsTicks();
   }

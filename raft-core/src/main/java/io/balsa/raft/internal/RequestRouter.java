@@ -272,13 +272,16 @@ final class RequestRouter {
     NodeId leader = driver.leader();
     if (driver.configuration().isFounding()) {
       return waitingFor + missingConnections();
+    } else if (driver.leads() && context.applier().isSuspended()) {
+      return "leader " + settings.id() + " applies no commands: see its status";
     } else if (driver.leads()) {
       return isRefused
           ? "node " + settings.id() + " is transferring its leadership"
           : "the leader or its followers store earlier commands too slowly";
     } else if (leader != null && waitingFor.isEmpty()) {
       return ("node %s could not forward the request to leader %s: a connection is missing, the"
-              + " send queue is full, or the leader is transferring its leadership")
+              + " send queue is full, or the leader is transferring its leadership or applies"
+              + " no commands")
           .formatted(settings.id(), leader);
     }
     return ("node " + settings.id() + " found no leader within the timeout of the request")

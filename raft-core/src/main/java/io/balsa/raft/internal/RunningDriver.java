@@ -274,6 +274,9 @@ final class RunningDriver extends Driver {
 
   @Override
   boolean propose(List<Proposal> waiting) {
+    if (applier.isSuspended()) {
+      return false; // this leader could neither report a result nor compact its log
+    }
     int count = countProposable(waiting);
     int begin = 0;
     boolean isAccepted = true;

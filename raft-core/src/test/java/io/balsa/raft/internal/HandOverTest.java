@@ -19,6 +19,7 @@ import io.balsa.raft.internal.fakes.IdleRunner;
 import io.balsa.raft.internal.fakes.Race;
 import io.balsa.raft.internal.fakes.TestStatus;
 import io.balsa.raft.internal.settings.TestSettings;
+import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
@@ -171,7 +172,7 @@ class HandOverTest {
             TestSettings.of(new NoCommands(), limits),
             new Mailbox<>(new IdleRunner()),
             new Mailbox<>(loop),
-            new OutcomeBatcher(null, limits),
+            new OutcomeBatcher(null, limits, new ByteBudget(5000)),
             TestSettings.events(),
             TestSettings.measurements());
     Race.run(

@@ -106,7 +106,7 @@ class RunningDriverTest {
             bound -> 0,
             (decision, view) -> observer.decided(decision, view));
     NodeSettings settings = TestSettings.of(new Echo(), limits);
-    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
+    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits, new ByteBudget(5000));
     applier =
         new Applier(
             settings,

@@ -73,7 +73,10 @@ class FormatTest {
 
   private static SessionTable sessions() {
     SessionTable table = new SessionTable(1000);
-    table.apply(2, SessionEntry.of(new ClientRequest.OpenSession(60_000, 9, "ann"), 0), null);
+    table.apply(
+        2,
+        SessionEntry.of(new ClientRequest.OpenSession(60_000, 9, "ann", SessionKey.NONE), 0),
+        null);
     byte[] command =
         SessionEntry.of(new ClientRequest.Propose(new SessionKey(2, 9), 1, 1, new byte[1]), 0);
     table.apply(3, command, (index, session, data) -> new byte[] {5, 6});

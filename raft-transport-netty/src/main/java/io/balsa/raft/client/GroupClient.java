@@ -23,6 +23,9 @@ final class GroupClient implements ClientSessions.Access {
   /** Resolution of deadlines and backoffs. */
   private static final Duration TICK = Duration.ofMillis(10);
 
+  /** Two default election timeouts. A client does not know the setting of the nodes. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+
   /** Other tasks run after this many new requests. */
   private static final int BATCH = 1024;
 
@@ -43,7 +46,7 @@ final class GroupClient implements ClientSessions.Access {
   GroupClient(String group, ClientGroups client) {
     thread = client.thread();
     submitting = new LoopTask(thread::execute, this::submit);
-    limits = client.limits().share();
+    limits = client.limits().share(PendingRequests.WINDOW_BYTES);
     sessions =
         new ClientSessions(
             this,
@@ -73,6 +76,11 @@ final class GroupClient implements ClientSessions.Access {
 
   ReadToken token() {
     return dispatcher.token();
+  }
+
+  @Override
+  public long responseTimeoutNanos() {
+    return dispatcher.isForwarded() ? RESPONSE_TIMEOUT.toNanos() : 0;
   }
 
   @Override
@@ -136,7 +144,7 @@ final class GroupClient implements ClientSessions.Access {
   }
 
   private void scheduleTick() {
-    if (!isTickScheduled && dispatcher.needsTicks()) {
+    if (!isTickScheduled && (dispatcher.needsTicks() || sessions.pendingBytes() > 0)) {
       thread.schedule(
           () -> {
             isTickScheduled = false;

@@ -33,6 +33,9 @@ final class LeaderConnection {
   /** How long a client waits for an election at a node, which may be isolated. */
   static final Duration ELECTION_WAIT = Duration.ofMillis(200);
 
+  /** How long a client stays at a node without a leader, while no request needs one. */
+  static final Duration STALE_READ_WAIT = Duration.ofSeconds(2);
+
   /** Time between two probes during an election. */
   static final Duration ELECTION_POLL = Duration.ofMillis(50);
 
@@ -82,8 +85,11 @@ final class LeaderConnection {
     DISCONNECTED,
     CONNECTING,
 
-    /** Connected to a node that has not named a leader yet. */
+    /** Connected to a node that has not responded yet. */
     PROBING,
+
+    /** Connected to a node that knows no leader. It can still read its own state. */
+    LEADERLESS,
 
     /** Connected to the leader, or to a node that forwards requests to the leader. */
     READY,
@@ -105,6 +111,7 @@ final class LeaderConnection {
 
   private String address;
   private NodeId leader;
+  private boolean isAtLeader;
   private long connectTimeout = CONNECT_TIMEOUT.toNanos();
   private long maxSilence;
   private long lastMessageId;
@@ -131,6 +138,20 @@ final class LeaderConnection {
 
   boolean isReady() {
     return state == State.READY;
+  }
+
+  /** Returns whether the node forwards commands to the leader. */
+  boolean isForwarded() {
+    return isReady() && !isAtLeader;
+  }
+
+  boolean isLeaderless() {
+    return state == State.LEADERLESS;
+  }
+
+  /** Lets the next pause be short, because a node has served a request. */
+  void onResult() {
+    pause.reset();
   }
 
   /** Returns whether no attempt or probe needs a time limit. */
@@ -227,15 +248,22 @@ final class LeaderConnection {
     if (leaderFinder.hasLeader()) {
       disconnect("node " + status.node() + " is not the leader");
     } else if (status.leader() != null) {
-      if (state == State.PROBING) {
+      isAtLeader = status.node().equals(status.leader());
+      if (state != State.READY) {
         beReady(status);
       } else { // a host can replace the cluster of a group without closing the connection
-        dispatcher.onLeaderFound(status.configuration().clusterId());
+        dispatcher.onClusterFound(status.configuration().clusterId());
       }
-    } else if (state == State.READY
-        || nanoTime.getAsLong() - stateSince >= ELECTION_WAIT.toNanos()) {
+    } else if (state == State.PROBING && dispatcher.accepts(status.configuration().clusterId())) {
+      become(State.LEADERLESS);
+      dispatcher.onClusterFound(status.configuration().clusterId());
+    } else if (state == State.READY || nanoTime.getAsLong() - stateSince >= maxStay().toNanos()) {
       disconnect("node " + status.node() + " knows no leader, or cannot execute requests");
     }
+  }
+
+  private Duration maxStay() {
+    return isLeaderless() && !dispatcher.needsLeader() ? STALE_READ_WAIT : ELECTION_WAIT;
   }
 
   private void beReady(ClientResponse.Status status) {
@@ -248,7 +276,7 @@ final class LeaderConnection {
     }
     connectTimeout = CONNECT_TIMEOUT.toNanos();
     pause.reset();
-    dispatcher.onLeaderFound(status.configuration().clusterId());
+    dispatcher.onClusterFound(status.configuration().clusterId());
   }
 
   /** Leaves a node that has responded. Its requests in flight are sent again. */
@@ -272,7 +300,7 @@ final class LeaderConnection {
       lastError = reason;
       probeId = 0;
       leaderFinder.left(address, hadResponse, stateSince);
-      if (!leaderFinder.hasLeader()) {
+      if (leaderFinder.endRound()) {
         pause.start(stateSince);
       }
       dispatcher.onLeaderLost();
@@ -282,11 +310,12 @@ final class LeaderConnection {
   void onTick(long now) {
     boolean isProbing = probeId != 0;
     switch (state) {
-      case CONNECTING, PROBING -> {
-        if (now - (isProbing ? probedAt : stateSince) >= connectTimeout) {
+      case CONNECTING, PROBING, LEADERLESS -> {
+        boolean awaitsNode = isProbing || state == State.CONNECTING;
+        if (awaitsNode && now - (isProbing ? probedAt : stateSince) >= connectTimeout) {
           disconnectSilent("no response within " + connectTimeout / 1_000_000 + " ms");
           connectTimeout = Math.min(2 * connectTimeout, MAX_CONNECT_TIMEOUT.toNanos());
-        } else if (state == State.PROBING && now - probedAt >= ELECTION_POLL.toNanos()) {
+        } else if (!awaitsNode && now - probedAt >= ELECTION_POLL.toNanos()) {
           probe();
         }
       }

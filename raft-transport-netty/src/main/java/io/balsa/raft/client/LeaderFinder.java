@@ -6,8 +6,10 @@ import io.balsa.raft.model.NodeId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,9 @@ final class LeaderFinder {
 
   /** The latest connections to the addresses that the client has left since it found a leader. */
   private final Map<String, Visit> visits = new HashMap<>();
+
+  /** The addresses that the client has left since its latest pause. */
+  private final Set<String> round = new HashSet<>();
 
   private record Visit(long end, boolean hadResponse) {
     boolean isRecent(long now) {
@@ -97,6 +102,16 @@ final class LeaderFinder {
   /** Called when the client has left an address, or could not connect to it. */
   void left(String address, boolean hadResponse, long now) {
     visits.put(address, new Visit(now, hadResponse));
+    round.add(address);
+  }
+
+  /** Ends the round and returns true if the next address had its turn in this round already. */
+  boolean endRound() {
+    boolean isOver = leader == null && round.contains(nextInTurn());
+    if (isOver) {
+      round.clear();
+    }
+    return isOver;
   }
 
   /** Returns the address to connect to now. */

@@ -36,6 +36,9 @@ final class PendingRequest {
   /** Whether a node has refused the request. Changes only while the request is not queued. */
   boolean wasRefused;
 
+  /** Whether the latest refusal was an overload. */
+  boolean metOverload;
+
   /** Whether a node has held this waiting query for its time, without a result. */
   boolean hasWaited;
 
@@ -60,6 +63,20 @@ final class PendingRequest {
   boolean waits() {
     return request instanceof ClientRequest.Read read
         && read.consistency() instanceof ClientRequest.Awaited;
+  }
+
+  /** Returns whether this is a query that a node may serve from its own state. */
+  boolean isLocal() {
+    return request instanceof ClientRequest.Read read
+        && (read.consistency() instanceof ClientRequest.MaxEntries
+            || read.consistency() instanceof ClientRequest.MaxAge
+            || read.consistency() instanceof ClientRequest.After);
+  }
+
+  /** Returns whether the request may have to wait at a node that knows no leader. */
+  boolean needsLeader() {
+    return !(request instanceof ClientRequest.Read read
+        && read.consistency() instanceof ClientRequest.MaxEntries);
   }
 
   /** Returns whether the request precedes all others, because a session depends on it. */

@@ -53,6 +53,12 @@ final class PendingRequests {
 
   private boolean isTurnOfOldest;
 
+  /** The commands of the queue. They leave in their order, or they would arrive too early. */
+  private final TreeSet<PendingRequest> commands = new TreeSet<>(queue.comparator());
+
+  /** The queries of the queue that a node without a leader may serve. */
+  private final TreeSet<PendingRequest> local = new TreeSet<>(queue.comparator());
+
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
   private int waitingInFlight;
   private long lastNumber;
@@ -72,6 +78,11 @@ final class PendingRequests {
     if (!request.isUrgent() && !request.waits()) {
       byDeadline.add(request);
     }
+    if (request.request instanceof ClientRequest.Propose) {
+      commands.add(request);
+    } else if (request.isLocal()) {
+      local.add(request);
+    }
   }
 
   boolean isEmpty() {
@@ -80,6 +91,10 @@ final class PendingRequests {
 
   boolean hasOtherThanKeepAlives() {
     return all.stream().anyMatch(pending -> !(pending.request instanceof ClientRequest.KeepAlive));
+  }
+
+  boolean needsLeader() {
+    return all.stream().anyMatch(PendingRequest::needsLeader);
   }
 
   /** Waiting queries do not count, because they may wait for long. */
@@ -141,12 +156,25 @@ final class PendingRequests {
     if (byDeadline.contains(next)) {
       isTurnOfOldest = !isTurnOfOldest;
       next = isTurnOfOldest ? next : byDeadline.first();
+      next = next.request instanceof ClientRequest.Propose ? commands.first() : next;
     }
     dequeue(next);
     return next;
   }
 
+  /** Like {@link #poll}, for a node without a leader. */
+  PendingRequest pollLocal() {
+    if (local.isEmpty() || isFull()) {
+      return null;
+    }
+    PendingRequest next = local.first();
+    dequeue(next);
+    return next;
+  }
+
   private void dequeue(PendingRequest request) {
+    commands.remove(request);
+    local.remove(request);
     byDeadline.remove(request);
     queue.remove(request);
   }

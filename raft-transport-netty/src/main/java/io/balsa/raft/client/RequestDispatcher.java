@@ -140,6 +140,11 @@ final class RequestDispatcher implements ResponseReceiver {
     return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
   }
 
+  /** Returns whether a follower forwards the commands. */
+  boolean isForwarded() {
+    return leader.isForwarded();
+  }
+
   ReadToken token() {
     return token;
   }
@@ -200,8 +205,8 @@ final class RequestDispatcher implements ResponseReceiver {
     requests.statusRequests().forEach(request -> complete(request, status));
   }
 
-  /** Requests can be sent to the leader of this cluster, until {@link #onLeaderLost}. */
-  void onLeaderFound(UUID id) {
+  /** Requests can be sent to a node of this cluster, until {@link #onLeaderLost}. */
+  void onClusterFound(UUID id) {
     if (clusterId != null && !clusterId.equals(id)) {
       SessionLostException lost =
           new SessionLostException(
@@ -217,6 +222,15 @@ final class RequestDispatcher implements ResponseReceiver {
       requests.all().stream().filter(PendingRequest::waits).forEach(query -> fail(query, obsolete));
     }
     clusterId = id;
+  }
+
+  /** Returns whether a node without a leader belongs to the cluster that this client uses. */
+  boolean accepts(UUID id) {
+    return id != null && (clusterId == null || clusterId.equals(id));
+  }
+
+  boolean needsLeader() {
+    return requests.needsLeader();
   }
 
   /** The connection to the leader has ended, so no response to earlier requests will follow. */
@@ -240,8 +254,11 @@ final class RequestDispatcher implements ResponseReceiver {
     } else if (response instanceof ClientResponse.Done && request.waits()) {
       request.hasWaited = true;
       requests.enqueue(request); // the query has no result yet, so the client asks again
+    } else if (request.isMaybeExecuted() && !(response instanceof ClientResponse.Executed)) {
+      fail(request, unknown("the command was too early or incomplete")); // its session must know
     } else {
       pause.reset();
+      leader.onResult();
       requests.onResult(response);
       complete(request, response);
     }
@@ -258,15 +275,7 @@ final class RequestDispatcher implements ResponseReceiver {
 
   private void onFailure(PendingRequest request, ClientResponse.Failed failed) {
     switch (failed.failure()) {
-      case REFUSED -> {
-        String reason =
-            "an earlier attempt may have executed the command, and the last attempt was refused: ";
-        fail(
-            request,
-            request.isMaybeExecuted()
-                ? new OutcomeUnknownException(reason + failed.reason())
-                : failed.exception());
-      }
+      case REFUSED -> refuse(request, failed);
       case RESPONSE_LOST, SESSION_LOST, REJECTED -> fail(request, failed.exception());
       case UNKNOWN, BUSY, UNAVAILABLE, NOT_EXECUTED -> {
         if (failed.failure() == Failure.UNKNOWN) {
@@ -277,15 +286,27 @@ final class RequestDispatcher implements ResponseReceiver {
     }
   }
 
+  private void refuse(PendingRequest request, ClientResponse.Failed failed) {
+    fail(request, request.isMaybeExecuted() ? unknown(failed.reason()) : failed.exception());
+  }
+
+  private static OutcomeUnknownException unknown(String refusal) {
+    return new OutcomeUnknownException(
+        "an earlier attempt may have executed the command, and the last attempt was refused: "
+            + refusal);
+  }
+
   /**
-   * Sends a request again, unless its caller does so: a session repeats its keep-alives. A waiting
-   * query fails, because too many could wait for long.
+   * Sends a request again, unless its caller does so: a session repeats its keep-alives, and slows
+   * down under overload. A waiting query fails, because too many could wait for long.
    */
   private void retryLater(PendingRequest request, ClientResponse.Failed failed) {
     request.wasRefused = true;
-    if (request.waits() && failed.failure() == Failure.BUSY) {
-      fail(request, failed.exception());
-      return; // the limit of waiting queries does not concern other requests
+    request.metOverload = failed.failure() == Failure.BUSY;
+    if (request.metOverload
+        && (request.waits() || request.request instanceof ClientRequest.Propose)) {
+      refuse(request, failed);
+      return; // other requests need not pause
     } else if (request.request instanceof ClientRequest.KeepAlive) {
       fail(request, failed.exception());
     } else {
@@ -306,6 +327,11 @@ final class RequestDispatcher implements ResponseReceiver {
     if (leader.isReady() && requests.hasQueued()) {
       long now = nanoTime.getAsLong();
       for (PendingRequest next; (next = requests.poll(!maySend(now))) != null; ) {
+        send(next, now);
+      }
+    } else if (leader.isLeaderless()) {
+      long now = nanoTime.getAsLong();
+      for (PendingRequest next; maySend(now) && (next = requests.pollLocal()) != null; ) {
         send(next, now);
       }
     } else if (!leader.isReady() && !requests.isEmpty()) {
@@ -344,12 +370,14 @@ final class RequestDispatcher implements ResponseReceiver {
                 : leader.isReady() && !wasInFlight && !request.wasRefused && requests.isFull()
                     ? "the request waited behind many others of this client"
                     : leader.lastError();
-    fail(
-        request,
-        request.isMaybeExecuted()
-            ? new OutcomeUnknownException("no response within the time limit: " + reason)
-            : new NotExecutedException(
-                "the request was not executed within the time limit: " + reason));
+    String refusal = "the request was not executed within its timeout: " + reason;
+    if (request.isMaybeExecuted()) {
+      fail(request, new OutcomeUnknownException("no response within the timeout: " + reason));
+    } else if (leader.isReady() && (request.metOverload || !wasInFlight && requests.isFull())) {
+      fail(request, NotExecutedException.overload(refusal));
+    } else {
+      fail(request, new NotExecutedException(refusal));
+    }
     if (!request.waits() || !leader.isReady()) {
       unreported = "a request had no result within its timeout: " + reason;
     }

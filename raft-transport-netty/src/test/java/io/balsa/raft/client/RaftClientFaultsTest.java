@@ -269,7 +269,7 @@ class RaftClientFaultsTest {
     RaftClient client = client(node.transport.address());
     List<CompletableFuture<byte[]>> all = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      all.add(client.withTimeout(LONG).propose(new byte[] {(byte) i}));
+      all.add(client.openSession(LONG).join().propose(new byte[] {(byte) i}, LONG));
     }
     TestNode.until(() -> later.size() == 100);
     later.forEach(Runnable::run);

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -288,7 +289,9 @@ class RequestDispatcherTest {
   void logsWhyRequestsFindNoLeader() {
     advance(Duration.ofHours(1));
     readWhen();
-    connector.client.onDisconnected("Too many open files");
+    for (int i = 0; i < 3; i++) {
+      connector.client.onDisconnected("Too many open files");
+    }
     advance(Duration.ofSeconds(1));
     assertThat(warnings).isEmpty();
     advance(Duration.ofSeconds(9));
@@ -334,7 +337,7 @@ class RequestDispatcherTest {
         .singleElement()
         .isInstanceOfSatisfying(
             NotExecutedException.class, refusal -> assertThat(refusal.isOverload()).isTrue());
-    assertThat(warnings).singleElement().asString().contains("no room");
+    assertThat(warnings).singleElement().asString().contains("overloaded");
   }
 
   /** A lock repeats its requests without telling its caller. */
@@ -496,7 +499,6 @@ class RequestDispatcherTest {
     openSessionAndPropose();
     ClientRequest first = connector.sent.remove().request();
     connector.client.onDisconnected("test");
-    advance(Duration.ofSeconds(1));
     assertThat(connector.connects).hasSize(2);
     connect("b");
     ClientRequest.Propose again = (ClientRequest.Propose) connector.sent.peek().request();
@@ -712,11 +714,14 @@ class RequestDispatcherTest {
   private Duration connectTimeout() {
     long start = now;
     int before = connector.disconnects;
+    int attempts = connector.connects.size();
     while (connector.disconnects == before) {
       advance(Duration.ofSeconds(1));
     }
     Duration timeout = Duration.ofNanos(now - start);
-    advance(Duration.ofSeconds(1));
+    if (connector.connects.size() == attempts) {
+      advance(Duration.ofSeconds(1)); // the pause after a round
+    }
     return timeout;
   }
 
@@ -823,7 +828,6 @@ class RequestDispatcherTest {
     advance(LeaderConnection.PROBE_INTERVAL);
     assertThat(connector.sent.peek().request()).isEqualTo(new ClientRequest.GetClusterStatus());
     advance(LeaderConnection.MAX_SILENCE);
-    advance(Duration.ofSeconds(1));
     assertThat(connector.connects).containsExactly("a:1", "b:1");
   }
 
@@ -1090,7 +1094,7 @@ class RequestDispatcherTest {
     respond(new ClientResponse.Executed(1, new byte[0]));
     advance(Duration.ofSeconds(20).minusNanos(1));
     propose();
-    respond(failed(Failure.BUSY));
+    respond(failed(Failure.NOT_EXECUTED));
     advance(Duration.ofNanos(1));
     assertThat(connector.sent.peek().request()).isInstanceOf(ClientRequest.KeepAlive.class);
   }
@@ -1248,5 +1252,38 @@ class RequestDispatcherTest {
     }
 
     assertThat(connector.sent).hasSize(Math.min(2000, PendingRequests.WINDOW_BYTES / resultBytes));
+  }
+
+  @Test
+  void pausesOnlyAfterARoundOfAllAddresses() {
+    String[] hosts = IntStream.range(0, 24).mapToObj(i -> "h" + i + ":1").toArray(String[]::new);
+    client(false, hosts).propose(new byte[1]);
+    for (int i = 0; i < hosts.length; i++) {
+      connector.client.onConnected();
+      respond(failed(Failure.UNAVAILABLE));
+    }
+    assertThat(connector.connects).containsExactly(hosts);
+  }
+
+  /** The first attempt may still be on its way to the log. */
+  @Test
+  void commandThatIsTooEarlyAfterALostAttemptHasAnUnknownOutcome() {
+    openSessionAndPropose();
+    connector.sent.clear();
+    connector.client.onDisconnected("test");
+    connect("b");
+    now += TIMEOUT.toNanos();
+    respond(new ClientResponse.TooEarly());
+    assertThat(results).singleElement().isInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
+  void repeatsACommandThatAFollowerDoesNotAnswer() {
+    client(true, "a:1").propose(new byte[1]);
+    connect("b");
+    respond(new ClientResponse.Opened(7));
+    connector.sent.clear();
+    advance(Duration.ofSeconds(2));
+    assertThat(connector.sent).anyMatch(sent -> sent.request() instanceof ClientRequest.Propose);
   }
 }

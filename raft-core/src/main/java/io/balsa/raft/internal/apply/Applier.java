@@ -371,8 +371,10 @@ public final class Applier {
       }
     }
     if (waiting != null && why == null) {
-      boolean isOwn = waiting.future != null;
-      measurements.executed(isOwn, waiting.startedAt, waiting.times, entry.index());
+      if (waiting.isResult(response)) {
+        boolean isOwn = waiting.future != null;
+        measurements.executed(isOwn, waiting.startedAt, waiting.times, entry.index());
+      }
       waiting.executed(entry.index(), response);
     } else if (waiting != null) {
       waiting.failed(why);

@@ -4,25 +4,38 @@ import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.NodeId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 
 /**
  * Collects the outcomes of forwarded requests and sends them in packets of at most one batch.
  * Thread-safe.
  *
- * <p>If a packet is lost, the other node reports an unknown outcome.
+ * <p>A burst of large results can exceed the send queue. Its packets then wait here in their order,
+ * within a budget. If a packet is lost, the other node repeats the request or reports an unknown
+ * outcome.
  */
 public final class OutcomeBatcher {
   private final Link link;
   private final Limits limits;
-  private Map<NodeId, Batch> byOrigin = new HashMap<>();
+  private final ByteBudget budget;
+
+  /** The batches that still take outcomes. */
+  private final Map<NodeId, Batch> byOrigin = new HashMap<>();
+
+  /** The batches that the link has refused. No queue is empty. */
+  private final Map<NodeId, Queue<Batch>> unsent = new HashMap<>();
+
   private volatile boolean hasOutcomes;
 
-  public OutcomeBatcher(Link link, Limits limits) {
+  public OutcomeBatcher(Link link, Limits limits, ByteBudget budget) {
+    this.budget = budget;
     this.link = link;
     this.limits = limits;
   }
@@ -43,36 +56,53 @@ public final class OutcomeBatcher {
         .formatted(index, response.length, limits.commandBytes());
   }
 
-  public void add(NodeId origin, Packet.Outcome outcome) {
-    Batch full = null;
-    synchronized (this) {
-      Batch batch = byOrigin.get(origin);
-      if (batch == null || batch.bytes + outcome.size() > limits.batchBytes()) {
-        full = batch;
-        batch = new Batch();
-        byOrigin.put(origin, batch);
+  public synchronized void add(NodeId origin, Packet.Outcome outcome) {
+    Batch batch = byOrigin.get(origin);
+    if (batch == null || batch.bytes + outcome.size() > limits.batchBytes()) {
+      if (batch != null) {
+        send(origin, batch);
       }
-      batch.outcomes.add(outcome);
-      batch.bytes += outcome.size();
-      hasOutcomes = true;
+      batch = new Batch();
+      byOrigin.put(origin, batch);
     }
-    if (full != null) {
-      link.send(origin, new Packet.Outcomes(full.outcomes));
-    }
+    batch.outcomes.add(outcome);
+    batch.bytes += outcome.size();
+    hasOutcomes = true;
+  }
+
+  public boolean isEmpty() {
+    return !hasOutcomes;
   }
 
   /** Sends the collected outcomes. */
   public void send() {
-    if (!hasOutcomes) {
-      return;
+    if (hasOutcomes) {
+      synchronized (this) {
+        unsent.entrySet().removeIf(queue -> sendAgain(queue.getKey(), queue.getValue()));
+        byOrigin.forEach(this::send);
+        byOrigin.clear();
+        hasOutcomes = !unsent.isEmpty();
+      }
     }
-    Map<NodeId, Batch> ready;
-    synchronized (this) {
-      ready = byOrigin;
-      byOrigin = new HashMap<>();
-      hasOutcomes = false;
+  }
+
+  private void send(NodeId origin, Batch batch) {
+    if ((unsent.containsKey(origin) || !trySend(origin, batch)) && budget.take(batch.bytes)) {
+      unsent.computeIfAbsent(origin, first -> new ArrayDeque<>()).add(batch);
     }
-    ready.forEach((origin, batch) -> link.send(origin, new Packet.Outcomes(batch.outcomes)));
+  }
+
+  /** Returns whether the queue is now empty. */
+  private boolean sendAgain(NodeId origin, Queue<Batch> queue) {
+    while (!queue.isEmpty() && trySend(origin, queue.element())) {
+      budget.release(queue.remove().bytes);
+    }
+    return queue.isEmpty();
+  }
+
+  /** Returns false if the batch must wait. Without a connection, it is dropped. */
+  private boolean trySend(NodeId origin, Batch batch) {
+    return link.send(origin, new Packet.Outcomes(batch.outcomes)) || !link.isOpen(origin);
   }
 
   private static final class Batch {

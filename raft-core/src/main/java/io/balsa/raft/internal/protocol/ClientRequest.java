@@ -27,11 +27,13 @@ public sealed interface ClientRequest {
    * @param secret the secret of the future {@link SessionKey}
    * @param client the identity or the address of the client, or the id of the node that opens the
    *     session. A client itself does not send this value
+   * @param replaces the session that ends first, so that none of its commands runs after those of
+   *     the new session; or {@link SessionKey#NONE}
    */
-  record OpenSession(long timeoutMillis, long secret, String client)
+  record OpenSession(long timeoutMillis, long secret, String client, SessionKey replaces)
       implements ClientRequest, SessionRequest {
     public OpenSession(long timeoutMillis, long secret) {
-      this(timeoutMillis, secret, "");
+      this(timeoutMillis, secret, "", SessionKey.NONE);
     }
   }
 
@@ -54,8 +56,8 @@ public sealed interface ClientRequest {
 
   /**
    * Executes a command exactly once, even if the request is repeated with the same session and
-   * sequence number. A large command is sent in parts, one after the other. The cluster executes
-   * the command when it has the last part.
+   * sequence number. Commands run in the order of these numbers. A large command is sent in parts,
+   * one after the other. The cluster executes the command when it has the last part.
    *
    * @param session the id of the session
    * @param sequence the client's number for the command in this session, from 1
@@ -71,7 +73,7 @@ public sealed interface ClientRequest {
     /** The maximum number of commands whose results the cluster keeps for a session. */
     public static final int MAX_PENDING = 1024;
 
-    /** The maximum size of a part, in bytes. Small commands wait behind at most one part. */
+    /** The maximum size of a part, in bytes. Other sessions wait behind at most one part. */
     public static final int PART_BYTES = 1 << 19;
 
     public Propose {

@@ -42,6 +42,12 @@ public sealed interface ClientResponse {
   record Received(int bytes) implements ClientResponse {}
 
   /**
+   * The request had no effect, because an earlier command of its session is missing. The client
+   * sends it again when that command is executed or has failed.
+   */
+  record TooEarly() implements ClientResponse {}
+
+  /**
    * The result of a query.
    *
    * @param value the result

@@ -8,6 +8,8 @@ package io.balsa.raft.internal.protocol;
  * @param secret a random number from 0 to 2^63-1, chosen by the client
  */
 public record SessionKey(long id, long secret) {
+  /** The key of no session. */
+  public static final SessionKey NONE = new SessionKey(0, 0);
 
   /** Returns the id of the session as text, without the secret. */
   @Override

@@ -111,7 +111,7 @@ public final class ForwardedRequests {
         continue; // it has timed out
       }
       if (outcome.failure() == null) {
-        if (of.request instanceof Proposal proposal) {
+        if (of.request instanceof Proposal proposal && proposal.isResult(outcome.response())) {
           measurements.executedBy(of.leader, proposal.startedAt, outcome.index());
         }
         of.request.executed(outcome.index(), outcome.response());

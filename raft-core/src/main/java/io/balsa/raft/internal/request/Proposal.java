@@ -7,6 +7,7 @@ import io.balsa.raft.internal.event.Completion;
 import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.monitor.CommitTimes;
 import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.support.ByteBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,12 @@ public final class Proposal implements Completion, LoopEvent.Request {
   boolean isAwaited() {
     return !isRoutine(type, command)
         && !(type == EntryType.SESSION && SessionEntry.isClose(command));
+  }
+
+  /** Returns whether a response is the result of a command, which the latencies count. */
+  public boolean isResult(byte[] response) {
+    return type == EntryType.COMMAND
+        || type == EntryType.SESSION && SessionResponse.isExecuted(response);
   }
 
   private static boolean isRoutine(EntryType type, byte[] command) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.request;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.internal.protocol.ClientRequest;
@@ -11,6 +12,7 @@ import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.support.Deadlines;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Executes session requests of this node's service and of remote clients. */
 public final class SessionService implements ClientSessions.Access {
@@ -22,6 +24,7 @@ public final class SessionService implements ClientSessions.Access {
   private final String node;
   private final Proposer proposer;
   private final Deadlines clock;
+  private final LongSupplier responseTimeout;
   private final Consumer<Throwable> failures;
 
   /** Limits the commands of this node's service. */
@@ -33,6 +36,7 @@ public final class SessionService implements ClientSessions.Access {
    * @param node the owner of the sessions of this node's service
    * @param proposer proposes the requests
    * @param clock the clock of the node
+   * @param responseTimeout see {@link #responseTimeoutNanos}
    * @param ownCommands limits the commands of the sessions of this node
    * @param failures receives each failure of a request, except those of the proposer
    */
@@ -40,13 +44,20 @@ public final class SessionService implements ClientSessions.Access {
       String node,
       Proposer proposer,
       Deadlines clock,
+      LongSupplier responseTimeout,
       RequestLimits ownCommands,
       Consumer<Throwable> failures) {
     this.failures = failures;
     this.node = node;
     this.proposer = proposer;
     this.clock = clock;
+    this.responseTimeout = responseTimeout;
     this.ownCommands = ownCommands;
+  }
+
+  @Override
+  public long responseTimeoutNanos() {
+    return responseTimeout.getAsLong();
   }
 
   @Override
@@ -74,7 +85,25 @@ public final class SessionService implements ClientSessions.Access {
 
   /** Executes a request of a remote client. */
   CompletableFuture<ClientResponse> execute(String client, ClientRequest.SessionRequest request) {
-    return execute(client, request, clock.now(), clock.deadline());
+    return request instanceof ClientRequest.Propose part && part.size() > 0
+        ? upload(client, part)
+        : execute(client, request, clock.now(), clock.deadline());
+  }
+
+  private CompletableFuture<ClientResponse> upload(String client, ClientRequest.Propose part) {
+    if (!ownCommands.uploads.admit(part, clock.now())) {
+      return CompletableFuture.failedFuture(
+          NotExecutedException.overload(
+              "%s is receiving other large commands, which may have %d bytes in total"
+                  .formatted(node, ownCommands.maxCommandBytes())));
+    }
+    return execute(client, part, clock.now(), clock.deadline())
+        .whenComplete(
+            (response, failure) -> {
+              if (!(response instanceof ClientResponse.Received)) {
+                ownCommands.uploads.release(part);
+              }
+            });
   }
 
   private CompletableFuture<ClientResponse> execute(
@@ -82,7 +111,8 @@ public final class SessionService implements ClientSessions.Access {
     CompletableFuture<ClientResponse> future = new CompletableFuture<>();
     ClientRequest.SessionRequest owned =
         request instanceof ClientRequest.OpenSession open
-            ? new ClientRequest.OpenSession(open.timeoutMillis(), open.secret(), client)
+            ? new ClientRequest.OpenSession(
+                open.timeoutMillis(), open.secret(), client, open.replaces())
             : request;
     RequestFuture.OfCommand proposed =
         proposer.propose(

@@ -1,162 +1,114 @@
 package io.balsa.raft.internal.session;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.SessionKey;
-import io.balsa.raft.internal.support.BackgroundLogger;
-import io.balsa.raft.internal.support.ServiceFuture;
+import io.balsa.raft.internal.session.CommandWindow.Attempt;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Predicate;
 
 /**
- * A session of this process. It numbers the commands, repeats them until their outcome is known,
- * and sends keep-alives.
+ * The life cycle of a session of this process: it opens, sends keep-alives and the commands of its
+ * {@link CommandWindow}, and ends. Thread-safe.
  *
  * <ul>
- *   <li>A command without a number was never sent. It waits until the session is open, and until
- *       the cluster has room for its result.
- *   <li>The request that opens the session is repeated like a command: at each tick after an
- *       unknown outcome. The cluster ends the sessions of earlier attempts after their timeout.
- *   <li>A command keeps its number however often it is sent. A completed command is never sent
- *       again.
- *   <li>A closed or ended session stays in use until all its commands have a result.
- *   <li>A tick ends each command at its deadline, because futures swallow errors.
+ *   <li>The request that opens the session is repeated like a command. The cluster ends the
+ *       sessions of earlier attempts after their timeout.
+ *   <li>A session gets ticks until it has ended and all its commands have an outcome.
+ *   <li>Requests are sent and futures are completed outside the monitor.
  * </ul>
  */
 final class ClientSession implements Session {
-  private static final BackgroundLogger LOG = new BackgroundLogger(Session.class);
-
-  private static final String FULL =
-      "the session had no room for the command within the timeout, because earlier commands wait."
-          + " Send fewer commands at once, or give a large job a session of its own";
-
-  /** A command without a result. */
-  private static final class Command {
-    final byte[] bytes;
-    final long deadline;
-    final ServiceFuture<byte[]> result;
-    long sequence;
-
-    /** The time of the call, or of the response to the previous part of a large command. */
-    long startedAt;
-
-    /** The number of bytes that the cluster has of a large command. */
-    int received;
-
-    boolean mayBeExecuted;
-
-    Command(byte[] bytes, long deadline, ServiceFuture<byte[]> result) {
-      this.bytes = bytes;
-      this.deadline = deadline;
-      this.result = result;
-    }
+  private enum State {
+    /** Waits for a caller, for the commands of its predecessor, or for the end of a backoff. */
+    NEW,
+    /** Waits for the response of the cluster. */
+    OPENING,
+    OPEN,
+    /** Refuses new commands, and finishes the pending ones. */
+    CLOSING,
+    /** Sends no more requests. */
+    ENDED
   }
 
   private final Duration timeout;
   private final long secret;
   private final ClientSessions process;
+  private final EndNotifier endNotifier;
 
   /** The service may hold the monitor of the session itself while it waits for a result. */
   private final Object monitor = new Object();
 
-  private final Queue<Command> unsent = new ArrayDeque<>();
+  private final CommandWindow window;
+  private final RetrySchedule openings = new RetrySchedule();
+  private volatile State state = State.NEW;
 
-  /**
-   * The other commands without a result, by their sequence numbers modulo the length. The numbers
-   * start at 1, rise by one and are never reused.
-   */
-  private final Command[] sent = new Command[ClientRequest.Propose.MAX_PENDING];
+  /** The shared session that this one ends when it opens, or null. */
+  private ClientSession predecessor;
 
-  private long lastSequence;
+  /** The future of the caller that has asked for this session. Null for a shared session. */
+  private volatile CompletableFuture<Session> opened;
 
-  /** The size of the sent commands. A large one counts with one part. */
-  private long sentBytes;
-
-  /** All commands with lower sequence numbers are completed. Never decreases. */
-  private volatile long completedBelow = 1;
-
-  /** The commands that are sent again at the next tick. */
-  private final Queue<Command> retries = new ArrayDeque<>();
-
-  /** Whether the cluster may have ended the session. */
-  private volatile boolean mayHaveEnded;
-
-  /** The futures that run the actions for the end, until they are on their way to a thread. */
-  private final Queue<ServiceFuture<Void>> notices = new ConcurrentLinkedQueue<>();
-
-  private volatile SessionKey key;
+  private long openingDeadline;
+  private long lastTick;
 
   /** Null until the session is open. */
+  private volatile SessionKey key;
+
   private volatile KeepAliveSchedule keepAlives;
 
-  private long lastTick;
-  private boolean isOpening;
-  private long openingDeadline;
+  /** The failure of new commands, from {@link State#CLOSING} on. */
+  private RaftException closedBy;
 
-  /** The future of a caller that has asked for this session, or null. */
-  private volatile CompletableFuture<Session> promised;
-
-  /** Whether the cluster or the process has ended the session. */
-  private volatile boolean hasEnded;
-
-  /** The reason why a command without a session failed. */
-  private volatile String openFailure = "could not open a session within the timeout";
-
-  /** Whether a thread sends the unsent commands. */
+  /** Whether a thread sends commands. With one sender, they leave in their order. */
   private boolean isSending;
 
-  /** The reason why the session accepts no commands, or null. */
-  private volatile RaftException closedBy;
-
-  /** Whether the session is closed, and a caller has found that all commands have a result. */
-  private volatile boolean isFinished;
-
-  ClientSession(Duration timeout, long secret, ClientSessions process) {
+  ClientSession(Duration timeout, long secret, ClientSession predecessor, ClientSessions process) {
     this.timeout = timeout;
     this.secret = secret;
+    this.predecessor = predecessor;
     this.process = process;
+    endNotifier = new EndNotifier(process.callbacks);
     lastTick = process.clock.now();
+    window = new CommandWindow(process.limits, lastTick);
   }
 
   // ---- opening
 
   CompletableFuture<Session> openForCaller(long deadline) {
-    CompletableFuture<Session> opened = new CompletableFuture<>();
     synchronized (monitor) {
-      openingDeadline = deadline;
-      promised = opened;
-      if (closedBy != null) {
+      if (state == State.ENDED) {
         return CompletableFuture.failedFuture(closedBy);
       }
+      openingDeadline = deadline;
+      opened = new CompletableFuture<>();
     }
-    sendUnsent();
+    openIfNeeded();
     return opened;
   }
 
-  /** Returns whether a caller waits for this session. */
-  private boolean isAwaited() {
-    return promised != null && !promised.isDone();
-  }
-
-  /** Ends the wait of a caller for this session. */
-  private void failOpening() {
-    if (isAwaited()) {
-      close(new NotExecutedException(openFailure));
+  private void openIfNeeded() {
+    SessionKey replaced;
+    long deadline;
+    synchronized (monitor) {
+      boolean isNeeded = state == State.NEW && (opened != null || !window.isEmpty());
+      if (!isNeeded || openings.isPaused() || predecessor != null && !predecessor.isIdle()) {
+        return;
+      }
+      state = State.OPENING;
+      openings.onSent(process.clock.now());
+      replaced = predecessor == null ? SessionKey.NONE : predecessor.key;
+      deadline = opened == null ? window.oldestDeadline() : openingDeadline;
+      openingDeadline = deadline;
     }
+    open(new ClientRequest.OpenSession(timeout.toMillis(), secret, "", replaced), deadline);
   }
 
   /** If the request waited for a leader for long, a keep-alive confirms the new session. */
@@ -167,9 +119,7 @@ final class ClientSession implements Session {
         .execute(request, deadline)
         .whenComplete(
             (response, failure) -> {
-              if (key != null) {
-                return; // a later attempt was faster
-              } else if (failure != null) {
+              if (failure != null) {
                 onOpenFailed(request, failure, deadline);
                 return;
               }
@@ -178,42 +128,57 @@ final class ClientSession implements Session {
                       ? keepAlive.session()
                       : new SessionKey(((ClientResponse.Opened) response).session(), secret);
               if (schedule.isConfirmed(process.clock.now())) {
-                keepAlives = schedule;
-                key = created;
-                if (promised != null) {
-                  promised.complete(this);
-                }
-                sendUnsent();
-                closeIfIdle();
-              } else {
+                onOpened(created, schedule);
+              } else if (isUnopened()) {
                 open(new ClientRequest.KeepAlive(created, 1), deadline);
               }
             });
   }
 
-  /**
-   * A refusal to open ends the session. Otherwise, the next tick tries again while time is left.
-   */
+  private boolean isUnopened() {
+    return state.compareTo(State.OPEN) < 0;
+  }
+
+  private void onOpened(SessionKey created, KeepAliveSchedule schedule) {
+    synchronized (monitor) {
+      if (!isUnopened()) {
+        return; // another attempt was faster, or the session has ended
+      }
+      keepAlives = schedule;
+      key = created;
+      predecessor = null;
+      state = State.OPEN;
+      window.onOpened(process.clock.now());
+    }
+    if (opened != null) {
+      opened.complete(this);
+    }
+    advance();
+  }
+
+  /** A refusal ends the session. Otherwise, it tries again while a caller has time left. */
   private void onOpenFailed(
       ClientRequest.SessionRequest request, Throwable failure, long deadline) {
+    boolean isRefusal = failure instanceof RaftException e && !e.mayBeExecuted();
     RaftException why =
-        failure instanceof RaftException e && !e.mayBeExecuted()
-            ? e
+        isRefusal
+            ? (RaftException) failure
             : new NotExecutedException("could not open a session: " + failure.getMessage());
-    openFailure = why.getMessage();
-    boolean isTimeout = process.clock.hasPassed(deadline);
+    long now = process.clock.now();
     boolean isRetryable =
-        request instanceof ClientRequest.KeepAlive
-            || failure instanceof RaftException e && e.mayBeExecuted();
-    boolean isShared = promised == null; // its later commands have later deadlines
-    if (isTimeout ? !isShared : !isRetryable) {
-      end(why);
-      return;
-    }
-    failUnsent(command -> process.clock.hasPassed(command.deadline), why);
+        now - deadline >= 0
+            ? opened == null // later commands have later deadlines
+            : !isRefusal || request instanceof ClientRequest.KeepAlive;
     synchronized (monitor) {
-      isOpening = false;
+      if (isUnopened() && isRetryable) {
+        state = State.NEW;
+        openings.onFailure(now);
+        window.onOpenFailed(why, now);
+      } else if (isUnopened()) {
+        becomeEnded(why);
+      }
     }
+    advance();
   }
 
   /** Returns whether the cluster had the session at some time. */
@@ -230,321 +195,125 @@ final class ClientSession implements Session {
 
   @Override
   public boolean isOpen() {
-    if (mayHaveEnded || !keepAlives.isConfirmed(process.clock.now())) {
-      announceEnd();
+    if (!acceptsCommands(process.clock.now())) {
+      endNotifier.announce();
     }
-    return !mayHaveEnded;
+    return !endNotifier.isAnnounced();
   }
 
   /** Returns whether the cluster has the session, or will have it. */
   boolean acceptsCommands(long now) {
-    return !mayHaveEnded && (keepAlives == null || keepAlives.isConfirmed(now));
+    return isUnopened()
+        || state == State.OPEN && !endNotifier.isAnnounced() && keepAlives.isConfirmed(now);
   }
 
-  /** Returns whether all commands have a result. */
+  /** Returns whether all commands have an outcome. */
   boolean isIdle() {
     synchronized (monitor) {
-      return unsent.isEmpty() && completedBelow > lastSequence;
+      return window.isEmpty();
     }
   }
 
   @Override
   public void onEnd(Runnable action) {
-    Objects.requireNonNull(action, "action");
-    ServiceFuture<Void> notice = new ServiceFuture<>(process.callbacks);
-    notice.prioritize();
-    notice.thenRun(() -> run(action));
-    notices.add(notice);
-    if (mayHaveEnded) {
-      announceEnd();
-    }
-  }
-
-  private void announceEnd() {
-    mayHaveEnded = true;
-    ServiceFuture<Void> notice;
-    while ((notice = notices.peek()) != null) {
-      notice.succeed(null);
-      notices.remove(notice);
-    }
-  }
-
-  private void run(Runnable action) {
-    try {
-      action.run();
-    } catch (Throwable e) {
-      LOG.warn("an action for the end of session {} threw an exception", key, e);
-    }
+    endNotifier.add(id(), Objects.requireNonNull(action, "action"));
   }
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command) {
-    return propose(command, process.clock.deadline());
+    return process.propose(this, command, process.clock.deadline());
   }
 
   @Override
   public CompletableFuture<byte[]> propose(byte[] command, Duration limit) {
-    return propose(command, process.clock.deadline(limit));
-  }
-
-  CompletableFuture<byte[]> propose(byte[] bytes, long deadline) {
-    String problem = process.limits.sizeProblem(bytes.length);
-    if (problem != null) {
-      throw new IllegalArgumentException(problem);
-    }
-    byte[] copy;
-    try {
-      copy = process.limits.copy(bytes);
-    } catch (NotExecutedException refusal) {
-      process.access.onFailed(refusal);
-      return CompletableFuture.failedFuture(refusal);
-    }
-    Command command = new Command(copy, deadline, new ServiceFuture<>(process.callbacks));
-    command.startedAt = process.clock.now();
-    synchronized (monitor) {
-      RaftException refusal = closedBy == null ? process.refusal : closedBy;
-      if (refusal != null) {
-        process.limits.release(copy);
-        return CompletableFuture.failedFuture(refusal);
-      }
-      unsent.add(command);
-    }
-    sendUnsent();
-    return command.result;
-  }
-
-  @Override
-  public void close() {
-    close(new ClosedException("session " + key + " is closed", null));
+    return process.propose(this, command, process.clock.deadline(limit));
   }
 
   /**
-   * Refuses further commands for this reason. The first caller itself tells the cluster about an
-   * idle session, because it may close its node next.
+   * Gives a command its place in the order. The caller then calls {@link #advance}.
+   *
+   * @throws RaftException if the session or its process accepts no more commands
    */
-  void close(RaftException why) {
-    if (isAwaited()) {
-      promised.completeExceptionally(why); // first, because no tick reaches a removed session
-    }
-    boolean isIdle;
-    boolean isFirst;
+  ClientSession add(PendingCommand command) {
     synchronized (monitor) {
-      closedBy = closedBy == null ? why : closedBy;
-      isIdle = isIdle();
-      isFirst = isIdle && !isFinished;
-      isFinished = isIdle;
+      RaftException refusal = closedBy == null ? process.refusal : closedBy;
+      if (refusal != null) {
+        throw refusal;
+      }
+      window.add(command);
     }
-    announceEnd();
-    if (isFirst && !hasEnded) {
-      closeInCluster();
-    }
-    if (isIdle) {
-      process.remove(this);
-    }
+    return this;
   }
 
   // ---- commands
 
-  /** Sends the commands for whose results the cluster has room. */
-  private void sendUnsent() {
+  /** Acts on a change: completes futures, and sends the requests that are due. */
+  void advance() {
+    List<PendingCommand> finished;
+    Attempt first;
     synchronized (monitor) {
-      if (isSending || key != null && unsent.isEmpty()) {
-        return; // the other thread sends all, or nothing waits
-      }
-      isSending = true;
+      finished = window.takeFinished();
+      first = isSending ? null : nextAttempt();
     }
+    if (state == State.ENDED) {
+      announceEnd(); // before a caller sees the failure of a command
+    }
+    sendFrom(first, finished);
+    switch (state) {
+      case NEW -> openIfNeeded();
+      case CLOSING -> close();
+      case ENDED -> process.removeIfIdle(this);
+      default -> {}
+    }
+  }
+
+  private void sendFrom(Attempt first, List<PendingCommand> finished) {
+    Attempt attempt = first;
     try {
-      Command next;
-      while ((next = nextUnsent()) != null) {
-        send(next);
+      for (int i = 0; i < finished.size(); i++) {
+        process.complete(finished.get(i));
       }
-    } catch (Throwable e) {
-      synchronized (monitor) {
-        isSending = false; // the next tick continues
+      for (; attempt != null; attempt = nextAttempt()) {
+        send(attempt);
       }
-      throw e;
-    }
-  }
-
-  private Command nextUnsent() {
-    long deadline;
-    synchronized (monitor) {
-      boolean hasRoom = lastSequence - completedBelow < sent.length - 1;
-      hasRoom &= sentBytes <= process.limits.windowBytes;
-      isSending = key != null && !unsent.isEmpty() && hasRoom && !hasEnded;
-      if (isSending) {
-        Command next = unsent.remove();
-        next.sequence = ++lastSequence;
-        sentBytes += weight(next);
-        sent[(int) (lastSequence % sent.length)] = next;
-        return next;
-      } else if (key != null || isOpening || hasEnded || unsent.isEmpty() && !isAwaited()) {
-        return null;
-      }
-      isOpening = true;
-      deadline = unsent.isEmpty() ? openingDeadline : unsent.element().deadline;
-      openingDeadline = deadline;
-    }
-    open(new ClientRequest.OpenSession(timeout.toMillis(), secret), deadline);
-    return null;
-  }
-
-  private int weight(Command command) {
-    return Math.min(command.bytes.length, process.limits.partBytes);
-  }
-
-  private void send(Command command) {
-    long sentAt = process.clock.now();
-    process
-        .access
-        .propose(next(command), command.startedAt, command.deadline)
-        .whenComplete(
-            (response, failure) -> {
-              if (failure == null) {
-                keepAlives.prolonged(sentAt);
-              }
-              settle(command, response, failure);
-            });
-  }
-
-  private ClientRequest.Propose next(Command command) {
-    return ClientRequest.Propose.next(
-        key,
-        command.sequence,
-        completedBelow,
-        command.bytes,
-        command.received,
-        process.limits.partBytes);
-  }
-
-  private void settle(Command command, ClientResponse response, Throwable failure) {
-    if (response instanceof ClientResponse.Received part) {
-      command.received = part.bytes();
-      command.startedAt = process.clock.now();
-      send(command);
-      return;
-    }
-    if (failure instanceof SessionLostException lost) {
-      end(lost);
-    }
-    command.mayBeExecuted |= failure instanceof OutcomeUnknownException;
-    boolean isRetryable =
-        failure instanceof OutcomeUnknownException
-            || failure instanceof NotExecutedException refusal && !refusal.isPermanent();
-    if ((command.mayBeExecuted || command.received > 0)
-        && isRetryable
-        && !process.clock.hasPassed(command.deadline)
-        && retryAtNextTick(command)) {
-      return;
-    }
-    finish(command, response, failure);
-  }
-
-  private boolean retryAtNextTick(Command command) {
-    synchronized (monitor) {
-      return !hasEnded && retries.add(command);
-    }
-  }
-
-  private void finish(Command command, ClientResponse response, Throwable failure) {
-    byte[] value = failure == null ? ((ClientResponse.Executed) response).response() : null;
-    Throwable why = explain(command, failure);
-    synchronized (monitor) {
-      int place = (int) (command.sequence % sent.length);
-      if (sent[place] != command) {
-        return;
-      }
-      sent[place] = null;
-      sentBytes -= weight(command);
-      while (completedBelow <= lastSequence && sent[(int) (completedBelow % sent.length)] == null) {
-        completedBelow++;
-      }
-    }
-    complete(command, value, why);
-    sendUnsent();
-    closeIfIdle();
-  }
-
-  /** Passes the outcome to the caller. */
-  private void complete(Command command, byte[] value, Throwable why) {
-    process.limits.release(command.bytes);
-    if (why == null) {
-      command.result.succeed(value);
-    } else {
-      command.result.fail(why);
-    }
-  }
-
-  /** A command that may be in the log is never reported as not executed. */
-  private static Throwable explain(Command command, Throwable failure) {
-    boolean contradicts =
-        failure instanceof NotExecutedException || failure instanceof ClosedException;
-    return command.mayBeExecuted && contradicts && !(failure instanceof CommandRejectedException)
-        ? new OutcomeUnknownException(
-            "an earlier attempt may have executed the command, and the last attempt failed: "
-                + failure.getMessage())
-        : failure;
-  }
-
-  // ---- time
-
-  /** Commands that fail again wait for the next tick. */
-  void tick(long now) {
-    long before = lastTick;
-    if (hasExpiredCommand(now)) { // the exceptions are too expensive for each tick
-      failExpired(now, before);
-    }
-    closeIfIdle();
-    boolean isLate;
-    synchronized (monitor) {
-      isOpening &= before - openingDeadline < 0;
-      isLate = promised != null && !isOpening && now - openingDeadline >= 0;
-    }
-    if (isLate) {
-      failOpening();
-    }
-    lastTick = now;
-    take(retries).forEach(this::send);
-    sendUnsent();
-    if (key != null && !hasEnded) {
-      isOpen(); // runs the actions if it has ended
-      sendKeepAlive(now);
-    }
-  }
-
-  private boolean hasExpiredCommand(long now) {
-    synchronized (monitor) {
-      for (long sequence = completedBelow; sequence <= lastSequence; sequence++) {
-        Command command = sent[(int) (sequence % sent.length)];
-        if (command != null && now - command.deadline >= 0) {
-          return true;
+    } finally {
+      if (attempt != null) { // after an error, the next tick continues
+        synchronized (monitor) {
+          isSending = false;
         }
       }
-      return unsent.stream().anyMatch(command -> now - command.deadline >= 0);
     }
   }
 
-  private void failExpired(long now, long before) {
-    RaftException why =
-        key == null ? new NotExecutedException(openFailure) : NotExecutedException.overload(FULL);
-    failUnsent(command -> now - command.deadline >= 0, why);
-    // Each request has a result one tick after its deadline, unless an error has lost the result.
-    failSent(
-        command -> before - command.deadline >= 0,
-        new OutcomeUnknownException("the command had no result within its timeout"));
-  }
-
-  private void sendKeepAlive(long now) {
-    if (keepAlives.isDue(now)) {
-      keepAlives.sent(now);
-      process
-          .access
-          .execute(new ClientRequest.KeepAlive(key, completedBelow), process.clock.deadline())
-          .whenComplete((done, failure) -> onKeepAlive(failure, now));
+  private Attempt nextAttempt() {
+    synchronized (monitor) {
+      Attempt next = isInCluster() ? window.next(key, process.clock.now()) : null;
+      isSending = next != null;
+      return next;
     }
   }
 
-  private void onKeepAlive(Throwable failure, long sentAt) {
+  private boolean isInCluster() {
+    return state == State.OPEN || state == State.CLOSING;
+  }
+
+  private void send(Attempt attempt) {
+    process
+        .access
+        .propose(attempt.request(), attempt.command().calledAt, attempt.command().deadline)
+        .whenComplete((response, failure) -> onResponse(attempt, response, failure));
+  }
+
+  private void onResponse(Attempt attempt, ClientResponse response, Throwable failure) {
+    onAnyResponse(failure, attempt.sentAt());
+    long now = process.clock.now();
+    synchronized (monitor) {
+      window.onResponse(attempt, response, failure, now);
+    }
+    advance();
+  }
+
+  private void onAnyResponse(Throwable failure, long sentAt) {
     if (failure == null) {
       keepAlives.prolonged(sentAt);
     } else if (failure instanceof SessionLostException lost) {
@@ -552,74 +321,105 @@ final class ClientSession implements Session {
     }
   }
 
-  /** Fails some unsent commands, and reports each of them. */
-  private void failUnsent(Predicate<Command> isOver, RaftException why) {
-    List<Command> over;
-    synchronized (monitor) {
-      over = new ArrayList<>(unsent.size());
-      unsent.removeIf(command -> isOver.test(command) && over.add(command));
-    }
-    for (Command command : over) {
-      process.access.onFailed(why);
-      complete(command, null, why);
-    }
-    closeIfIdle();
-  }
+  // ---- time
 
-  private void failSent(Predicate<Command> isOver, RaftException why) {
-    List<Command> over = new ArrayList<>();
+  void tick(long now) {
+    long responseTimeout = process.access.responseTimeoutNanos();
+    long completedBelow;
     synchronized (monitor) {
-      for (long sequence = completedBelow; sequence <= lastSequence; sequence++) {
-        Command command = sent[(int) (sequence % sent.length)];
-        if (command != null && isOver.test(command)) {
-          over.add(command);
-        }
+      window.tick(now, responseTimeout);
+      completedBelow = window.completedBelow();
+      if (isUnopened()) {
+        tickOpening(now, responseTimeout);
       }
+      lastTick = now;
     }
-    over.forEach(command -> finish(command, null, why));
+    advance();
+    if (isInCluster()) {
+      isOpen(); // runs the actions if it may have ended
+      sendKeepAlive(completedBelow, now);
+    }
   }
 
-  private List<Command> take(Queue<Command> commands) {
-    synchronized (monitor) {
-      List<Command> taken = new ArrayList<>(commands);
-      commands.clear();
-      return taken;
+  /** Each request has a response one tick after its deadline, unless an error has lost it. */
+  private void tickOpening(long now, long responseTimeout) {
+    boolean isOverdue = openings.tick(now, state == State.OPENING ? responseTimeout : 0);
+    if (isOverdue || lastTick - openingDeadline >= 0) {
+      state = State.NEW;
+    }
+    if (state == State.NEW && opened != null && now - openingDeadline >= 0) {
+      becomeEnded(new NotExecutedException("could not open a session within the timeout"));
+    }
+  }
+
+  /** A keep-alive has no sequence number, so it waits for no command. */
+  private void sendKeepAlive(long completedBelow, long now) {
+    if (keepAlives.isDue(now)) {
+      keepAlives.sent(now);
+      process
+          .access
+          .execute(new ClientRequest.KeepAlive(key, completedBelow), process.clock.deadline())
+          .whenComplete((done, failure) -> onAnyResponse(failure, now));
     }
   }
 
   // ---- the end
 
-  /** Ends the session in this process, because the cluster or the process has ended it. */
-  void end(RaftException why) {
-    hasEnded = true;
-    close(why);
-    take(retries).forEach(command -> finish(command, null, why));
-    failUnsent(
-        command -> true,
-        why.mayBeExecuted()
-            ? new NotExecutedException("the command was not sent: " + why.getMessage())
-            : why);
-  }
-
-  /** Ends the commands whose results an error has lost. No more ticks follow. */
-  void abandon() {
-    failOpening();
-    failSent(
-        command -> true,
-        new OutcomeUnknownException("the command had no result before the end of its session"));
-  }
-
-  private void closeIfIdle() {
-    RaftException why = closedBy;
-    if (why != null) {
-      close(why);
+  /** The first caller itself ends an idle session in the cluster: it may close its node next. */
+  @Override
+  public void close() {
+    boolean endsNow;
+    synchronized (monitor) {
+      if (state == State.ENDED) {
+        return;
+      } else if (state != State.CLOSING) {
+        closedBy = new ClosedException("session " + key + " is closed", null);
+      }
+      endsNow = window.isEmpty();
+      state = endsNow ? State.ENDED : State.CLOSING;
+    }
+    endNotifier.announce();
+    if (endsNow) {
+      closeInCluster();
+      process.removeIfIdle(this);
     }
   }
 
   void closeInCluster() {
-    announceEnd(); // before the cluster frees the locks of the session
+    endNotifier.announce(); // before the cluster frees the locks of the session
     if (key != null) {
       process.access.execute(new ClientRequest.CloseSession(key), process.clock.deadline());
     }
+  }
+
+  /** Ends the session in this process, because the cluster or the process has ended it. */
+  void end(RaftException why) {
+    synchronized (monitor) {
+      becomeEnded(why);
+    }
+    advance();
+  }
+
+  private void becomeEnded(RaftException why) {
+    if (state != State.ENDED) {
+      closedBy = closedBy == null ? why : closedBy;
+      state = State.ENDED;
+      window.end(why, process.clock.now());
+    }
+  }
+
+  private void announceEnd() {
+    endNotifier.announce();
+    if (opened != null) {
+      opened.completeExceptionally(closedBy);
+    }
+  }
+
+  /** Ends the commands whose responses an error has lost. No more ticks follow. */
+  void abandon() {
+    synchronized (monitor) {
+      window.abandon();
+    }
+    advance();
   }
 }

@@ -6,6 +6,7 @@ import io.balsa.raft.Session;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.internal.support.ServiceFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +18,10 @@ import java.util.random.RandomGenerator;
  * The sessions of a process with a cluster. A node and a client use them in the same way.
  *
  * <p>The commands that name no session share one, which the first of them opens. The shared session
- * is closed when it would need a keep-alive, or when the cluster may have ended it. Its pending
- * commands stay in it, and the next command opens another one. While a group is quiescent, no ticks
- * come, and the cluster ends the shared session at its timeout.
+ * is closed when it is idle and would need a keep-alive, or when the cluster may have ended it. Its
+ * pending commands stay in it. The next shared session opens once they are finished, and its
+ * opening entry ends the old session. So no old command runs after a new one. While a group is
+ * quiescent, no ticks come, and the cluster ends the shared session at its timeout.
  *
  * <p>Thread-safe. No method blocks.
  */
@@ -40,6 +42,14 @@ public final class ClientSessions {
     default CompletableFuture<ClientResponse> propose(
         ClientRequest.Propose command, long calledAt, long deadline) {
       return execute(command, deadline);
+    }
+
+    /**
+     * Returns the time after which a session repeats a request without a response, or 0 for never.
+     * Only a request that a follower forwards can be lost without a failure.
+     */
+    default long responseTimeoutNanos() {
+      return 0;
     }
 
     /**
@@ -64,6 +74,9 @@ public final class ClientSessions {
 
   private ClientSession shared;
   private long sharedUsedAt;
+
+  /** The latest closed shared session that the cluster had opened, or null. */
+  private ClientSession formerShared;
 
   /** The reason why the process sends no more requests, or null. */
   private volatile RaftException ended;
@@ -120,11 +133,11 @@ public final class ClientSessions {
    * @throws IllegalArgumentException if the timeout is less than 1 second or exceeds 7 days
    */
   public CompletableFuture<Session> open(Duration timeout, long deadline) {
-    return create(checkTimeout(timeout)).openForCaller(deadline);
+    return create(checkTimeout(timeout), null).openForCaller(deadline);
   }
 
-  private ClientSession create(Duration timeout) {
-    ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, this);
+  private ClientSession create(Duration timeout, ClientSession predecessor) {
+    ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, predecessor, this);
     sessions.add(session);
     RaftException why = ended == null ? refusal : ended;
     if (why != null) {
@@ -142,29 +155,66 @@ public final class ClientSessions {
    * @throws IllegalArgumentException if the command is too large
    */
   public CompletableFuture<byte[]> propose(byte[] command, long deadline) {
-    return shared(clock.now()).propose(command, deadline);
+    return propose(null, command, deadline);
   }
 
-  private synchronized ClientSession shared(long now) {
-    closeSharedIfStale(now);
-    if (shared == null) {
-      shared = create(sharedTimeout);
+  /** Proposes a command in the given session, or in the shared one for null. */
+  CompletableFuture<byte[]> propose(ClientSession session, byte[] bytes, long deadline) {
+    String problem = limits.sizeProblem(bytes.length);
+    if (problem != null) {
+      throw new IllegalArgumentException(problem);
     }
-    sharedUsedAt = now;
-    return shared;
+    byte[] copy;
+    try {
+      copy = limits.copy(bytes);
+    } catch (NotExecutedException overload) {
+      access.onFailed(overload);
+      return CompletableFuture.failedFuture(overload);
+    }
+    var command = new PendingCommand(copy, clock.now(), deadline, new ServiceFuture<>(callbacks));
+    ClientSession owner;
+    try {
+      owner = session == null ? addToShared(command) : session.add(command);
+    } catch (RaftException closed) {
+      limits.release(copy);
+      return CompletableFuture.failedFuture(closed);
+    }
+    owner.advance();
+    return command.future;
+  }
+
+  private synchronized ClientSession addToShared(PendingCommand command) {
+    closeSharedIfStale(command.calledAt);
+    if (shared == null) {
+      shared = create(sharedTimeout, formerShared);
+    }
+    sharedUsedAt = command.calledAt;
+    return shared.add(command);
   }
 
   private synchronized void closeSharedIfStale(long now) {
-    if (shared != null && (now - sharedUsedAt >= idleNanos || !shared.acceptsCommands(now))) {
-      shared.close(
-          new NotExecutedException("the shared session was replaced: propose the command again"));
+    if (shared != null
+        && (now - sharedUsedAt >= idleNanos && shared.isIdle() || !shared.acceptsCommands(now))) {
+      shared.close();
+      formerShared = shared.wasOpened() ? shared : formerShared;
       shared = null;
     }
   }
 
-  /** Ends the ticks for a session. */
-  void remove(ClientSession session) {
-    sessions.remove(session);
+  /** Passes the outcome of a command to its caller. */
+  void complete(PendingCommand command) {
+    limits.release(command.bytes);
+    if (command.attempts == 0) {
+      access.onFailed(command.failure);
+    }
+    command.complete();
+  }
+
+  /** Ends the ticks for an ended session, once its commands have an outcome. */
+  void removeIfIdle(ClientSession session) {
+    if (session.isIdle()) {
+      sessions.remove(session);
+    }
   }
 
   /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * result. A part of the memory is reserved for small requests. If several groups {@linkplain #share
  * share} the memory, a quarter is reserved for those that use little. Thread-safe.
  */
-public class RequestLimits {
+public final class RequestLimits {
   /** The estimated memory of a request beyond its payload, in bytes. */
   private static final int OVERHEAD = 256;
 
@@ -22,6 +22,9 @@ public class RequestLimits {
 
   /** A session sends no further command while it has this many bytes in flight. */
   final long windowBytes;
+
+  /** Limits the large commands of remote clients. */
+  public final UploadLimiter uploads;
 
   private final AtomicLong used;
   private final AtomicInteger groups;
@@ -35,7 +38,14 @@ public class RequestLimits {
    * @param partBytes the maximum size of a part of a large command, in bytes
    */
   public RequestLimits(long limit, int maxCommandBytes, int partBytes) {
-    this(limit, maxCommandBytes, partBytes, limit, new AtomicLong(), new AtomicInteger());
+    this(
+        limit,
+        maxCommandBytes,
+        partBytes,
+        limit,
+        new UploadLimiter(maxCommandBytes),
+        new AtomicLong(),
+        new AtomicInteger());
   }
 
   /** Returns the limits for the commands in the sessions of a process. */
@@ -52,12 +62,14 @@ public class RequestLimits {
       int maxCommandBytes,
       int partBytes,
       long windowBytes,
+      UploadLimiter uploads,
       AtomicLong used,
       AtomicInteger groups) {
     this.windowBytes = windowBytes;
     this.limit = limit;
     this.maxCommandBytes = maxCommandBytes;
     this.partBytes = partBytes;
+    this.uploads = uploads;
     this.used = used;
     this.groups = groups;
   }
@@ -65,16 +77,12 @@ public class RequestLimits {
   /**
    * Returns the limits for one more group, which shares the memory with the others.
    *
+   * @param window the bytes that each session may have in flight
    * @return the limits of the group
    */
-  public RequestLimits share() {
-    return share(windowBytes);
-  }
-
-  /** Like {@link #share()}, with a limit for the bytes that each session has in flight. */
   public RequestLimits share(long window) {
     groups.incrementAndGet();
-    return new RequestLimits(limit, maxCommandBytes, partBytes, window, used, groups);
+    return new RequestLimits(limit, maxCommandBytes, partBytes, window, uploads, used, groups);
   }
 
   /**
@@ -131,7 +139,7 @@ public class RequestLimits {
    *
    * @param payload a result of {@link #copy}
    */
-  public final void release(byte[] payload) {
+  public void release(byte[] payload) {
     usedByGroup.addAndGet(-payload.length - OVERHEAD);
     used.addAndGet(-payload.length - OVERHEAD);
   }

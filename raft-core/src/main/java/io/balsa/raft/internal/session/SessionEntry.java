@@ -57,10 +57,12 @@ public final class SessionEntry {
       return head(CLOSE, close.session(), 1 + 2 * Long.BYTES).array();
     } else if (request instanceof OpenSession open) {
       byte[] client = open.client().getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(1 + 2 * Long.BYTES + client.length)
+      return ByteBuffer.allocate(1 + 4 * Long.BYTES + client.length)
           .put(OPEN)
           .putLong(open.timeoutMillis())
           .putLong(open.secret())
+          .putLong(open.replaces().id())
+          .putLong(open.replaces().secret())
           .put(client)
           .array();
     }
@@ -108,8 +110,9 @@ public final class SessionEntry {
       if (kind == OPEN) {
         long timeoutMillis = bytes.getLong();
         long secret = bytes.getLong();
+        SessionKey replaces = new SessionKey(bytes.getLong(), bytes.getLong());
         return new OpenSession(
-            timeoutMillis, secret, StandardCharsets.UTF_8.decode(bytes).toString());
+            timeoutMillis, secret, StandardCharsets.UTF_8.decode(bytes).toString(), replaces);
       } else if (kind == END) {
         return new EndSessions(StandardCharsets.UTF_8.decode(bytes).toString());
       }

@@ -13,6 +13,7 @@ public final class SessionResponse {
   private static final byte DONE = 1;
   private static final byte OPENED = 2;
   private static final byte RECEIVED = 3;
+  private static final byte TOO_EARLY = 4;
 
   /** The status of a failed request is the sum of this number and that of its {@link Failure}. */
   private static final byte FAILED = 16;
@@ -36,6 +37,16 @@ public final class SessionResponse {
   /** Returns the response to a part of a command that is not the last one. */
   static byte[] received(int bytes) {
     return of(RECEIVED, ByteBuffer.allocate(Integer.BYTES).putInt(bytes).array());
+  }
+
+  /** Returns the response to a command that has overtaken an earlier one of its session. */
+  static byte[] tooEarly() {
+    return of(TOO_EARLY, new byte[0]);
+  }
+
+  /** Returns whether a response contains the result of a command. */
+  public static boolean isExecuted(byte[] response) {
+    return response.length > 0 && response[0] == EXECUTED;
   }
 
   /** Returns the response to a request whose session does not exist or has ended. */
@@ -80,6 +91,7 @@ public final class SessionResponse {
       case DONE -> new ClientResponse.Done();
       case OPENED -> new ClientResponse.Opened(ByteBuffer.wrap(rest).getLong());
       case RECEIVED -> new ClientResponse.Received(ByteBuffer.wrap(rest).getInt());
+      case TOO_EARLY -> new ClientResponse.TooEarly();
       default -> {
         Failure failure = Failure.values()[response[0] - FAILED];
         throw failure.exception(new String(rest, StandardCharsets.UTF_8));

@@ -5,19 +5,19 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.SessionKey;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 
 /**
  * The sessions of clients, in front of the state machine (section 6.3). A command that is in the
  * log twice, because its client did not get the first response, is executed once.
  *
  * <ul>
+ *   <li>The commands of a session run in the order of their sequence numbers. A command that is too
+ *       early has no effect.
  *   <li>The sessions, their executed commands and the log time depend on the log alone. They are
  *       the same on every replica.
  *   <li>The log time comes from the entries. The log time never decreases, and stops while no entry
@@ -34,18 +34,16 @@ public final class SessionTable {
   /** The memory of a stored result without its bytes. */
   private static final int OVERHEAD = 64;
 
-  private static final int WINDOW = ClientRequest.Propose.MAX_PENDING;
-
   /** The state of a session. */
   static final class Session {
     final String owner;
     final long secret;
     final long timeoutMillis;
     long activeAt;
-    long completedBelow;
+    long completedBelow = 1;
 
-    /** The executed commands from {@link #completedBelow} on, by sequence number modulo WINDOW. */
-    private final BitSet executed = new BitSet(WINDOW);
+    /** The only command that can run. Those from {@link #completedBelow} up to it are executed. */
+    long nextSequence = 1;
 
     Session(String owner, long secret, long timeoutMillis, long activeAt) {
       this.owner = owner;
@@ -56,23 +54,6 @@ public final class SessionTable {
 
     long endsAt() {
       return activeAt + timeoutMillis;
-    }
-
-    /** The sequence number must be at least {@link #completedBelow}. */
-    boolean hasExecuted(long sequence) {
-      return sequence - completedBelow < WINDOW && executed.get(Math.floorMod(sequence, WINDOW));
-    }
-
-    void setExecuted(long sequence, boolean value) {
-      executed.set(Math.floorMod(sequence, WINDOW), value);
-    }
-
-    /** Returns the sequence numbers of the executed commands, in ascending order. */
-    long[] executed() {
-      return LongStream.range(0, WINDOW)
-          .map(i -> completedBelow + i)
-          .filter(this::hasExecuted)
-          .toArray();
     }
   }
 
@@ -166,6 +147,9 @@ public final class SessionTable {
       return refusal(
           "session timeout must be 1 to " + MAX_TIMEOUT_MILLIS + " ms: " + timeoutMillis);
     }
+    if (find(request.replaces()) != null) {
+      end(request.replaces().id());
+    }
     if (!quota.permits(request.client())) {
       return refusal(quota.problem());
     }
@@ -201,11 +185,14 @@ public final class SessionTable {
           Failure.UNKNOWN,
           "the command may have been executed, but the client no longer waited for its result");
     }
-    if (session.hasExecuted(c.sequence())) {
+    if (c.sequence() < session.nextSequence) {
       byte[] before = results.get(new Executed(c.session().id(), c.sequence()));
       return before == null ? SessionResponse.notKept() : before;
     }
-    if (c.sequence() >= session.completedBelow + ClientRequest.Propose.MAX_PENDING) {
+    if (c.sequence() > session.nextSequence) {
+      return SessionResponse.tooEarly();
+    }
+    if (c.sequence() - session.completedBelow >= ClientRequest.Propose.MAX_PENDING) {
       return refusal(
           "the session already has "
               + ClientRequest.Propose.MAX_PENDING
@@ -220,7 +207,7 @@ public final class SessionTable {
       }
       command = largeCommands.take(id);
     }
-    session.setExecuted(c.sequence(), true);
+    session.nextSequence++;
     if (machine == null) {
       return SessionResponse.notKept();
     }
@@ -243,9 +230,9 @@ public final class SessionTable {
     }
     session.activeAt = time;
     if (completedBelow > session.completedBelow) {
-      forget(key.id(), session, Math.min(completedBelow - session.completedBelow, WINDOW));
+      forget(key.id(), session, completedBelow);
       session.completedBelow = completedBelow;
-      largeCommands.forget(key.id(), completedBelow);
+      session.nextSequence = Math.max(session.nextSequence, completedBelow);
     }
     return session;
   }
@@ -256,19 +243,17 @@ public final class SessionTable {
     return session == null || session.secret != key.secret() ? null : session;
   }
 
-  private void forget(long id, Session session, long count) {
-    for (int i = 0; i < count; i++) {
-      long sequence = session.completedBelow + i;
-      if (session.hasExecuted(sequence)) {
-        session.setExecuted(sequence, false);
-        drop(results.remove(new Executed(id, sequence)));
-      }
+  /** Removes the results and parts of the commands with lower sequence numbers. */
+  private void forget(long id, Session session, long below) {
+    long end = Math.min(below, session.nextSequence);
+    for (long sequence = session.completedBelow; sequence < end; sequence++) {
+      drop(results.remove(new Executed(id, sequence)));
     }
+    largeCommands.forget(id, below);
   }
 
   private void end(long id) {
-    forget(id, sessions.remove(id), WINDOW);
-    largeCommands.forget(id, Long.MAX_VALUE);
+    forget(id, sessions.remove(id), Long.MAX_VALUE);
     ended.add(id);
     quota.onEnd();
   }

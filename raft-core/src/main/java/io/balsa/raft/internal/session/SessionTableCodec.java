@@ -45,11 +45,7 @@ public final class SessionTableCodec {
       out.writeLong(session.timeoutMillis);
       out.writeLong(session.activeAt);
       out.writeLong(session.completedBelow);
-      long[] executed = session.executed();
-      out.writeInt(executed.length);
-      for (long sequence : executed) {
-        out.writeLong(sequence);
-      }
+      out.writeLong(session.nextSequence);
     }
     out.writeInt(table.results.size());
     for (Map.Entry<SessionTable.Executed, byte[]> e : table.results.entrySet()) {
@@ -93,10 +89,7 @@ public final class SessionTableCodec {
     SessionTable.Session session =
         new SessionTable.Session(in.readUTF(), in.readLong(), in.readLong(), in.readLong());
     session.completedBelow = in.readLong();
-    int executed = in.readInt();
-    for (int j = 0; j < executed; j++) {
-      session.setExecuted(in.readLong(), true);
-    }
+    session.nextSequence = in.readLong();
     table.sessions.put(id, session);
   }
 }

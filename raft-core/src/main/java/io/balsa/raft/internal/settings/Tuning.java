@@ -2,6 +2,7 @@ package io.balsa.raft.internal.settings;
 
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.session.RequestLimits;
+import io.balsa.raft.internal.support.ByteBudget;
 
 /**
  * The settings in which a single node differs from a group that shares its process with many.
@@ -18,6 +19,7 @@ import io.balsa.raft.internal.session.RequestLimits;
  * @param retainedOnDisk the default of the retained log for a state on disk, in bytes. A host
  *     retains none, because each entry of a shared log needs memory
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
+ * @param unsentResults limits the results that wait for a full send queue, in this process
  */
 public record Tuning(
     boolean canQuiesce,
@@ -27,7 +29,8 @@ public record Tuning(
     boolean spreadsLeaders,
     int sizeWindow,
     long retainedOnDisk,
-    RequestLimits sessionCommands) {
+    RequestLimits sessionCommands,
+    ByteBudget unsentResults) {
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
@@ -38,11 +41,21 @@ public record Tuning(
         false,
         1 << 16,
         4 * limits.snapshotThresholdBytes(),
-        RequestLimits.ofSessions(limits));
+        RequestLimits.ofSessions(limits),
+        new ByteBudget(limits.proposedBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
   public static Tuning ofHost(Limits limits) {
-    return new Tuning(true, true, true, true, true, 1 << 12, 0, RequestLimits.ofSessions(limits));
+    return new Tuning(
+        true,
+        true,
+        true,
+        true,
+        true,
+        1 << 12,
+        0,
+        RequestLimits.ofSessions(limits),
+        new ByteBudget(limits.proposedBytes()));
   }
 }

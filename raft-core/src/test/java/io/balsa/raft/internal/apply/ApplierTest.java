@@ -155,7 +155,7 @@ class ApplierTest {
             TestSettings.of(numbers, limits),
             new Mailbox<>(new IdleRunner()),
             loop,
-            new OutcomeBatcher(null, limits),
+            new OutcomeBatcher(null, limits, new ByteBudget(5000)),
             TestSettings.events(),
             TestSettings.measurements());
   }

@@ -6,6 +6,7 @@ import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.fakes.KeptPackets;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.NodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -18,7 +19,7 @@ class OutcomeBatcherTest {
       new Limits(1 << 20, 1 << 20, 1 << 20, 1000, 1, COMMAND_BYTES, 1 << 20, 1 << 20, 1 << 20);
 
   private final KeptPackets link = new KeptPackets();
-  private final OutcomeBatcher outcomes = new OutcomeBatcher(link, LIMITS);
+  private final OutcomeBatcher outcomes = new OutcomeBatcher(link, LIMITS, new ByteBudget(5000));
 
   private void executed(int id, int bytes) {
     outcomes.executed(ORIGIN, id, 10 + id, new byte[bytes]);
@@ -59,5 +60,22 @@ class OutcomeBatcherTest {
     assertThat(outcome.failure()).isEqualTo(Failure.RESPONSE_LOST);
     assertThat(new String(outcome.response(), StandardCharsets.UTF_8))
         .contains("index 11", "2001 bytes", "2000 bytes");
+  }
+
+  @Test
+  void outcomesWaitForAFullSendQueueWithinTheBudget() {
+    for (int first : List.of(1, 4)) {
+      link.room = 0;
+      for (int id = first; id < first + 3; id++) {
+        executed(id, COMMAND_BYTES);
+      }
+      outcomes.send();
+      link.room = Integer.MAX_VALUE;
+      outcomes.send();
+    }
+    assertThat(link.outcomes())
+        .extracting(batch -> batch.get(0).id())
+        .containsExactly(1L, 2L, 4L, 5L);
+    assertThat(outcomes.isEmpty()).isTrue();
   }
 }

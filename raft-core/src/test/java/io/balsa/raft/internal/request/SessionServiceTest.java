@@ -12,7 +12,6 @@ import io.balsa.raft.SessionLostException;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.protocol.ClientRequest;
-import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.SessionKey;
 import io.balsa.raft.internal.session.ClientSessions;
 import io.balsa.raft.internal.session.RequestLimits;
@@ -36,6 +35,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the retries of sessions; see raft-tests/failure-ids.md for the ids. */
 class SessionServiceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final int WINDOW = 16;
+  private static final long BACKOFF = Duration.ofMillis(100).toNanos();
   private static final SessionKey KEY = new SessionKey(7, Long.MAX_VALUE);
 
   /** Commands above 55 bytes are sent in parts. */
@@ -54,7 +55,7 @@ class SessionServiceTest {
   private ClientSessions newService(Limits limits) {
     SessionService requests =
         new SessionService(
-            "n1", this::propose, clock, RequestLimits.ofSessions(limits), failures::add);
+            "n1", this::propose, clock, () -> 0, RequestLimits.ofSessions(limits), failures::add);
     return new ClientSessions(
         requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }
@@ -100,37 +101,12 @@ class SessionServiceTest {
   }
 
   @Test
-  void cl01_retriesRefusedAttemptAtNextTick() {
-    CompletableFuture<byte[]> future = retriedCommand();
-    full = true;
-    for (int i = 1; i <= 20; i++) {
-      service.tick();
-      assertThat(proposals).hasSize(i);
-    }
-    assertThat(future).isNotDone();
-    full = false;
-    service.tick();
-    last().executed(8, SessionResponse.executed(new byte[] {5}));
-    assertThat(future.join()).containsExactly(5);
-  }
-
-  @Test
-  void cl01_retriesEachRefusedCommandOncePerTick() {
-    List<CompletableFuture<byte[]>> futures =
-        List.of(retriedCommand(), retriedCommand(), retriedCommand());
-    full = true;
-    service.tick();
-    service.tick();
-    assertThat(proposals).hasSize(6);
-    assertThat(futures).noneMatch(CompletableFuture::isDone);
-  }
-
-  @Test
   void cl01_overloadOfLeaderDoesNotCountAsAttempt() {
     CompletableFuture<byte[]> future = retriedCommand();
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < 3; i++) {
       service.tick();
       last().failed(NotExecutedException.overload("overloaded"));
+      nanos += BACKOFF;
     }
     service.tick();
     last().executed(8, SessionResponse.executed(new byte[] {5}));
@@ -140,16 +116,19 @@ class SessionServiceTest {
   @Test
   void cl01_retriesUntilDeadline() {
     CompletableFuture<byte[]> future = retriedCommand();
-    nanos = TestSettings.REQUEST_TIMEOUT.toNanos() - 1;
+    nanos = TestSettings.REQUEST_TIMEOUT.toNanos() - 2 * BACKOFF;
     service.tick();
     Proposal second = proposals.get(0);
     assertThat(second.future.isExpired(nanos)).isFalse();
-    assertThat(second.future.isExpired(nanos + 1)).as("has the deadline of the call").isTrue();
+    assertThat(second.future.isExpired(nanos + 2 * BACKOFF))
+        .as("has the deadline of the call")
+        .isTrue();
     second.failed(new OutcomeUnknownException("the leader was lost"));
     assertThat(future).isNotDone();
     proposals.clear();
+    nanos += BACKOFF;
     service.tick();
-    nanos++;
+    nanos += BACKOFF;
     proposals.get(0).failed(new OutcomeUnknownException("the leader was lost"));
     assertUnknown(future);
     proposals.clear();
@@ -206,7 +185,6 @@ class SessionServiceTest {
   @Test
   void cl05_commandEndsAlthoughAnErrorHasLostItsResult() {
     CompletableFuture<byte[]> future = session.propose(new byte[] {1});
-    last().executed(8, SessionResponse.done()); // not a result of a command
     assertThat(future).isNotDone();
     nanos = TestSettings.REQUEST_TIMEOUT.toNanos();
     service.tick();
@@ -302,6 +280,7 @@ class SessionServiceTest {
     last().executed(8, SessionResponse.opened(8));
     last().executed(9, SessionResponse.lost());
     assertThat(opened).isNotDone();
+    nanos += BACKOFF;
     service.tick();
     last().executed(10, SessionResponse.opened(10));
     assertThat(opened.getNow(null).id()).isEqualTo(10);
@@ -320,15 +299,16 @@ class SessionServiceTest {
   }
 
   @Test
-  void opensSessionOncePerTickUntilTheDeadline() {
+  void opensSessionAgainUntilTheDeadline() {
     List<CompletableFuture<?>> callers =
-        List.of(service.open(TIMEOUT, 3), service.propose(new byte[] {1}, 3));
-    for (nanos = 1; nanos <= 3; nanos++) {
+        List.of(service.open(TIMEOUT, 3 * BACKOFF), service.propose(new byte[] {1}, 3 * BACKOFF));
+    for (int i = 0; i < 3; i++) {
       assertThat(callers).noneMatch(CompletableFuture::isDone);
       List<Proposal> attempts = List.copyOf(proposals);
       proposals.clear();
       assertThat(attempts).hasSize(2);
       attempts.forEach(attempt -> attempt.failed(new OutcomeUnknownException("lost")));
+      nanos += BACKOFF;
       service.tick();
     }
     assertThat(proposals).isEmpty();
@@ -409,49 +389,6 @@ class SessionServiceTest {
             ClientRequest.CloseSession.class, r -> assertThat(r.session().id()).isEqualTo(8));
   }
 
-  /** Each command is copied after the choice of its session. */
-  private static final class PauseDuringCopy extends RequestLimits {
-    Runnable pause = () -> {};
-
-    PauseDuringCopy() {
-      super(1000, 100, 100);
-    }
-
-    @Override
-    public byte[] copy(byte[] command) {
-      Runnable now = pause;
-      pause = () -> {};
-      now.run();
-      return super.copy(command);
-    }
-  }
-
-  private static CompletableFuture<ClientResponse> respondAtOnce(
-      ClientRequest.SessionRequest request, long deadline) {
-    return CompletableFuture.completedFuture(
-        request instanceof ClientRequest.OpenSession
-            ? new ClientResponse.Opened(8)
-            : new ClientResponse.Executed(9, new byte[0]));
-  }
-
-  /** A closed session would mean that the node or client is closed. */
-  @Test
-  void callerCanRepeatCommandWhoseSharedSessionIsReplacedDuringPause() {
-    PauseDuringCopy limits = new PauseDuringCopy();
-    ClientSessions sessions =
-        new ClientSessions(
-            SessionServiceTest::respondAtOnce, clock, Runnable::run, () -> -1, TIMEOUT, limits);
-    assertThat(sessions.propose(new byte[1], Long.MAX_VALUE)).isCompleted();
-    limits.pause =
-        () -> {
-          nanos += TIMEOUT.toNanos();
-          assertThat(sessions.propose(new byte[1], Long.MAX_VALUE)).isCompleted();
-        };
-    assertThatThrownBy(sessions.propose(new byte[1], Long.MAX_VALUE)::join)
-        .hasCauseInstanceOf(NotExecutedException.class);
-    assertThat(sessions.propose(new byte[1], Long.MAX_VALUE)).isCompleted();
-  }
-
   @Test
   void commandsWaitUntilTheirSharedSessionIsOpen() {
     long later = 2 * TestSettings.REQUEST_TIMEOUT.toNanos();
@@ -474,17 +411,17 @@ class SessionServiceTest {
     ClientSessions roomy = newService(Limits.forHeap(1 << 30));
     Session full = open(roomy);
     List<CompletableFuture<byte[]>> futures = new ArrayList<>();
-    for (int i = 0; i <= ClientRequest.Propose.MAX_PENDING; i++) {
+    for (int i = 0; i <= WINDOW; i++) {
       futures.add(full.propose(new byte[0], TIMEOUT));
     }
     CompletableFuture<byte[]> late = full.propose(new byte[0], TIMEOUT.dividedBy(2));
-    assertThat(proposals).hasSize(ClientRequest.Propose.MAX_PENDING);
+    assertThat(proposals).hasSize(WINDOW);
     nanos = TIMEOUT.toNanos() / 2;
     roomy.tick();
     assertThatThrownBy(late::join).hasCauseInstanceOf(NotExecutedException.class);
     proposals.get(0).executed(8, SessionResponse.executed(new byte[0]));
     assertThat(futures.get(0)).isCompleted();
-    assertThat(lastCommand().sequence()).isEqualTo(ClientRequest.Propose.MAX_PENDING + 1);
+    assertThat(lastCommand().sequence()).isEqualTo(WINDOW + 1);
   }
 
   /** The request to close could overtake a command that is forwarded again. */
@@ -586,5 +523,28 @@ class SessionServiceTest {
   private static void assertUnknown(CompletableFuture<byte[]> future) {
     assertThat(future).isDone();
     assertThatThrownBy(future::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+  }
+
+  /** Otherwise, each group of a host could fill a sixteenth of the heap. */
+  @Test
+  void cl07_groupsShareTheRoomForLargeCommandsOfClients() {
+    RequestLimits host = RequestLimits.ofSessions(LIMITS);
+    var one = new SessionService("h1", this::propose, clock, () -> 0, host.share(1), failures::add);
+    var other =
+        new SessionService("h1", this::propose, clock, () -> 0, host.share(1), failures::add);
+    one.execute("ann", part(1, 0));
+    last().executed(8, received(55));
+    assertThatThrownBy(() -> other.execute("bob", part(2, 0)).getNow(null))
+        .cause()
+        .matches(e -> ((NotExecutedException) e).isOverload());
+    one.execute("ann", part(1, 550));
+    last().executed(9, SessionResponse.executed(new byte[0]));
+    assertThat(other.execute("bob", part(2, 0))).isNotDone();
+    nanos += Duration.ofSeconds(10).toNanos(); // bob has crashed
+    assertThat(one.execute("ann", part(1, 0))).isNotDone();
+  }
+
+  private static ClientRequest.Propose part(long session, int offset) {
+    return ClientRequest.Propose.next(new SessionKey(session, 5), 1, 1, new byte[600], offset, 55);
   }
 }

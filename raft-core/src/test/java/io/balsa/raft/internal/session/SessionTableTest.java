@@ -56,7 +56,8 @@ class SessionTableTest {
   }
 
   private SessionKey open(long timeout) {
-    ClientResponse opened = apply(new ClientRequest.OpenSession(timeout, SECRET, owner));
+    ClientResponse opened =
+        apply(new ClientRequest.OpenSession(timeout, SECRET, owner, SessionKey.NONE));
     return new SessionKey(((ClientResponse.Opened) opened).session(), SECRET);
   }
 
@@ -109,20 +110,22 @@ class SessionTableTest {
   }
 
   @Test
-  void cl01_acceptsCommandsInAnyOrder() {
+  void cl01_executesCommandsOnlyInTheirOrder() throws IOException {
     SessionKey session = open(TIMEOUT);
-    execute(session, 3, 1, "c");
     execute(session, 1, 1, "a");
-    execute(session, 3, 1, "c");
+    writeAndReadImage();
+    assertThat(apply(new ClientRequest.Propose(session, 3, 1, new byte[1])))
+        .isEqualTo(new ClientResponse.TooEarly());
     execute(session, 2, 1, "b");
-    assertThat(journal.executed).containsExactly("c", "a", "b");
+    execute(session, 3, 1, "c");
+    assertThat(journal.executed).containsExactly("a", "b", "c");
   }
 
   @Test
   void executesLargeCommandOnceWithLastPart() throws IOException {
     SessionKey session = open(TIMEOUT);
     assertThat(part(session, 1, "large", 0, 2)).isEqualTo(received(2));
-    assertThat(execute(session, 2, 1, "small")).containsExactly(1);
+    assertThat(execute(open(TIMEOUT), 1, 1, "small")).containsExactly(1);
     assertThat(part(session, 1, "large", 0, 2)).as("repeated").isEqualTo(received(2));
     assertThat(part(session, 1, "large", 4, 5)).as("one part is missing").isEqualTo(received(2));
     writeAndReadImage();

@@ -29,6 +29,7 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.settings.NodeSettings;
 import io.balsa.raft.internal.settings.TestSettings;
 import io.balsa.raft.internal.store.StorageUsage;
+import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -123,7 +124,7 @@ class SnapshotSchedulerTest {
         settings,
         new Mailbox<>(new IdleRunner()),
         loop,
-        new OutcomeBatcher(new KeptPackets(), settings.limits()),
+        new OutcomeBatcher(new KeptPackets(), settings.limits(), new ByteBudget(5000)),
         TestSettings.events(),
         new Measurements(TestSettings.events(), Duration.ofSeconds(1), () -> nanoTime));
   }

@@ -154,13 +154,15 @@ public class RandomLog implements StateMachine {
     String owner = "owner" + client % 2;
     int kind = random.nextInt(100);
     if (kind < 6 || sessions[client] == 0) {
+      SessionKey replaced =
+          kind < 2 ? new SessionKey(sessions[client], -sessions[client]) : SessionKey.NONE;
       sessions[client] = index;
-      return new OpenSession(random.nextInt(5_000, 60_000), -index, owner);
+      return new OpenSession(random.nextInt(5_000, 60_000), -index, owner, replaced);
     }
     SessionKey session = new SessionKey(sessions[client], -sessions[client]);
     long oldest = 1 + index / 25;
-    long sequence = oldest + random.nextInt(4);
-    long completedBelow = oldest + random.nextInt(-4, 2);
+    long sequence = oldest + random.nextInt(3);
+    long completedBelow = oldest + random.nextInt(-1, 2);
     if (kind < 7) {
       return new EndSessions(owner);
     } else if (kind < 9) {

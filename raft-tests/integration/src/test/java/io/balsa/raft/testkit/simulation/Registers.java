@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,6 +32,8 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   /** Commands of this size or more have a much larger result. */
   private static final int HUGE = 600;
 
+  private static final ThreadLocal<CommandOrder> ORDER = ThreadLocal.withInitial(CommandOrder::new);
+
   private final boolean inSessions;
 
   /** The session of the service at each node. Each run has its own thread. */
@@ -42,7 +45,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   }
 
   /**
-   * With {@code inSessions}, some requests use sessions. Sessions expire when a leader is
+   * With {@code inSessions}, some requests use explicit sessions. These expire when a leader is
    * unavailable.
    */
   Registers(boolean inSessions) {
@@ -56,8 +59,15 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     READ
   }
 
+  /** The ways in which a node proposes a command. */
+  enum Call {
+    DEFAULT,
+    IN_SESSION,
+    AT_MOST_ONCE
+  }
+
   /** One request; the padding varies the size of commands. */
-  record Request(Kind kind, int key, long number, int padding, boolean inSession) {
+  record Request(Kind kind, int key, long number, int padding, Call call) {
     byte[] command() {
       byte[] command = new byte[13 + padding];
       ByteBuffer.wrap(command).put((byte) kind.ordinal()).putInt(key).putLong(number);
@@ -74,6 +84,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
+      ORDER.get().applied(context.index(), command);
       ByteBuffer in = ByteBuffer.wrap(command);
       Kind kind = Kind.values()[in.get()];
       int key = in.getInt();
@@ -148,8 +159,10 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     int choice = random.nextInt(10);
     Kind kind = choice < 5 ? Kind.SWAP : choice < 6 ? Kind.SWAP_IF_EVEN : Kind.READ;
     long number = random.nextLong(1, Long.MAX_VALUE);
-    return new Request(
-        kind, random.nextInt(KEYS), number, padding, inSessions && random.nextInt(3) == 0);
+    int way = random.nextInt(4);
+    Call call =
+        way == 0 ? Call.AT_MOST_ONCE : way == 1 && inSessions ? Call.IN_SESSION : Call.DEFAULT;
+    return new Request(kind, random.nextInt(KEYS), number, padding, call);
   }
 
   private static int pick(RandomGenerator random, int... choices) {
@@ -162,9 +175,11 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
       return node.read(machine -> machine.value(request.key));
     }
     CompletableFuture<byte[]> response =
-        request.inSession
-            ? proposeInSession(node, request)
-            : node.proposeAtMostOnce(request.command());
+        switch (request.call) {
+          case DEFAULT -> pipeline(node, node::propose, request);
+          case IN_SESSION -> proposeInSession(node, request);
+          case AT_MOST_ONCE -> node.proposeAtMostOnce(request.command());
+        };
     return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
   }
 
@@ -173,13 +188,26 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     CompletableFuture<byte[]> response =
         request.kind == Kind.READ
             ? client.read(ByteBuffer.allocate(Integer.BYTES).putInt(request.key).array())
-            : client.propose(request.command());
+            : pipeline(client, client::propose, request);
     return response.thenApply(bytes -> ByteBuffer.wrap(bytes).getLong());
+  }
+
+  /** Proposes the command behind up to two others, which change no value, without waiting. */
+  private static CompletableFuture<byte[]> pipeline(
+      Object caller, Function<byte[], CompletableFuture<byte[]>> target, Request request) {
+    for (int i = 0; i < request.number % 3; i++) {
+      byte[] filler =
+          new Request(Kind.READ, request.key, request.number, i, request.call).command();
+      ORDER.get().proposed(caller, filler);
+      target.apply(filler);
+    }
+    ORDER.get().proposed(caller, request.command());
+    return target.apply(request.command());
   }
 
   private CompletableFuture<byte[]> proposeInSession(RaftNode<Machine> node, Request request) {
     CompletableFuture<Session> used = session(node);
-    return used.thenCompose(session -> session.propose(request.command()))
+    return used.thenCompose(session -> pipeline(session, session::propose, request))
         .whenComplete((response, failure) -> onFailure(node, used, failure));
   }
 
@@ -232,6 +260,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   @Override
   public Long initial() {
     sessions.remove();
+    ORDER.remove();
     return 0L;
   }
 

@@ -571,8 +571,9 @@ class IdleGroupsTest {
         : List.of();
   }
 
+  /** Stands for many sessions. A single one would hold its commands back. */
   private static List<CompletableFuture<byte[]>> overload(RaftNode<?> leader) {
     byte[] command = Arrays.copyOf(TestCluster.bytes(1), 10_000);
-    return Stream.generate(() -> leader.propose(command)).limit(300).toList();
+    return Stream.generate(() -> leader.proposeAtMostOnce(command)).limit(300).toList();
   }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.tests.requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class LargeCommandsTest {
   }
 
   @Test
-  void executesSmallCommandsBetweenThePartsOfLargeOnes() throws Exception {
+  void executesCommandsOfOtherSessionsBetweenThePartsOfLargeOnes() throws Exception {
     List<NettyTransport> transports = new ArrayList<>();
     List<String> members = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -81,10 +81,10 @@ class LargeCommandsTest {
       }
       RaftNode<?> node = nodes.get(0);
       assertThat(node.maxCommandBytes()).isEqualTo(64 * MIB);
-      checkSmallCommandsBeside(node::proposeAtMostOnce, 64 * MIB);
+      checkSmallCommandsBeside(node, 64 * MIB);
       try (RaftClient client =
           RaftClient.builder(transports.get(1).address()).insecure().requestTimeout(LONG).open()) {
-        checkSmallCommandsBeside(client::propose, 8 * MIB);
+        checkSmallCommandsBeside(client, 8 * MIB);
       }
     } finally {
       nodes.forEach(RaftNode::close);
@@ -92,17 +92,16 @@ class LargeCommandsTest {
   }
 
   /** Each small command waits for few of the parts only, which have half a MiB. */
-  private static void checkSmallCommandsBeside(
-      Function<byte[], CompletableFuture<byte[]>> target, int size) throws Exception {
+  private static void checkSmallCommandsBeside(RaftGroup group, int size) throws Exception {
     byte[] large = new byte[size];
     new Random(1).nextBytes(large);
     byte[] expected = checksum(large);
-    CompletableFuture<byte[]> response = target.apply(large);
+    CompletableFuture<byte[]> response = group.openSession(LONG).join().propose(large);
     large[0]++; // the command was copied
     int small = 0;
     for (; !response.isDone(); small++) {
       byte[] command = TestCluster.bytes(small);
-      assertThat(get(target.apply(command))).isEqualTo(checksum(command));
+      assertThat(get(group.propose(command))).isEqualTo(checksum(command));
     }
     assertThat(get(response)).isEqualTo(expected);
     assertThat(small).isGreaterThan(size / (5 * MIB));

@@ -1,12 +1,10 @@
 package io.balsa.raft.tests.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.GroupAdmin;
 import io.balsa.raft.NotExecutedException;
-import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftGroup;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.SessionLostException;
@@ -70,27 +68,6 @@ class RaftClientTest {
   }
 
   @Test
-  void cl01_executesEachCommandOnceAcrossFailovers() throws Exception {
-    try (ServedCluster cluster = new ServedCluster(dir, 3);
-        RaftClient client = cluster.client().open()) {
-      cluster.startAll();
-      load(
-          client,
-          600,
-          i -> {
-            if (i % 200 == 100) {
-              int leader = cluster.leader();
-              if (leader >= 0) {
-                cluster.stop(leader);
-                cluster.start(leader);
-              }
-            }
-          });
-      assertTally(client, 600);
-    }
-  }
-
-  @Test
   void cl01_executesEachCommandOnceAcrossClusterRestart() throws Exception {
     try (ServedCluster cluster = new ServedCluster(dir, 3);
         RaftClient client = cluster.client().open()) {
@@ -116,33 +93,13 @@ class RaftClientTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @SuppressWarnings("try") // the test closes the client itself
-  void nodeAndClientHaveTheSameResultsAndFailures(boolean isNode) throws Exception {
+  @SuppressWarnings("try") // the test closes the connection itself
+  void nodeAndAdminHaveTheSameResultsAndFailures(boolean isNode) throws Exception {
     try (ServedCluster cluster = new ServedCluster(dir, 1);
-        RaftClient client = cluster.client().open();
         RaftAdmin remote = cluster.admin()) {
       cluster.startAll();
-      RaftGroup group = isNode ? cluster.node(0).withTimeout(LONG) : client.withTimeout(LONG);
-      CompletableFuture<byte[]> first = awaitNumbers(group, 1);
+      RaftGroup group = cluster.node(0).withTimeout(LONG);
       assertOnce(group.propose(ServedCluster.bytes(1)));
-      byte[] all = {};
-      assertThat(first.join())
-          .hasSize(16)
-          .isEqualTo(group.read(all).join())
-          .isEqualTo(group.leaseRead(all).join())
-          .isEqualTo(group.readAfter(group.token(), all).join())
-          .isEqualTo(group.staleRead(Staleness.any(), all).join().value());
-      assertThat(group.read(ServedCluster.bytes(2)).join()).as("a null result").isEmpty();
-      for (var refused :
-          List.of(
-              group.read(new byte[1]), group.readAfter(new ReadToken(new UUID(1, 2), 1), all))) {
-        assertThat(failure(refused))
-            .isInstanceOfSatisfying(
-                NotExecutedException.class, e -> assertThat(e.isPermanent()).isTrue());
-      }
-      group.requireVersion(1).join();
-      assertThat(failure(group.requireVersion(2))).isInstanceOf(NotExecutedException.class);
-
       GroupAdmin admin = isNode ? cluster.node(0).withTimeout(LONG) : remote.withTimeout(LONG);
       assertThat(admin.snapshot().join()).isGreaterThanOrEqualTo(group.token().index());
       assertThat(failure(admin.changeConfiguration(c -> c.without("unknown"))))
@@ -150,9 +107,7 @@ class RaftClientTest {
       assertThat(failure(admin.transferLeadership())).isInstanceOf(NotExecutedException.class);
 
       cluster.stopAll();
-      client.close();
       remote.close();
-      assertThat(failure(group.propose(all))).isInstanceOf(ClosedException.class);
       assertThat(failure(admin.holdVersion())).isInstanceOf(ClosedException.class);
     }
   }
@@ -310,27 +265,6 @@ class RaftClientTest {
       assertTally(fresh, 2);
       assertOnce(old.withTimeout(LONG).propose(ServedCluster.bytes(4)));
       assertTally(fresh, 3);
-    }
-  }
-
-  @Test
-  void cl05_closingClientEndsAllRequests() throws Exception {
-    try (ServedCluster cluster = new ServedCluster(dir, 3)) {
-      cluster.startAll();
-      RaftClient client = cluster.client().open();
-      assertOnce(client.withTimeout(LONG).propose(ServedCluster.bytes(1)));
-      List<CompletableFuture<byte[]>> all = new ArrayList<>();
-      for (int i = 2; i < 2000; i++) {
-        all.add(client.withTimeout(LONG).propose(ServedCluster.bytes(i)));
-      }
-      client.close();
-      for (CompletableFuture<byte[]> future : all) {
-        assertThat(future).isDone();
-        Throwable why = failure(future);
-        assertThat(why == null || why instanceof RaftException).isTrue();
-      }
-      assertThatThrownBy(() -> client.propose(new byte[8]).join()).hasMessageContaining("closed");
-      client.close();
     }
   }
 

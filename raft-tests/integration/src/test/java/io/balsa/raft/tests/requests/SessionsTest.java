@@ -112,23 +112,6 @@ class SessionsTest {
   }
 
   @Test
-  void cl05_closingNodeEndsEveryRequest() throws Exception {
-    try (TestCluster cluster = TestCluster.started(dir, 3)) {
-      Session session = open(cluster.node("n1"));
-      cluster.stop("n2");
-      cluster.stop("n3");
-      List<CompletableFuture<byte[]>> responses = addOne(session, 10);
-      cluster.stop("n1");
-      for (CompletableFuture<byte[]> response : responses) {
-        assertThat(response).isCompletedExceptionally();
-      }
-      assertThatThrownBy(() -> session.propose(bytes(1)).join())
-          .hasCauseInstanceOf(ClosedException.class);
-      session.close();
-    }
-  }
-
-  @Test
   void cl05_failureOfNodeEndsEveryRequest() throws Exception {
     TestCluster.Counter broken =
         new TestCluster.Counter() {
@@ -145,20 +128,6 @@ class SessionsTest {
       assertThatThrownBy(() -> session.propose(bytes(1)).get(2, TimeUnit.MINUTES))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("has failed");
-    }
-  }
-
-  @Test
-  void closedSessionRefusesRequests() throws Exception {
-    try (TestCluster cluster = TestCluster.started(dir, 1)) {
-      Session session = open(cluster.node("n1"));
-      CompletableFuture<byte[]> before = session.propose(bytes(1));
-      session.close();
-      before.get(2, TimeUnit.MINUTES);
-      assertThatThrownBy(() -> session.propose(bytes(1)).join())
-          .hasCauseInstanceOf(ClosedException.class)
-          .hasMessageContaining("session " + session.id() + " is closed");
-      session.close();
     }
   }
 

@@ -51,6 +51,7 @@ class WorkPerRequestTest {
   private enum Request {
     COMMAND,
     FORWARDED_COMMAND,
+    AT_MOST_ONCE,
     READ
   }
 
@@ -102,9 +103,11 @@ class WorkPerRequestTest {
       textBlock =
           """
           # request,        requests, command, polls, messages, sent, syncs, written, heap
-          COMMAND,                 1,      16,    14,        4,    140,     3,     408,   23000
-          COMMAND,                64,    1024,    14,        4, 132206,     3,  204766, 1150000
-          FORWARDED_COMMAND,       1,      16,    16,        6,    206,     3,     408,   28300
+          COMMAND,                 1,      16,    14,        4,    210,     3,    1683,   23000
+          COMMAND,                64,    1024,    14,        4, 136686,     3,  212578, 1373000
+          FORWARDED_COMMAND,       1,      16,    16,        6,    312,     3,    1683,   28300
+          AT_MOST_ONCE,            1,      16,    14,        4,    140,     3,     408,   23000
+          AT_MOST_ONCE,           64,    1024,    14,        4, 132206,     3,  204766, 1150000
           READ,                    1,       0,     6,        4,     96,     0,       0,   13700
           READ,                   64,       0,     6,        4,     96,     0,       0,   30200
           """)
@@ -180,9 +183,11 @@ class WorkPerRequestTest {
     List<CompletableFuture<?>> responses = new ArrayList<>();
     for (int i = 0; i < requests; i++) {
       responses.add(
-          request == Request.READ
-              ? node.read(TestCluster.Counter::value)
-              : node.proposeAtMostOnce(new byte[commandBytes]));
+          switch (request) {
+            case COMMAND, FORWARDED_COMMAND -> node.propose(new byte[commandBytes]);
+            case AT_MOST_ONCE -> node.proposeAtMostOnce(new byte[commandBytes]);
+            case READ -> node.read(TestCluster.Counter::value);
+          });
     }
     environment.runUntilIdle();
     assertThat(responses).allMatch(r -> r.isDone() && !r.isCompletedExceptionally());

@@ -96,7 +96,8 @@ public final class WireTypes {
               ClientResponse.SnapshotChunk.class,
               ClientResponse.Received.class,
               ClientResponse.Metrics.class,
-              ClientResponse.Groups.class));
+              ClientResponse.Groups.class,
+              ClientResponse.TooEarly.class));
 
   private static final Map<Class<?>, Class<?>> RECORDS =
       Map.of(

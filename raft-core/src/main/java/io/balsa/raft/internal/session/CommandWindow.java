@@ -1,0 +1,407 @@
+package io.balsa.raft.internal.session;
+
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.ResponseLostException;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.SessionKey;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Predicate;
+
+/**
+ * The pending commands of a session, as a sliding window with go-back-N. The window decides which
+ * command to send and which one is finished; its session acts on that. Not thread-safe.
+ *
+ * <ul>
+ *   <li>A command waits in the queue until the window has room. It then gets the next sequence
+ *       number, and keeps that number however often it is sent.
+ *   <li>The {@link SessionTable} executes commands only in the order of their numbers. It skips
+ *       those below {@code completedBelow}, so a failed command holds up no later one.
+ *   <li>After a failed attempt, the window goes back to that command. It is sent alone, once all
+ *       earlier commands are finished. So an outage costs one request for each backoff.
+ *   <li>A command fails as not executed only if each of its attempts has a response that says so.
+ * </ul>
+ */
+final class CommandWindow {
+  private static final String OVERLOADED =
+      "overloaded: the command has waited too long behind earlier commands of its session. Propose"
+          + " fewer commands at once, or use a longer timeout";
+
+  /**
+   * One transmission of a command, or of a part of it.
+   *
+   * @param isProbe whether the previous attempt had no response in time
+   */
+  record Attempt(
+      PendingCommand command,
+      ClientRequest.Propose request,
+      int number,
+      long sentAt,
+      boolean isProbe) {}
+
+  private final int partBytes;
+  private final CongestionControl congestion;
+  private final RetrySchedule retries = new RetrySchedule();
+  private final Queue<PendingCommand> queue = new ArrayDeque<>();
+
+  /** The commands with a number, by that number modulo the length. Finished ones leave gaps. */
+  private final PendingCommand[] numbered = new PendingCommand[ClientRequest.Propose.MAX_PENDING];
+
+  /** The size of the numbered commands. A large one counts with one part. */
+  private long numberedBytes;
+
+  /** All commands with lower numbers are finished. Never decreases. */
+  private long completedBelow = 1;
+
+  /** The number of the command to send next: {@code completedBelow} to {@code lastSequence + 1}. */
+  private long nextToSend = 1;
+
+  private long lastSequence;
+
+  /** Each command up to this number is sent only when all earlier ones are finished. */
+  private long barrier;
+
+  private boolean isProbeDue;
+
+  /** No command has an earlier deadline. */
+  private long firstDeadline;
+
+  private long lastTick;
+  private long executedAt;
+
+  /** The end of the latest outage. The wait before this time was no overload. */
+  private long resumedAt;
+
+  /** The failure of the latest request of the session, or null if it has succeeded. */
+  private Throwable obstacle;
+
+  /** The reason why no command is sent any more, or null. */
+  private RaftException endedBy;
+
+  private final List<PendingCommand> finished = new ArrayList<>();
+
+  CommandWindow(RequestLimits limits, long now) {
+    partBytes = limits.partBytes;
+    congestion = new CongestionControl(limits.windowBytes);
+    lastTick = now;
+    executedAt = now;
+  }
+
+  void add(PendingCommand command) {
+    if (isEmpty() || command.deadline - firstDeadline < 0) {
+      firstDeadline = command.deadline;
+    }
+    queue.add(command);
+  }
+
+  boolean isEmpty() {
+    return queue.isEmpty() && completedBelow > lastSequence;
+  }
+
+  long completedBelow() {
+    return completedBelow;
+  }
+
+  /** Returns the deadline of the oldest command, while the session is not open yet. */
+  long oldestDeadline() {
+    return queue.element().deadline;
+  }
+
+  /** Returns the commands that have got their outcome since the last call. */
+  List<PendingCommand> takeFinished() {
+    if (finished.isEmpty()) {
+      return List.of();
+    }
+    List<PendingCommand> taken = List.copyOf(finished);
+    finished.clear();
+    return taken;
+  }
+
+  // ---- sending
+
+  /** Returns the attempt to send now, or null. */
+  Attempt next(SessionKey session, long now) {
+    if (isProbeDue) {
+      isProbeDue = false;
+      return attempt(get(completedBelow), session, now, true);
+    }
+    long inFlight = nextToSend - completedBelow;
+    boolean isNew = nextToSend > lastSequence;
+    if (retries.isPaused()
+        || inFlight > 0 && nextToSend <= barrier
+        || !congestion.hasRoom(inFlight, isNew ? numberedBytes : 0)) {
+      return null;
+    }
+    PendingCommand command = isNew ? numberNext(now) : get(nextToSend);
+    if (command == null) {
+      return null; // commands behind a gap wait until completedBelow has passed it
+    }
+    nextToSend++;
+    if (command.bytes.length > partBytes) {
+      barrier = nextToSend;
+    }
+    return attempt(command, session, now, false);
+  }
+
+  private PendingCommand numberNext(long now) {
+    if (queue.isEmpty() || queue.element().isExpired(now)) {
+      return null; // the next tick removes an expired command
+    }
+    PendingCommand command = queue.remove();
+    command.sequence = ++lastSequence;
+    numbered[place(lastSequence)] = command;
+    numberedBytes += weight(command);
+    return command;
+  }
+
+  private Attempt attempt(PendingCommand command, SessionKey session, long now, boolean isProbe) {
+    if (command.sequence == completedBelow) {
+      retries.onSent(now);
+    }
+    command.unanswered++;
+    ClientRequest.Propose request =
+        ClientRequest.Propose.next(
+            session, command.sequence, completedBelow, command.bytes, command.received, partBytes);
+    return new Attempt(command, request, ++command.attempts, now, isProbe);
+  }
+
+  /** Sends a command again, and then all later ones. Returns false if that is planned already. */
+  private boolean goBackTo(long sequence) {
+    if (sequence >= nextToSend) {
+      return false;
+    }
+    nextToSend = Math.max(sequence, completedBelow);
+    barrier = nextToSend + 1;
+    isProbeDue = false;
+    return true;
+  }
+
+  // ---- responses
+
+  void onOpened(long now) {
+    obstacle = null;
+    resumedAt = now;
+  }
+
+  void onOpenFailed(RaftException why, long now) {
+    obstacle = why;
+    failQueued(command -> command.isExpired(now), why);
+  }
+
+  /** Handles the end of an attempt, which has either a response or a failure. */
+  void onResponse(Attempt attempt, ClientResponse response, Throwable failure, long now) {
+    PendingCommand command = attempt.command;
+    if (get(command.sequence) != command) {
+      return;
+    }
+    command.unanswered--;
+    command.failure = failure;
+    if (response instanceof ClientResponse.Executed executed) {
+      command.result = executed.response();
+      onExecuted(attempt, now);
+    } else if (failure instanceof CommandRejectedException
+        || failure instanceof ResponseLostException) {
+      onExecuted(attempt, now);
+    } else if (response instanceof ClientResponse.Received part) {
+      command.received = part.bytes();
+      retries.onProgress(now);
+      repeat(attempt, now);
+    } else if (response instanceof ClientResponse.TooEarly) {
+      repeat(attempt, now);
+    } else {
+      command.failure =
+          failure == null ? new OutcomeUnknownException("invalid response: " + response) : failure;
+      onFailure(attempt, now);
+    }
+  }
+
+  private void onExecuted(Attempt attempt, long now) {
+    PendingCommand command = attempt.command;
+    if (command.sequence == completedBelow) {
+      retries.onProgress(now);
+    }
+    finish(command);
+    if (attempt.isProbe) {
+      goBackTo(command.sequence + 1); // they were probably lost together
+    }
+    congestion.onExecuted(
+        command, now - attempt.sentAt, !queue.isEmpty() || nextToSend <= lastSequence);
+    if (now - executedAt > command.timeout() / 3) {
+      resumedAt = now;
+    }
+    executedAt = now;
+    obstacle = null;
+    refuseLateCommands(now);
+  }
+
+  /** A command that is sent shortly before its deadline would end with an unknown outcome. */
+  private void refuseLateCommands(long now) {
+    RaftException why = null;
+    while (!queue.isEmpty() && queue.element().isLate(resumedAt, now)) {
+      why = why == null ? NotExecutedException.overload(OVERLOADED) : why;
+      queue.element().failure = why;
+      finished.add(queue.remove());
+    }
+  }
+
+  private void onFailure(Attempt attempt, long now) {
+    PendingCommand command = attempt.command;
+    obstacle = command.failure;
+    command.mayBeExecuted |= obstacle instanceof OutcomeUnknownException;
+    if (!isRetryable(command, now)) {
+      giveUp(command, now);
+    } else if (repeat(attempt, now)) {
+      retries.onFailure(now);
+      if (isOverload(obstacle)) {
+        congestion.onOverload();
+      }
+    }
+  }
+
+  /** A node refuses a command for another reason than overload only if a wait is in vain. */
+  private boolean isRetryable(PendingCommand command, long now) {
+    if (command.failure instanceof NotExecutedException refusal && !refusal.isPermanent()) {
+      return command.mayBeExecuted
+          || command.received > 0
+          || refusal.isOverload() && !command.isLate(resumedAt, now);
+    }
+    return command.failure instanceof OutcomeUnknownException;
+  }
+
+  private static boolean isOverload(Throwable failure) {
+    return failure instanceof NotExecutedException refusal && refusal.isOverload();
+  }
+
+  /** Plans another attempt if the command needs one, and returns whether the window went back. */
+  private boolean repeat(Attempt attempt, long now) {
+    PendingCommand command = attempt.command;
+    if (endedBy != null || command.isExpired(now)) {
+      giveUp(command, now);
+      return false;
+    }
+    boolean isLatest = attempt.number == command.attempts || command.unanswered == 0;
+    return isLatest && goBackTo(command.sequence);
+  }
+
+  /** Fails a command, unless another attempt can still have a result. */
+  private void giveUp(PendingCommand command, long now) {
+    if (command.unanswered > 0) {
+      return;
+    } else if (command.failure == null) {
+      command.failure = endedBy == null ? reasonToWait() : endedBy;
+    } else if (command.isExpired(now)) {
+      congestion.onTimeout();
+    }
+    finish(command);
+  }
+
+  private void finish(PendingCommand command) {
+    numbered[place(command.sequence)] = null;
+    numberedBytes -= weight(command);
+    while (completedBelow <= lastSequence && get(completedBelow) == null) {
+      completedBelow++;
+      isProbeDue = false;
+    }
+    nextToSend = Math.max(nextToSend, completedBelow);
+    finished.add(command);
+  }
+
+  // ---- time
+
+  /**
+   * Plans repetitions, and ends commands at their deadlines.
+   *
+   * @param responseTimeout see {@link ClientSessions.Access#responseTimeoutNanos}
+   */
+  void tick(long now, long responseTimeout) {
+    if (now - firstDeadline >= 0 && !isEmpty()) {
+      failExpired(now);
+    }
+    isProbeDue |= retries.tick(now, nextToSend > completedBelow ? responseTimeout : 0);
+    lastTick = now;
+  }
+
+  private void failExpired(long now) {
+    failQueued(command -> command.isExpired(now), reasonToWait());
+    long nanos = queue.stream().mapToLong(c -> c.deadline - now).min().orElse(Integer.MAX_VALUE);
+    for (PendingCommand command : numbered()) {
+      nanos = Math.min(nanos, command.deadline - now);
+      if (command.isExpired(lastTick) && command.unanswered > 0) { // an error has lost a response
+        abandon(command, "the command had no result within its timeout");
+      } else if (command.isExpired(now)) {
+        giveUp(command, now);
+      }
+    }
+    firstDeadline = now + nanos;
+  }
+
+  private NotExecutedException reasonToWait() {
+    if (obstacle == null ? lastSequence > 0 : isOverload(obstacle)) {
+      return NotExecutedException.overload(OVERLOADED);
+    }
+    String reason =
+        lastSequence == 0
+            ? "could not open a session within the timeout"
+            : "the command waited for earlier requests of its session until its timeout";
+    return new NotExecutedException(
+        reason + (obstacle == null ? "" : ": " + obstacle.getMessage()));
+  }
+
+  // ---- the end
+
+  /** Fails the commands that wait for an attempt. The others end with their responses. */
+  void end(RaftException why, long now) {
+    endedBy =
+        why.mayBeExecuted()
+            ? new NotExecutedException("the command was not executed: " + why.getMessage())
+            : why;
+    numbered().forEach(command -> giveUp(command, now));
+    failQueued(command -> true, endedBy);
+  }
+
+  /** Ends the commands whose responses an error has lost. */
+  void abandon() {
+    numbered().forEach(c -> abandon(c, "the command had no result before the end of its session"));
+  }
+
+  private void abandon(PendingCommand command, String reason) {
+    command.failure = new OutcomeUnknownException(reason);
+    finish(command);
+  }
+
+  private void failQueued(Predicate<PendingCommand> isOver, RaftException why) {
+    int before = finished.size();
+    queue.removeIf(command -> isOver.test(command) && finished.add(command));
+    finished.subList(before, finished.size()).forEach(command -> command.failure = why);
+  }
+
+  // ---- numbered commands
+
+  private List<PendingCommand> numbered() {
+    List<PendingCommand> commands = new ArrayList<>();
+    for (long sequence = completedBelow; sequence <= lastSequence; sequence++) {
+      if (get(sequence) != null) {
+        commands.add(get(sequence));
+      }
+    }
+    return commands;
+  }
+
+  private PendingCommand get(long sequence) {
+    return numbered[place(sequence)];
+  }
+
+  private static int place(long sequence) {
+    return (int) (sequence % ClientRequest.Propose.MAX_PENDING);
+  }
+
+  private int weight(PendingCommand command) {
+    return Math.min(command.bytes.length, partBytes);
+  }
+}

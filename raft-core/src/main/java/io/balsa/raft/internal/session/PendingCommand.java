@@ -1,0 +1,72 @@
+package io.balsa.raft.internal.session;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.internal.support.ServiceFuture;
+
+/** A command of a session, from its call to its outcome. Times are of the monotonic clock. */
+final class PendingCommand {
+  final byte[] bytes;
+  final long calledAt;
+  final long deadline;
+  final ServiceFuture<byte[]> future;
+
+  /** The number in the session, or 0 if the command was never sent. */
+  long sequence;
+
+  /** The number of bytes that the cluster has of a large command. */
+  int received;
+
+  /** The number of attempts. */
+  int attempts;
+
+  /** The number of attempts without a response. */
+  int unanswered;
+
+  /** Whether an attempt had an unknown outcome. */
+  boolean mayBeExecuted;
+
+  byte[] result;
+
+  /** The reason why there is no result so far. */
+  Throwable failure;
+
+  PendingCommand(byte[] bytes, long calledAt, long deadline, ServiceFuture<byte[]> future) {
+    this.bytes = bytes;
+    this.calledAt = calledAt;
+    this.deadline = deadline;
+    this.future = future;
+  }
+
+  long timeout() {
+    return deadline - calledAt;
+  }
+
+  boolean isExpired(long now) {
+    return now - deadline >= 0;
+  }
+
+  /** Returns whether half of the time has passed that was left at {@code since}, or at the call. */
+  boolean isLate(long since, long now) {
+    return Math.min(now - since, now - calledAt) > deadline - now;
+  }
+
+  /** Passes the outcome on. A command that may be in the log is never reported as not executed. */
+  void complete() {
+    boolean isRefusal =
+        failure instanceof NotExecutedException && !(failure instanceof CommandRejectedException)
+            || failure instanceof ClosedException;
+    if (result != null) {
+      future.succeed(result);
+    } else if (isRefusal && mayBeExecuted) {
+      future.fail(
+          new OutcomeUnknownException(
+              "an earlier attempt may have executed the command, and the last attempt failed: "
+                  + failure.getMessage()));
+    } else {
+      future.fail(failure);
+    }
+  }
+}

@@ -1,0 +1,282 @@
+package io.balsa.raft.internal.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.support.Deadlines;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The shared session in front of a real table. The test decides the fate of each request. */
+class CommandWindowTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int PART = 16;
+
+  private record Sent(
+      ClientRequest.SessionRequest request, CompletableFuture<ClientResponse> response) {}
+
+  private long now;
+  private long index;
+  private final Deadlines clock = new Deadlines(() -> now, TIMEOUT);
+  private final SessionTable table = new SessionTable(1 << 20);
+  private final LinkedList<Sent> network = new LinkedList<>();
+  private final List<Integer> executed = new ArrayList<>();
+  private final List<CompletableFuture<byte[]>> calls = new ArrayList<>();
+  private final ClientSessions sessions =
+      new ClientSessions(
+          new Follower(),
+          clock,
+          Runnable::run,
+          new SplittableRandom(1),
+          Duration.ofMinutes(1),
+          new RequestLimits(64 << 20, 1 << 10, PART));
+
+  private final class Follower implements ClientSessions.Access {
+    @Override
+    public CompletableFuture<ClientResponse> execute(
+        ClientRequest.SessionRequest request, long deadline) {
+      network.add(new Sent(request, new CompletableFuture<>()));
+      return network.getLast().response;
+    }
+
+    @Override
+    public long responseTimeoutNanos() {
+      return Duration.ofSeconds(2).toNanos();
+    }
+  }
+
+  private void propose(int bytes, Duration timeout) {
+    byte[] command = ByteBuffer.allocate(bytes).putInt(calls.size()).array();
+    calls.add(sessions.propose(command, clock.deadline(timeout)));
+  }
+
+  private void propose(int count) {
+    IntStream.range(0, count).forEach(i -> propose(4, TIMEOUT));
+  }
+
+  private void deliver(Sent sent) {
+    byte[] response = table.apply(++index, SessionEntry.of(sent.request, 1 << 10), this::apply);
+    try {
+      sent.response.complete(SessionResponse.decode(index, response));
+    } catch (RaftException e) {
+      sent.response.completeExceptionally(e);
+    }
+  }
+
+  private byte[] apply(long at, long session, byte[] command) {
+    executed.add(ByteBuffer.wrap(command).getInt());
+    return null;
+  }
+
+  private void deliverAll() {
+    while (!network.isEmpty()) {
+      deliver(network.remove());
+    }
+  }
+
+  /** Opens the session, with command 0. */
+  private void open() {
+    propose(1);
+    deliverAll();
+  }
+
+  private void pass(int millis) {
+    for (int i = 0; i < millis; i += 20) {
+      now += 20_000_000;
+      sessions.tick();
+    }
+  }
+
+  /** Lets the cluster execute so many requests in one tick. */
+  private void serve(int requests) {
+    pass(20);
+    for (int i = 0; i < requests && !network.isEmpty(); i++) {
+      deliver(network.remove());
+    }
+  }
+
+  private RaftException failure(int call) {
+    assertThat(calls.get(call)).isDone();
+    return (RaftException) calls.get(call).handle((result, failure) -> failure).join();
+  }
+
+  @Test
+  void commandThatFailsInTheMiddleStopsNoLaterOne() {
+    open();
+    propose(4);
+    network.remove(1).response.completeExceptionally(NotExecutedException.permanent("too large"));
+    deliverAll();
+    assertThat(executed).containsExactly(0, 1, 3, 4);
+  }
+
+  @Test
+  void commandWhoseAttemptsWereTooEarlyIsNotExecuted() {
+    open();
+    propose(1);
+    propose(4, Duration.ofSeconds(1));
+    propose(1);
+    Sent delayed = network.remove();
+    deliverAll();
+    pass(1000);
+    assertThat(failure(2)).isInstanceOf(NotExecutedException.class);
+    deliver(delayed);
+    deliverAll();
+    assertThat(executed).containsExactly(0, 1, 3);
+  }
+
+  @Test
+  void largeCommandDelaysLaterOnesWithoutWastedEntries() {
+    propose(3 * PART, TIMEOUT);
+    propose(2);
+    deliverAll();
+    assertThat(executed).containsExactly(0, 1, 2);
+    assertThat(index).isEqualTo(1 + 3 + 2);
+  }
+
+  @Test
+  void newSharedSessionWaitsForTheCommandsOfTheOldOne() {
+    open();
+    propose(4, Duration.ofMinutes(5));
+    Sent delayed = network.remove();
+    pass(41_000);
+    network.clear();
+    propose(1);
+    deliverAll();
+    deliver(delayed);
+    pass(20);
+    deliverAll();
+    assertThat(executed).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void newSharedSessionEndsTheOldOne() {
+    open();
+    propose(1);
+    Sent delayed = network.remove();
+    pass(21_000);
+    propose(1); // its session never opens
+    pass(21_000);
+    network.clear(); // with the request to close
+    open();
+    deliver(delayed);
+    assertThat(failure(1)).isInstanceOf(OutcomeUnknownException.class);
+    assertThat(executed).containsExactly(0, 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retriesBackOff(boolean isOpen) {
+    if (isOpen) {
+      open();
+    }
+    propose(500);
+    int attempts = 0;
+    for (int tick = 0; tick < 500; tick++, pass(20)) {
+      for (; !network.isEmpty(); attempts++) {
+        network.remove().response.completeExceptionally(new OutcomeUnknownException("lost"));
+      }
+    }
+    assertThat(attempts).isBetween(10, 50);
+  }
+
+  @Test
+  void repeatsOnlyTheOldestUnansweredCommandWithBackoff() {
+    open();
+    propose(10);
+    pass(9000);
+    assertThat(network).hasSize(10 + 2);
+    deliverAll();
+    assertThat(index).isEqualTo(2 + 10 + 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void refusesTheExcessOfTwiceTheCapacity(int capacity) {
+    int ticks = 1500;
+    for (int tick = 0; tick < ticks; tick++) {
+      propose(2 * capacity);
+      serve(capacity);
+    }
+    while (!network.isEmpty()) {
+      serve(capacity);
+    }
+    List<RaftException> failures =
+        IntStream.range(0, calls.size()).mapToObj(this::failure).filter(e -> e != null).toList();
+    assertThat(failures)
+        .isNotEmpty()
+        .allMatch(e -> e instanceof NotExecutedException n && n.isOverload());
+    assertThat(executed.size())
+        .isGreaterThan(ticks * capacity)
+        .isEqualTo(calls.size() - failures.size());
+  }
+
+  @Test
+  void burstThatFitsWellIntoItsTimeoutSucceeds() {
+    propose(4500);
+    IntStream.range(0, 250).forEach(tick -> serve(20));
+    assertThat(executed).hasSize(4500);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void outageIsNoOverload(boolean isOpen) {
+    if (isOpen) {
+      open();
+    }
+    propose(2000);
+    pass(8000);
+    deliverAll();
+    assertThat(executed).hasSameSizeAs(calls);
+  }
+
+  /** A request whose outcome is unknown stays in the network, and can arrive at any time. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void keepsOrderAndTellsTheTruthUnderRandomFaults(int seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    for (int step = 0; step < 20_000; step++) {
+      int choice = random.nextInt(100);
+      if (choice < 10) {
+        propose(choice == 0 ? 3 * PART : 4, Duration.ofMillis(random.nextInt(1, 10_000)));
+      } else if (choice < 30 || network.isEmpty()) {
+        pass(random.nextInt(2000) == 0 ? 45_000 : 20);
+      } else if (choice == 30) {
+        network.remove();
+      } else if (choice < 34) {
+        network
+            .remove()
+            .response
+            .completeExceptionally(
+                choice == 31
+                    ? new NotExecutedException("no leader")
+                    : NotExecutedException.overload("full"));
+      } else if (choice < 37) {
+        network.getLast().response.completeExceptionally(new OutcomeUnknownException("lost"));
+      } else {
+        deliver(network.remove(choice < 50 ? random.nextInt(network.size()) : 0));
+      }
+    }
+    pass(10_100);
+    deliverAll();
+    assertThat(executed).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(calls.size() / 2);
+    for (int i = 0; i < calls.size(); i++) {
+      if (failure(i) == null || !failure(i).mayBeExecuted()) {
+        assertThat(executed.contains(i)).as("command %d", i).isEqualTo(failure(i) == null);
+      }
+    }
+    assertThat(sessions.pendingBytes()).isZero();
+  }
+}
