@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.time.Duration;
 import io.balsa.raft.status.NodeStatus;
 import java.time.Instant;
 
@@ -18,12 +19,12 @@ public interface CommandContext {
   long index();
 
   /**
-   * Returns the log time. The log time starts at {@link Instant#EPOCH} when the cluster starts,
+   * Returns the log time. The log time starts at zero when the cluster starts,
    * runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
    * while there is no leader, so it is not the wall clock. Use the log time for durations, for
    * example the expiry of a lock. The resolution of the log time is a millisecond.
    */
-  Instant time();
+  Duration logTime();
 
   /**
    * Returns the id of the session in which the command was proposed, 0 without a session. The
@@ -48,8 +49,8 @@ public interface CommandContext {
 
   /**
    * Reports a problem that needs an operator, for example that the state is full and the command
-   * was refused. Each ready node names the latest problem in its {@linkplain NodeStatus.Health
-   * health} for ten election timeouts, and logs its begin. The node stays ready. The call does not
+   * was refused. Each ready node reports the latest problem in its {@linkplain NodeStatus.Health
+   * health} for ten election timeouts, and logs it once. The node stays ready. The call does not
    * block, and changes neither the state nor the result.
    *
    * @param problem the problem and the next step, in a sentence
@@ -57,14 +58,14 @@ public interface CommandContext {
   void reportProblem(String problem);
 
   /**
-   * Creates a context for unit tests of a state machine, with time {@link Instant#EPOCH}, no
+   * Creates a context for unit tests of a state machine, with log time zero, no
    * session, version 1, timers that never fire, and no waiting queries.
    *
    * @param index the index of the command
    * @return the context
    */
   static CommandContext of(long index) {
-    record Fixed(long index, Instant time, long session, int version)
+    record Fixed(long index, Duration logTime, long session, int version)
         implements CommandContext, Timers {
       @Override
       public Timers timers() {
@@ -78,11 +79,11 @@ public interface CommandContext {
       public void reportProblem(String problem) {}
 
       @Override
-      public void schedule(String name, Instant time, byte[] command) {}
+      public void schedule(String name, Duration logTime, byte[] command) {}
 
       @Override
       public void cancel(String name) {}
     }
-    return new Fixed(index, Instant.EPOCH, 0, 1);
+    return new Fixed(index, Duration.ZERO, 0, 1);
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -31,14 +32,14 @@ public interface Timers {
    * times have come. So a restored state machine may schedule its pending timers again.
    *
    * @param name the name, unique among the timers of the state machine; at most 1,000 characters
-   * @param time the log time; a time in the past counts as the present log time, and {@link
-   *     Instant#MAX} means never
+   * @param logTime the log time at which the timer fires, <b>not a delay</b>: for example {@code
+   *     context.logTime().plusMinutes(1)}. A time in the past counts as the present log time.
    * @param command the command; must not be changed afterwards
    * @throws IllegalArgumentException if the name is too long
    * @throws UnsupportedOperationException if the state machine keeps its state on disk. A state
-   *     machine on disk compares its deadlines with {@link CommandContext#time()}.
+   *     machine on disk compares its deadlines with {@link CommandContext#logTime()}.
    */
-  void schedule(String name, Instant time, byte[] command);
+  void schedule(String name, Duration logTime, byte[] command);
 
   /**
    * Removes a timer. Does nothing if there is none with this name.

@@ -91,7 +91,7 @@ public final class ReplicatedStateMachine {
   private volatile int version = 1;
   private volatile boolean versionHeld;
   private volatile long logTime;
-  private Instant instant = Instant.EPOCH;
+  private Duration logDuration = Duration.ZERO;
 
   /**
    * Creates the target.
@@ -118,7 +118,7 @@ public final class ReplicatedStateMachine {
     keptIndex = machine.appliedIndex();
     lastCall = Math.max(0, keptIndex);
     sessions = new SessionTable(maxResultBytes);
-    timers = new TimerQueue(!isOnDisk(), () -> instant);
+    timers = new TimerQueue(!isOnDisk(), () -> logDuration);
   }
 
   /** Returns the log time of the last applied entry, in milliseconds; thread-safe. */
@@ -285,12 +285,12 @@ public final class ReplicatedStateMachine {
   }
 
   private CommandContext context(long index, long session) {
-    return new CommandContextRecord(index, instant, session, version, timers, topics, problems);
+    return new CommandContextRecord(index, logDuration, session, version, timers, topics, problems);
   }
 
   private void setLogTime(long millis) {
     logTime = millis;
-    instant = Instant.ofEpochMilli(millis);
+    logDuration = Duration.ofMillis(millis);
   }
 
   private void setVersion(int active, boolean held) {

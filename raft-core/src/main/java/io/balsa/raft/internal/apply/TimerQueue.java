@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import java.time.Duration;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.Timers;
 import java.io.DataInputStream;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  */
 final class TimerQueue implements Timers {
   static final long NEVER = Long.MAX_VALUE;
-  private static final Instant LAST = Instant.ofEpochMilli(NEVER);
+  private static final Duration LAST = Duration.ofMillis(NEVER);
   private static final int MAX_NAME = 1000;
 
   /** Commands and keep-alives run between the timer entries. A part of the format of the log. */
@@ -33,13 +34,13 @@ final class TimerQueue implements Timers {
   record Timer(String name, long time, byte[] command) {}
 
   private final boolean isSupported;
-  private final Supplier<Instant> logTime;
+  private final Supplier<Duration> logTime;
   private final Map<String, Timer> byName = new HashMap<>();
   private final TreeSet<Timer> inOrder =
       new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::name));
   private volatile long nextDue = NEVER;
 
-  TimerQueue(boolean isSupported, Supplier<Instant> logTime) {
+  TimerQueue(boolean isSupported, Supplier<Duration> logTime) {
     this.logTime = logTime;
     this.isSupported = isSupported;
   }
@@ -50,7 +51,7 @@ final class TimerQueue implements Timers {
   }
 
   @Override
-  public void schedule(String name, Instant time, byte[] command) {
+  public void schedule(String name, Duration time, byte[] command) {
     Objects.requireNonNull(command, "command");
     if (name.length() > MAX_NAME) {
       throw new IllegalArgumentException(
@@ -62,8 +63,8 @@ final class TimerQueue implements Timers {
               + " the state, and compare it with the time of the next command");
     }
     // Timers that repeat with a past time would otherwise stay in front of all others.
-    Instant due = time.isBefore(logTime.get()) ? logTime.get() : time;
-    Timer timer = new Timer(name, due.isAfter(LAST) ? NEVER : roundedUp(due), command);
+    Duration due = time.compareTo(logTime.get()) < 0 ? logTime.get() : time;
+    Timer timer = new Timer(name, due.compareTo(LAST) > 0 ? NEVER : roundedUp(due), command);
     if (!exists(timer)) {
       add(timer);
     }
@@ -76,12 +77,12 @@ final class TimerQueue implements Timers {
   private boolean exists(Timer timer) {
     Timer before = byName.get(timer.name);
     return before != null
-        && Math.max(before.time, logTime.get().toEpochMilli()) == timer.time
+        && Math.max(before.time, logTime.get().toMillis()) == timer.time
         && Arrays.equals(before.command, timer.command);
   }
 
-  private static long roundedUp(Instant time) {
-    return time.plusMillis(1).minusNanos(1).toEpochMilli();
+  private static long roundedUp(Duration time) {
+    return time.plusMillis(1).minusNanos(1).toMillis();
   }
 
   private void add(Timer timer) {

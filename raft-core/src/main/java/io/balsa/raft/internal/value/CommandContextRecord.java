@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.value;
 
+import java.time.Duration;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.Timers;
 import java.time.Instant;
@@ -8,7 +9,7 @@ import java.util.function.Consumer;
 /** The implementation of {@link CommandContext}. */
 public record CommandContextRecord(
     long index,
-    Instant time,
+    Duration logTime,
     long session,
     int version,
     Timers timers,

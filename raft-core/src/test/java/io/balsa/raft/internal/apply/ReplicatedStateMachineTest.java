@@ -32,7 +32,7 @@ class ReplicatedStateMachineTest {
           public byte[] apply(CommandContext context, byte[] command) {
             applied.add(context.index());
             for (int i = 0; i < command.length; i++) {
-              context.timers().schedule("t" + i, context.time(), new byte[0]);
+              context.timers().schedule("t" + i, context.logTime(), new byte[0]);
             }
             return null;
           }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -9,21 +10,21 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
-  private Instant now = Instant.EPOCH;
+  private Duration now = Duration.ZERO;
   private final TimerQueue timers = new TimerQueue(true, () -> now);
 
   @Test
   void timersThatRepeatWithAPastTimeDoNotStarveAnother() {
-    timers.schedule("other", Instant.ofEpochMilli(5), new byte[0]);
-    now = Instant.ofEpochMilli(10);
+    timers.schedule("other", Duration.ofMillis(5), new byte[0]);
+    now = Duration.ofMillis(10);
     for (int i = 0; i < 500; i++) {
-      timers.schedule("retry" + i, Instant.EPOCH, new byte[0]);
+      timers.schedule("retry" + i, Duration.ZERO, new byte[0]);
     }
     assertThat(timers.due(10)).extracting(TimerQueue.Timer::name).startsWith("other");
   }
 
   private void schedule(String name, long millis) {
-    timers.schedule(name, Instant.ofEpochMilli(millis), new byte[1]);
+    timers.schedule(name, Duration.ofMillis(millis), new byte[1]);
   }
 
   private byte[] image() throws IOException {
@@ -48,16 +49,16 @@ class TimerQueueTest {
   /** A state machine that compares the log time with its deadline would ignore the timer. */
   @Test
   void timerIsNotDueBeforeItsTime() {
-    timers.schedule("a", Instant.ofEpochMilli(5).plusNanos(1), new byte[1]);
+    timers.schedule("a", Duration.ofMillis(5).plusNanos(1), new byte[1]);
     assertThat(timers.nextDue()).isEqualTo(6);
   }
 
   /** An exception would stop the state machines of all nodes. */
   @Test
   void acceptsAnyTime() {
-    timers.schedule("never", Instant.MAX, new byte[1]);
+    timers.schedule("never", Duration.ofSeconds(Long.MAX_VALUE), new byte[1]);
     assertThat(timers.nextDue()).isEqualTo(TimerQueue.NEVER);
-    timers.schedule("at once", Instant.MIN, new byte[1]);
+    timers.schedule("at once", Duration.ofSeconds(Long.MIN_VALUE), new byte[1]);
     assertThat(timers.due(0)).extracting(TimerQueue.Timer::name).containsExactly("at once");
   }
 

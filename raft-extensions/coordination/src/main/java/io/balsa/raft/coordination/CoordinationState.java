@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.time.Duration;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -174,7 +175,7 @@ public final class CoordinationState implements StateMachine, StateModule {
   private void moveTimer(CommandContext context, long expiryBefore) {
     long next = nextExpiry();
     if (next != expiryBefore && next != Long.MAX_VALUE) {
-      context.timers().schedule(TIMER, Instant.ofEpochMilli(next), EXPIRE);
+      context.timers().schedule(TIMER, Duration.ofMillis(next), EXPIRE);
     }
   }
 

@@ -134,7 +134,7 @@ public final class Grant implements AutoCloseable {
    * session ends before the cluster gets this request, the lock is free at once.
    *
    * @param delay 1 millisecond to 365 days, measured as {@linkplain
-   *     io.balsa.raft.CommandContext#time log time}, which stops while the cluster has no leader
+   *     io.balsa.raft.CommandContext#logTime log time}, which stops while the cluster has no leader
    * @throws IllegalArgumentException if the delay is out of range
    */
   public void closeAfter(Duration delay) {

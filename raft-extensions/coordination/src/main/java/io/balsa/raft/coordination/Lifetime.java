@@ -21,7 +21,7 @@ public final class Lifetime {
 
   /**
    * Returns a lifetime that begins when the entry is written. The time is measured as {@linkplain
-   * io.balsa.raft.CommandContext#time log time}, which stops while there is no leader.
+   * io.balsa.raft.CommandContext#logTime log time}, which stops while there is no leader.
    *
    * @param time 1 millisecond to 365 days
    * @return the lifetime

@@ -145,12 +145,11 @@ public final class LocalCoordination {
     T result;
     synchronized (this) {
       Set<String> changed = new HashSet<>();
-      Instant logTime = Instant.EPOCH.plus(time);
-      result =
+        result =
           command.apply(
               new CommandContextRecord(
                   ++lastIndex,
-                  logTime,
+                  time,
                   session,
                   1,
                   new StateTimers(),
@@ -183,8 +182,8 @@ public final class LocalCoordination {
   /** The state machine accepts a timer that fires too often, so old timers are not removed. */
   private final class StateTimers implements Timers {
     @Override
-    public void schedule(String name, Instant due, byte[] command) {
-      addTimer(Duration.between(Instant.EPOCH, due), () -> execute(0, command));
+    public void schedule(String name, Duration due, byte[] command) {
+      addTimer(due, () -> execute(0, command));
     }
 
     @Override

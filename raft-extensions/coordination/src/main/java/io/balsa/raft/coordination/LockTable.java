@@ -77,7 +77,7 @@ final class LockTable {
     }
     long claim = context.index();
     bySession.add(new Ending<>(context.session(), lock, claim));
-    long clockOffset = command.wallTime() - context.time().toEpochMilli();
+    long clockOffset = command.wallTime() - context.logTime().toMillis();
     Waiter waiter = new Waiter(context.session(), command.process().intern(), clockOffset);
     queue = queue.withPermits(command.permits()).withWaiting(claim, waiter);
     boolean waits = update(context, lock, queue, false).holders().get(claim) == null;
@@ -94,7 +94,7 @@ final class LockTable {
     Holder holder = find(lock).holders().get(claim);
     ClaimQueue queue = end(context, lock, claim);
     if (holder != null && command.keepMillis() > 0) {
-      long expiry = context.time().toEpochMilli() + command.keepMillis();
+      long expiry = context.logTime().toMillis() + command.keepMillis();
       byExpiry.add(new Ending<>(expiry, lock, claim));
       countElection(lock, 0, 1);
       queue =
@@ -163,7 +163,7 @@ final class LockTable {
 
   /** Ends the claims whose time is over. */
   void expire(CommandContext context) {
-    while (nextExpiry() <= context.time().toEpochMilli()) {
+    while (nextExpiry() <= context.logTime().toMillis()) {
       takeAway(context, byExpiry.first().container(), byExpiry.first().key());
     }
   }
@@ -241,7 +241,7 @@ final class LockTable {
               ? leastElected(queue.waiting())
               : queue.waiting().at(0).getKey();
       countElection(lock, queue.waiting().get(claim).session(), 1);
-      queue = queue.granted(claim, context.index(), context.time().toEpochMilli());
+      queue = queue.granted(claim, context.index(), context.logTime().toMillis());
       context.changed(topic(claim));
     }
     put(lock, queue);

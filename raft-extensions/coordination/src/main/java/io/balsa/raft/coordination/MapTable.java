@@ -110,7 +110,7 @@ final class MapTable {
       return;
     }
     long millis = change.lifetime().millis();
-    long expiry = millis > 0 ? context.time().toEpochMilli() + millis : 0;
+    long expiry = millis > 0 ? context.logTime().toMillis() + millis : 0;
     long session = change.lifetime().isOfProcess() ? context.session() : 0;
     Entry entry = new Entry(change.value(), context.index(), session, expiry);
     put(context, map, change.key(), entry);
@@ -171,7 +171,7 @@ final class MapTable {
 
   /** Removes the entries whose lifetime is over. */
   void expire(CommandContext context) {
-    while (nextExpiry() <= context.time().toEpochMilli()) {
+    while (nextExpiry() <= context.logTime().toMillis()) {
       put(context, byExpiry.first().container(), byExpiry.first().key(), null);
     }
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.time.Duration;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -39,7 +40,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
 
   record DueTimers(CommandContext context) implements Entry {}
 
-  record Timer(String name, Instant time, ByteBuffer command) {
+  record Timer(String name, Duration time, ByteBuffer command) {
     @Override
     public String toString() {
       return "timer %s with %s at %s".formatted(name, Arrays.toString(command.array()), time);
@@ -63,7 +64,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
 
   final M machine;
   private Map<String, Timer> timers = new TreeMap<>();
-  private Instant now = Instant.EPOCH;
+  private Duration now = Duration.ZERO;
 
   ContractReplica(M machine) {
     this.machine = machine;
@@ -72,7 +73,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   /** Returns the responses to the executed commands. */
   List<String> apply(Entry entry) {
     long index = entry.context().index();
-    now = entry.context().time();
+    now = entry.context().logTime();
     CommandContext context =
         new CommandContextRecord(
             index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
@@ -83,7 +84,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
       machine.sessionsEnded(context, List.of(end.session));
     } else {
       for (Timer timer : timers()) {
-        if (!timer.time.isAfter(now) && timers.remove(timer.name, timer)) {
+        if (timer.time.compareTo(now) <= 0 && timers.remove(timer.name, timer)) {
           responses.add(execute(context, timer.command.array()));
         }
       }
@@ -120,7 +121,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   @Override
-  public void schedule(String name, Instant time, byte[] command) {
+  public void schedule(String name, Duration time, byte[] command) {
     Timer timer = new Timer(name, notInThePast(time), ByteBuffer.wrap(command));
     Timer before = timers.get(name);
     if (before == null
@@ -129,8 +130,8 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  private Instant notInThePast(Instant time) {
-    return time.isBefore(now) ? now : time;
+  private Duration notInThePast(Duration time) {
+    return time.compareTo(now) < 0 ? now : time;
   }
 
   @Override

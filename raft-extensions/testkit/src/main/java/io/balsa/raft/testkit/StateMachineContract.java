@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.time.Duration;
 import static io.balsa.raft.testkit.ContractReplica.call;
 import static io.balsa.raft.testkit.ContractReplica.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -143,7 +144,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     RandomGenerator random = new SplittableRandom(seed);
     List<Step> steps = new ArrayList<>();
     long index = 0;
-    Instant time = Instant.EPOCH;
+    Duration time = Duration.ZERO;
     for (int i = 0; i < COMMANDS; i++) {
       index += random.nextInt(8) == 0 ? random.nextInt(1, 100) : 1;
       time = time.plusMillis(random.nextInt(4) == 0 ? random.nextInt(10_000) : 0);
@@ -152,7 +153,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     return steps;
   }
 
-  private static CommandContext context(long index, Instant time, long session) {
+  private static CommandContext context(long index, Duration time, long session) {
     return new CommandContextRecord(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
   }
 
@@ -170,7 +171,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     CommandContext recording =
         new CommandContextRecord(
             context.index(),
-            context.time(),
+            context.logTime(),
             context.session(),
             1,
             timers,
@@ -183,7 +184,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
   /** The last change of each timer in one command. */
   private record RecordedTimers(Map<String, String> changes) implements Timers {
     @Override
-    public void schedule(String name, Instant time, byte[] command) {
+    public void schedule(String name, Duration time, byte[] command) {
       changes.put(name, text(command) + " at " + time);
     }
 
@@ -351,7 +352,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     long ended = 0;
     for (Step step : steps(random.nextLong())) {
       long index = step.context.index();
-      Instant time = step.context.time();
+      Duration time = step.context.logTime();
       long session = step.context.session() == 0 ? 0 : ended + step.context.session();
       int kind = random.nextInt(20);
       if (kind == 0) {

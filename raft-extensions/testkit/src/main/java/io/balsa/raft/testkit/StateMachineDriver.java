@@ -31,19 +31,19 @@ import java.util.concurrent.CompletableFuture;
  * <p>All methods of the driver return when the state machine has executed the commands. If the
  * state machine throws an exception, which would stop a node, the driver throws the exception to
  * the test. A {@link CommandRejectedException} only fails the future of its command. Log time
- * begins at {@link Instant#EPOCH} and changes only in {@link #advance}. Not thread-safe.
+ * begins at zero and changes only in {@link #advance}. Not thread-safe.
  *
  * @param <M> the type of the state machine
  */
 public final class StateMachineDriver<M extends StateMachine> {
-  private record Timer(String name, Instant time, byte[] command) {}
+  private record Timer(String name, Duration time, byte[] command) {}
 
   private final M machine;
   private final Map<String, Timer> timers = new HashMap<>();
   private final List<String> changedTopics = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
   private long index;
-  private Instant time = Instant.EPOCH;
+  private Duration time = Duration.ZERO;
   private int version = 1;
 
   /**
@@ -90,7 +90,7 @@ public final class StateMachineDriver<M extends StateMachine> {
    * @param duration the time, not negative
    */
   public void advance(Duration duration) {
-    Instant end = time.plus(duration);
+    Duration end = time.plus(duration);
     Optional<Timer> next = nextTimer(end);
     while (next.isPresent()) {
       Timer timer = next.get();
@@ -102,9 +102,9 @@ public final class StateMachineDriver<M extends StateMachine> {
     time = end;
   }
 
-  private Optional<Timer> nextTimer(Instant end) {
+  private Optional<Timer> nextTimer(Duration end) {
     return timers.values().stream()
-        .filter(timer -> !timer.time.isAfter(end))
+        .filter(timer -> timer.time.compareTo(end) <= 0)
         .min(Comparator.comparing(Timer::time).thenComparing(Timer::name));
   }
 
@@ -149,9 +149,9 @@ public final class StateMachineDriver<M extends StateMachine> {
 
   private final class DriverTimers implements Timers {
     @Override
-    public void schedule(String name, Instant time, byte[] command) {
-      Instant now = StateMachineDriver.this.time;
-      timers.put(name, new Timer(name, time.isBefore(now) ? now : time, command));
+    public void schedule(String name, Duration time, byte[] command) {
+      Duration now = StateMachineDriver.this.time;
+      timers.put(name, new Timer(name, time.compareTo(now) < 0 ? now : time, command));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -135,14 +136,13 @@ class ContractsCanFailTest {
     assertThat(red(() -> (context, command) -> bytes(LocalDate.now()))).contains("environment");
   }
 
-  /** The log time begins in 1970, so such a timer would fire after decades. */
   @Test
   void detectsATimerFromTheWallClock() {
     assertThat(
             red(
                 () ->
                     (context, command) -> {
-                      context.timers().schedule("lease", Instant.now().plusSeconds(10), command);
+                      context.timers().schedule("lease", Duration.ofMillis(System.currentTimeMillis()), command);
                       return null;
                     }))
         .contains("environment");
@@ -306,12 +306,12 @@ class ContractsCanFailTest {
   }
 
   /** Schedules a timer with the first command of each process. */
-  private static Supplier<Stateless> schedulingOnce(UnaryOperator<Instant> time) {
+  private static Supplier<Stateless> schedulingOnce(UnaryOperator<Duration> time) {
     return () -> {
       AtomicInteger commands = new AtomicInteger();
       return (context, command) -> {
         if (commands.getAndIncrement() == 0 || command.length == 0) {
-          context.timers().schedule("tick", time.apply(context.time()), new byte[0]);
+          context.timers().schedule("tick", time.apply(context.logTime()), new byte[0]);
         }
         return null;
       };
@@ -325,7 +325,7 @@ class ContractsCanFailTest {
 
   @Test
   void acceptsATimerThatIsScheduledAgainUnchanged() {
-    assertThat(red(schedulingOnce(now -> Instant.MAX))).isEmpty();
-    assertThat(red(schedulingOnce(now -> Instant.EPOCH))).isEmpty();
+    assertThat(red(schedulingOnce(now -> Duration.ofSeconds(Long.MAX_VALUE)))).isEmpty();
+    assertThat(red(schedulingOnce(now -> Duration.ZERO))).isEmpty();
   }
 }

@@ -198,7 +198,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   private static int hashOf(CommandContext c) {
-    return Objects.hash(c.index(), c.time(), c.session(), c.version());
+    return Objects.hash(c.index(), c.logTime(), c.session(), c.version());
   }
 
   /** A null result equals an empty one. */

@@ -46,7 +46,7 @@ class Presence implements TypedStateMachine<Presence.Event, Integer> {
       case 'a' -> {
         users.add(event.user);
         context.changed(event.user); // wakes queries that wait for this user
-        Instant end = context.time().plus(Duration.ofMinutes(1));
+        Duration end = context.logTime().plusMinutes(1);
         context.timers().schedule(event.user, end, CODEC.encode(new Event('l', event.user)));
       }
       case 'l' -> users.remove(event.user);

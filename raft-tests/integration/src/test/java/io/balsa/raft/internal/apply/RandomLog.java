@@ -111,7 +111,7 @@ public class RandomLog implements StateMachine {
     for (int i = 0; i < ENTRIES_PER_SEED; i++) {
       index++;
       // The first entries of a new leader can have an earlier time.
-      long time = Math.max(0, context.time().toEpochMilli() - random.nextInt(100));
+      long time = Math.max(0, context.logTime().toMillis() - random.nextInt(100));
       try {
         events.add(HexFormat.of().formatHex(state.apply(entry(random, time))));
       } catch (CommandRejectedException e) {
@@ -249,7 +249,7 @@ public class RandomLog implements StateMachine {
           List.of(
               call,
               context.index(),
-              context.time(),
+              context.logTime(),
               context.session(),
               context.version(),
               digest()));

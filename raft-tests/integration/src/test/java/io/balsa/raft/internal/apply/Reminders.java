@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.apply;
 
+import java.time.Duration;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
@@ -35,17 +36,17 @@ public final class Reminders implements StateMachine {
   public byte[] apply(CommandContext context, byte[] command) {
     hash = 31 * hash + Arrays.hashCode(command);
     if (command[0] == SCHEDULE) {
-      Instant time = context.time().plusSeconds(command[2]);
+      Duration time = context.logTime().plusSeconds(command[2]);
       context.timers().schedule("r" + command[1], time, new byte[] {REMIND, command[1]});
     } else if (command[0] == CANCEL) {
       context.timers().cancel("r" + command[1]);
     }
     if (command[0] == TICK || nextTick == 0) {
-      nextTick = context.time().plusSeconds(1).toEpochMilli();
+      nextTick = context.logTime().plusSeconds(1).toMillis();
       isTickScheduled = false;
     }
     if (!isTickScheduled) {
-      context.timers().schedule("tick", Instant.ofEpochMilli(nextTick), new byte[] {TICK});
+      context.timers().schedule("tick", Duration.ofMillis(nextTick), new byte[] {TICK});
       isTickScheduled = true;
     }
     return new byte[] {(byte) hash};

@@ -227,7 +227,7 @@ class IdleGroupsTest {
               @Override
               public byte[] apply(CommandContext context, byte[] command) {
                 for (int i = 0; i < command.length; i++) {
-                  context.timers().schedule("t" + i, context.time(), new byte[0]);
+                  context.timers().schedule("t" + i, context.logTime(), new byte[0]);
                 }
                 fired[0] += command.length == 0 ? 1 : 0;
                 return null;
@@ -246,7 +246,7 @@ class IdleGroupsTest {
             new Counter() {
               @Override
               public byte[] apply(CommandContext context, byte[] command) {
-                context.timers().schedule("again", context.time().plusMillis(1), new byte[0]);
+                context.timers().schedule("again", context.logTime().plusMillis(1), new byte[0]);
                 boolean isWrong = id.equals("h3") && command.length == 2;
                 return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
               }

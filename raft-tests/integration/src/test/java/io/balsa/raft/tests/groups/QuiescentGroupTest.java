@@ -105,7 +105,7 @@ class QuiescentGroupTest {
         hasFired = true;
       } else {
         long seconds = ByteBuffer.wrap(command).getLong();
-        context.timers().schedule("alarm", context.time().plusSeconds(seconds), new byte[0]);
+        context.timers().schedule("alarm", context.logTime().plusSeconds(seconds), new byte[0]);
       }
       return null;
     }

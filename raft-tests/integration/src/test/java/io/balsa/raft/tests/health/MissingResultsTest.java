@@ -112,7 +112,7 @@ class MissingResultsTest {
           public byte[] apply(CommandContext context, byte[] command) {
             beforeCommand.getOrDefault(id, count -> {}).accept(value());
             for (int i = 0; value() == 0 && i < timersToSchedule; i++) {
-              context.timers().schedule("t" + i, context.time(), command);
+              context.timers().schedule("t" + i, context.logTime(), command);
             }
             if (TestCluster.number(command) < 0) {
               context.reportProblem("the counter is full");

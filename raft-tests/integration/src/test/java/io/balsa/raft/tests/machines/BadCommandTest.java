@@ -43,9 +43,9 @@ class BadCommandTest {
           }
         }
         case "timers" -> {
-          context.timers().schedule("a", context.time(), command("row"));
-          context.timers().schedule("b", context.time(), command("throws"));
-          context.timers().schedule("c", context.time(), command("row"));
+          context.timers().schedule("a", context.logTime(), command("row"));
+          context.timers().schedule("b", context.logTime(), command("throws"));
+          context.timers().schedule("c", context.logTime(), command("row"));
         }
         default -> {}
       }

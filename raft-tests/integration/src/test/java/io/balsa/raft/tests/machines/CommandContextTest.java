@@ -51,7 +51,7 @@ class CommandContextTest {
       assertThat(expected).startsWith(before.toArray(new CommandContext[0]));
       assertThat(expected.get(0).session()).isEqualTo(session);
       assertThat(expected.get(1).session()).isZero();
-      assertThat(expected).isSortedAccordingTo(Comparator.comparing(CommandContext::time));
+      assertThat(expected).isSortedAccordingTo(Comparator.comparing(CommandContext::logTime));
       for (String id : List.of("n1", "n2", "n3")) {
         Await.until(
             id + " has applied all commands",
@@ -70,12 +70,12 @@ class CommandContextTest {
 
   private static void proposeUntilTimePasses(TestCluster cluster, String leader) {
     cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
-    Instant begin = last(cluster, leader).time();
+    Duration begin = last(cluster, leader).logTime();
     Await.until(
         "log time passes",
         () -> {
           cluster.node(leader).proposeAtMostOnce(TestCluster.bytes(1)).join();
-          return last(cluster, leader).time().isAfter(begin);
+          return last(cluster, leader).logTime().compareTo(begin) > 0;
         });
   }
 
@@ -91,7 +91,7 @@ class CommandContextTest {
             .<CommandContext>map(
                 c ->
                     new CommandContextRecord(
-                        c.index(), c.time(), c.session(), c.version(), null, null, null))
+                        c.index(), c.logTime(), c.session(), c.version(), null, null, null))
             .toList();
   }
 }

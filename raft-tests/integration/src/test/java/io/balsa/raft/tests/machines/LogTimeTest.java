@@ -36,15 +36,15 @@ class LogTimeTest {
   private final Path dir = TestStorage.newDisk();
   private long setAt;
   private boolean hasFired;
-  private Instant logTime = Instant.EPOCH;
+  private Duration logTime = Duration.ZERO;
 
   private final class Alarm extends TestCluster.Counter {
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
-      logTime = context.time();
+      logTime = context.logTime();
       hasFired |= command[0] == FIRE[0];
       if (command[0] == SET[0]) {
-        context.timers().schedule("alarm", context.time().plusSeconds(TIMER_SECONDS), FIRE);
+        context.timers().schedule("alarm", context.logTime().plusSeconds(TIMER_SECONDS), FIRE);
       }
       return null;
     }
@@ -173,10 +173,10 @@ class LogTimeTest {
     turns.pause(Duration.ofMillis(900));
     long sentAt = turns.nanoTime();
     await(leader().proposeAtMostOnce(NOTHING));
-    Instant first = logTime;
+    Duration first = logTime;
     runFor(200);
     await(leader().proposeAtMostOnce(NOTHING));
-    assertThat(Duration.between(first, logTime))
+    assertThat(logTime.minus(first))
         .isLessThanOrEqualTo(Duration.ofNanos(turns.nanoTime() - sentAt));
   }
 
@@ -185,7 +185,7 @@ class LogTimeTest {
   void clockThatJumpsBackAndForthCountsNoTimeTwice() {
     RaftNode<?> leader = leader();
     await(leader.proposeAtMostOnce(NOTHING));
-    Instant first = logTime;
+    Duration first = logTime;
     String id = leader.status().id().value();
     IDS.stream().filter(other -> !other.equals(id)).forEach(other -> network.cut(id, other));
     for (int i = 0; i < 20; i++) {
@@ -198,7 +198,7 @@ class LogTimeTest {
     network.heal();
     runFor(200);
     await(leader.proposeAtMostOnce(NOTHING));
-    assertThat(Duration.between(first, logTime)).isLessThan(Duration.ofSeconds(1));
+    assertThat(logTime.minus(first)).isLessThan(Duration.ofSeconds(1));
   }
 
   /** A state machine on disk has no timers, and compares its deadlines with the log time. */
@@ -211,6 +211,6 @@ class LogTimeTest {
     assertThat(leader().status().lastIndex()).isEqualTo(before + 1);
     loseLeader();
     await(leader().proposeAtMostOnce(NOTHING));
-    assertThat(logTime.getEpochSecond()).isBetween(600L, 660L);
+    assertThat(logTime.toSeconds()).isBetween(600L, 660L);
   }
 }

@@ -44,7 +44,7 @@ class TimersTest {
       String text = new String(command, UTF_8);
       String[] words = text.split(" ");
       if (words[0].equals("set")) {
-        Instant due = context.time().plusMillis(Long.parseLong(words[2]));
+        Duration due = context.logTime().plusMillis(Long.parseLong(words[2]));
         context.timers().schedule(words[1], due, (words[1] + " fired").getBytes(UTF_8));
       } else if (words[0].equals("cancel")) {
         context.timers().cancel(words[1]);
