@@ -57,6 +57,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   private final NettyClientThread thread;
   private final AdminConnection connection;
   private final String group;
+  private final boolean ownsConnection;
 
   /** The timeout of all requests, or null for the usual ones. */
   private final @Nullable Duration timeout;
@@ -65,11 +66,12 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
       NettyClientThread thread,
       AdminConnection connection,
       String group,
-      @Nullable Duration timeout) {
+      @Nullable Duration timeout, boolean ownsConnection) {
     this.thread = thread;
     this.connection = connection;
     this.group = group;
     this.timeout = timeout;
+    this.ownsConnection = ownsConnection;
   }
 
   private static RaftAdmin open(String address, String group, @Nullable Tls tls)
@@ -79,7 +81,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
     NettyClientThread thread = new NettyClientThread(tls);
     var connection = new AdminConnection(address, thread, thread.connector(Hello.ADMIN, group));
     thread.whenEnded(() -> connection.close("the connection is closed"));
-    return new RaftAdmin(thread, connection, group, null);
+    return new RaftAdmin(thread, connection, group, null, true);
   }
 
   /**
@@ -113,7 +115,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
 
   @Override
   public RaftAdmin withTimeout(Duration timeout) {
-    return new RaftAdmin(thread, connection, group, Deadlines.check(timeout));
+    return new RaftAdmin(thread, connection, group, Deadlines.check(timeout), ownsConnection);
   }
 
   /**
@@ -163,15 +165,14 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
 
   /**
    * Returns an object for another group on the same host, which shares the connection and the
-   * thread. The call is cheap, and the new object needs no {@link #close}: to close it closes this
-   * object, too.
+   * thread. The call is cheap. The new object works until this one is closed; its own {@link #close} does nothing.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
    * @return an object with all methods of this one
    * @throws IllegalArgumentException if the name is empty or too long
    */
   public RaftAdmin group(String name) {
-    return new RaftAdmin(thread, connection, ClientMessage.checkGroup(name), timeout);
+    return new RaftAdmin(thread, connection, ClientMessage.checkGroup(name), timeout, false);
   }
 
   /**
@@ -221,7 +222,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
   /** Returns a view with the rest of the timeout, for the second step of a request. */
   private RaftAdmin after(long startNanos) {
     Duration rest = timeout == null ? null : timeout.minusNanos(System.nanoTime() - startNanos);
-    return new RaftAdmin(thread, connection, group, rest);
+    return new RaftAdmin(thread, connection, group, rest, false);
   }
 
   @Override
@@ -365,10 +366,12 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
     return ServiceFuture.forService(response.thenApply(result), thread.callbacks());
   }
 
-  /** Closes the connection. Pending requests fail. Blocks for a few seconds at most. */
+  /** Closes the connection. Pending requests fail. Blocks for a few seconds at most. Does nothing on a result of {@link #group}. */
   @Override
   public void close() {
+if (ownsConnection) {
     thread.call(() -> connection.close("the connection is closed"));
     thread.close();
+}
   }
 }

@@ -48,18 +48,20 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   private final ClientGroups groups;
   private final GroupClient group;
   private final Deadlines clock;
+  private final Runnable onClose;
 
   /** Creates a client of one of its groups. The clock has the timeout of the requests. */
-  RaftClient(ClientGroups groups, GroupClient group, Deadlines clock) {
+  RaftClient(ClientGroups groups, GroupClient group, Deadlines clock, Runnable onClose) {
     this.groups = groups;
     this.group = group;
     this.clock = clock;
+    this.onClose = onClose;
   }
 
   @Override
   public RaftClient withTimeout(Duration requestTimeout) {
     return new RaftClient(
-        groups, group, new Deadlines(clock.nanoTime(), Deadlines.check(requestTimeout)));
+        groups, group, new Deadlines(clock.nanoTime(), Deadlines.check(requestTimeout)), onClose);
   }
 
   /**
@@ -71,7 +73,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
    *
    * <p>The client finds the leader of each group. All groups share the thread, the limits and one
    * connection to each host, but an overloaded group leaves a quarter of the memory to the others.
-   * The new object needs no {@link #close}: to close it closes this client. The client keeps a few
+   * The new object works until this client is closed; its own {@link #close} does nothing. The client keeps a few
    * kilobytes for each name until then.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
@@ -83,7 +85,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
     if (!isOpen() && !groups.groups().containsKey(name)) {
       throw new IllegalStateException(groups.thread().failure());
     }
-    return new RaftClient(groups, groups.group(ClientMessage.checkGroup(name)), clock);
+    return new RaftClient(groups, groups.group(ClientMessage.checkGroup(name)), clock, () -> {});
   }
 
   /**
@@ -260,11 +262,11 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   /**
    * Closes the session and the connection. Pending requests fail with a {@link ClosedException}, or
    * with an {@link io.balsa.raft.OutcomeUnknownException} if the cluster may have executed the
-   * command. Idempotent. Blocks for a few seconds at most.
+   * command. Idempotent. Blocks for a few seconds at most. Does nothing on a result of {@link #group}.
    */
   @Override
   public void close() {
-    groups.close();
+    onClose.run();
   }
 
   /**
@@ -405,7 +407,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
                   bytesInFlight, Limits.MAX_COMMAND_BYTES, ClientRequest.Propose.PART_BYTES),
               new NettyClientThread(tls),
               new ConcurrentHashMap<>());
-      return new RaftClient(groups, groups.group(group), clock);
+      return new RaftClient(groups, groups.group(group), clock, groups::close);
     }
   }
 }
