@@ -658,8 +658,7 @@
                     </includes>
                     <!-- Intended changes go here, and into the changelog. -->
                     <excludes>
-                      <exclude>io.balsa.raft.storage.InspectedGroup</exclude>
-                      <exclude>io.balsa.raft.storage.Inspection</exclude>
+                      <exclude>@io.balsa.raft.model.Unstable</exclude>
                     </excludes>
                   </parameter>
                 </configuration>

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.link.GroupEndpoint;
@@ -526,6 +527,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
      * @return this
      * @hidden
      */
+    @Unstable
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;

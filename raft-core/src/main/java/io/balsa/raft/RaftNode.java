@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.apply.Decorators;
@@ -858,6 +859,7 @@ public final class RaftNode<M extends StateMachine>
      * @return this
      * @hidden
      */
+    @Unstable
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;

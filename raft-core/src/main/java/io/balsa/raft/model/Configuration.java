@@ -67,6 +67,7 @@ public final class Configuration {
    *
    * @hidden
    */
+  @Unstable
   public Configuration(
       @Nullable UUID clusterId,
       Collection<Member> voters,
@@ -351,6 +352,7 @@ public final class Configuration {
    *
    * @hidden
    */
+  @Unstable
   public Map<NodeId, String> roles() {
     return roles;
   }
@@ -361,6 +363,7 @@ public final class Configuration {
    * @return a simple configuration, or null
    * @hidden
    */
+  @Unstable
   public @Nullable Configuration next() {
     return next;
   }
@@ -430,6 +433,7 @@ public final class Configuration {
    * @return true while new voters catch up
    * @hidden
    */
+  @Unstable
   public boolean isPrepared() {
     return next != null;
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.spi;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.NodeId;
@@ -23,6 +24,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   void claim(NodeId host) throws IOException;
 
   /**
@@ -34,6 +36,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   Storage group(String name) throws IOException;
 
   /**
@@ -43,6 +46,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   Set<String> groups() throws IOException;
 
   /**
@@ -54,6 +58,7 @@ public interface HostStorage extends AutoCloseable {
    *     are removed when the host starts the next time
    * @hidden
    */
+  @Unstable
   void delete(String name) throws IOException;
 
   /**
@@ -63,6 +68,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws IOException if the file system fails; the trace may be stored nevertheless
    * @hidden
    */
+  @Unstable
   void addDeparture(Departure departure) throws IOException;
 
   /**
@@ -72,6 +78,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   List<Departure> departures() throws IOException;
 
   /**

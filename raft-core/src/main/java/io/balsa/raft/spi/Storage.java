@@ -1,5 +1,6 @@
 package io.balsa.raft.spi;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
@@ -33,6 +34,7 @@ public interface Storage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   LogStore open(String group, Identity identity, Environment environment) throws IOException;
 
   /**

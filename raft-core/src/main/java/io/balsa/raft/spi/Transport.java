@@ -1,5 +1,6 @@
 package io.balsa.raft.spi;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
@@ -46,6 +47,7 @@ public interface Transport extends AutoCloseable {
    * @throws IOException if the network fails
    * @hidden
    */
+  @Unstable
   void start(ProcessId self, String scope, Receiver receiver) throws IOException;
 
   /**
@@ -58,6 +60,7 @@ public interface Transport extends AutoCloseable {
    * @throws IllegalArgumentException if the transport does not support an address
    * @hidden
    */
+  @Unstable
   void setPeers(Collection<Member> peers);
 
   /**
@@ -73,6 +76,7 @@ public interface Transport extends AutoCloseable {
    *     does not mean that the packet arrives
    * @hidden
    */
+  @Unstable
   boolean send(ProcessId to, long channel, Packet packet);
 
   /**
@@ -82,6 +86,7 @@ public interface Transport extends AutoCloseable {
    * @return the peers without an outbound connection; empty if the transport does not know them
    * @hidden
    */
+  @Unstable
   default List<UnreachablePeer> unreachablePeers() {
     return List.of();
   }
@@ -93,6 +98,7 @@ public interface Transport extends AutoCloseable {
    * @return at most one problem for each condition; by default none
    * @hidden
    */
+  @Unstable
   default List<NodeStatus.Problem> problems() {
     return List.of();
   }
@@ -103,6 +109,7 @@ public interface Transport extends AutoCloseable {
    * @return the present usage
    * @hidden
    */
+  @Unstable
   default LinkUsage usage() {
     return LinkUsage.UNKNOWN;
   }
@@ -117,6 +124,7 @@ public interface Transport extends AutoCloseable {
    * @return a runner that has not been started; by default, a runner of the environment
    * @hidden
    */
+  @Unstable
   default Runner runner(Environment environment, String name, Duration period) {
     return environment.runner(name, period.toNanos());
   }
@@ -137,6 +145,7 @@ public interface Transport extends AutoCloseable {
    *
    * @hidden
    */
+  @Unstable
   interface Receiver {
     /**
      * Reports that packets of all kinds can be sent to a process.

@@ -1,5 +1,6 @@
 package io.balsa.raft.status;
 
+import io.balsa.raft.model.Unstable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * @param buckets the buckets that contain durations, the shortest durations first
  * @param totalNanos the sum of all durations in nanoseconds, without rounding
  */
-public record LatencyHistogram(List<Bucket> buckets, long totalNanos) {
+public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalNanos) {
 
   /**
    * The number of durations in a range. The range begins at the upper bound of the bucket before.
@@ -20,8 +21,10 @@ public record LatencyHistogram(List<Bucket> buckets, long totalNanos) {
    * @param upperBoundNanos the longest duration of the range in nanoseconds
    * @param count the number of durations
    */
+  @Unstable
   public record Bucket(long upperBoundNanos, long count) {}
 
+  @Unstable
   public LatencyHistogram {
     buckets = List.copyOf(buckets);
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
@@ -118,6 +119,7 @@ public final class FileHostStorage implements HostStorage {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   public static FileHostStorage open(Path directory, Environment environment) throws IOException {
     return new FileHostStorage(new DataDirectory(directory), null, environment, false);
   }
@@ -125,6 +127,7 @@ public final class FileHostStorage implements HostStorage {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized void claim(NodeId host) throws IOException {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
@@ -141,6 +144,7 @@ public final class FileHostStorage implements HostStorage {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized void addDeparture(Departure departure) throws IOException {
     checkName(departure.group());
@@ -155,6 +159,7 @@ public final class FileHostStorage implements HostStorage {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized List<Departure> departures() throws IOException {
     return claimedDepartures().all();
@@ -171,6 +176,7 @@ public final class FileHostStorage implements HostStorage {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public Storage group(String name) throws IOException {
     checkName(name);
@@ -201,6 +207,7 @@ public final class FileHostStorage implements HostStorage {
    *
    * @hidden
    */
+  @Unstable
   @Override
   public Set<String> groups() throws IOException {
     HostLog present = log(null, false);
@@ -210,6 +217,7 @@ public final class FileHostStorage implements HostStorage {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized void delete(String name) throws IOException {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups

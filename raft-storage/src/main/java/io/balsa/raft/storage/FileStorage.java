@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
@@ -93,6 +94,7 @@ public final class FileStorage implements Storage {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized LogStore open(String name, Identity identity, Environment environment)
       throws IOException {

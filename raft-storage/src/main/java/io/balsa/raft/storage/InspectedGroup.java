@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.log.Entry;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * One group in the data directory of a stopped node; see {@link Inspection}. The types of {@link
  * io.balsa.raft.core.log}, which show its entries, are unstable.
  */
+@Unstable
 public final class InspectedGroup {
   private final DataDirectory directory;
   private final Owner owner;
@@ -49,6 +51,7 @@ public final class InspectedGroup {
 
   /** Receives the entries of a log in order. */
   @FunctionalInterface
+  @Unstable
   public interface EntryVisitor {
     /**
      * Receives an entry.

@@ -1,5 +1,6 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.NewerFormatException;
@@ -27,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  *       blocks of the latest snapshots are verified, too.
  *   <li>No node can open the directory until this object is closed.
  * </ul>
- *
- * <p><b>Unstable:</b> any release may change this class incompatibly.
  */
+@Unstable
 public final class Inspection implements Closeable {
   private final DataDirectory directory;
   private final DirectoryLock lock;

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of keys
  * @param <V> the type of values, which must not change
  */
+@Unstable
 public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable<Map.Entry<K, V>> {
   // The two ratios are proven in Hirai and Yamamoto, "Balancing weight-balanced trees".
   private static final int MAX_RATIO = 3;
@@ -75,6 +77,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @param <V> the type of values
    */
   @FunctionalInterface
+  @Unstable
   public interface Source<K, V> {
 
     /**

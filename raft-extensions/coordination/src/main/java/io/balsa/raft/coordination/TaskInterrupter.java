@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.Interrupts;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.time.Duration;
  * <p>If the task still runs 5 seconds after the loss, a warning is logged, and the status of the
  * local node names the problem.
  */
+@Unstable
 public final class TaskInterrupter {
   private static final BackgroundLogger LOG = new BackgroundLogger(TaskInterrupter.class);
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.protocol.LinkUsage;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
@@ -113,6 +114,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public void start(ProcessId self, String scope, Receiver receiver) {
     security.checkOwn(self.node());
@@ -122,6 +124,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public void setPeers(Collection<Member> peers) {
     NodeId self = started().id().node();
@@ -145,6 +148,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(security.problems());
@@ -155,6 +159,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public LinkUsage usage() {
     LinkUsage usage = super.usage();

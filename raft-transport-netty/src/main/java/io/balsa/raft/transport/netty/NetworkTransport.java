@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.protocol.LinkUsage;
@@ -94,6 +95,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized void start(ProcessId self, String scope, Receiver receiver) {
     if (process != null) {
@@ -108,6 +110,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public void setPeers(Collection<Member> peers) {
     LocalProcess started = started();
@@ -126,6 +129,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public boolean send(ProcessId to, long channel, Packet packet) {
     return reactor.isRunning() && started().peers().send(to, channel, packet);
@@ -134,6 +138,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public List<UnreachablePeer> unreachablePeers() {
     return started().peers().unreachable();
@@ -142,6 +147,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public List<Problem> problems() {
     return reactor.problems();
@@ -150,6 +156,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public LinkUsage usage() {
     return new LinkUsage(started().peers().queuedBytes(), started().clientCount(), null);
@@ -160,6 +167,7 @@ public sealed class NetworkTransport implements Transport permits NettyTransport
    *
    * @hidden
    */
+  @Unstable
   @Override
   public Runner runner(Environment environment, String name, Duration period) {
     return new ReactorRunner(reactor, period);

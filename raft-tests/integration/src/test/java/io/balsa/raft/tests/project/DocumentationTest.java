@@ -96,6 +96,14 @@ class DocumentationTest {
     return text.replaceAll("(?m)^ +", "") + "\n";
   }
 
+  /** The comparison with the previous release sees annotations, but no Javadoc tags. */
+  @Test
+  void hiddenMembersAreUnstable() {
+    Pattern unmarked = Pattern.compile("@hidden\\s+\\*/(?!\\s+@Unstable)");
+    assertThat(files("\\.java").filter(f -> unmarked.matcher(f.getValue()).find()).map(Map.Entry::getKey))
+        .isEmpty();
+  }
+
   @Test
   void classesAndTheirMembersExist() {
     assertThat(wrong(CLASS, (page, name) -> hasMember(name.group(1), name.group(2)))).isEmpty();
