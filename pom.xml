@@ -46,6 +46,7 @@
 
     <module>raft-extensions/coordination</module>
     <module>raft-extensions/cli</module>
+    <module>raft-extensions/jackson</module>
     <module>raft-extensions/micrometer</module>
     <module>raft-extensions/spring-boot-starter</module>
     <module>raft-extensions/testkit</module>
@@ -73,14 +74,14 @@
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Annotations for compilers and editors; users do not get it. The version of JUnit. -->
     <jspecify.version>1.0.0</jspecify.version>
-    <!-- What users of raft-micrometer get. -->
+    <!-- What users of raft-jackson and raft-micrometer get. -->
+    <jackson.version>3.1.8</jackson.version>
     <micrometer.version>1.17.2</micrometer.version>
     <!-- What only tests, examples and benchmarks use. -->
     <protoc.version>4.36.2</protoc.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <jackson.version>3.1.8</jackson.version>
     <gson.version>2.10.1</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -156,6 +157,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>raft-coordination</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-jackson</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -650,6 +656,7 @@
                       <include>io.balsa.raft.transport.netty</include>
                       <include>io.balsa.raft.client</include>
                       <include>io.balsa.raft.coordination</include>
+                      <include>io.balsa.raft.jackson</include>
                       <include>io.balsa.raft.micrometer</include>
                       <include>io.balsa.raft.spring</include>
                       <include>io.balsa.raft.testkit</include>
@@ -689,6 +696,7 @@
                 <include>io/balsa/raft/transport/netty/*.java</include>
                 <include>io/balsa/raft/client/*.java</include>
                 <include>io/balsa/raft/coordination/*.java</include>
+                <include>io/balsa/raft/jackson/*.java</include>
                 <include>io/balsa/raft/micrometer/*.java</include>
                 <include>io/balsa/raft/spring/*.java</include>
                 <include>io/balsa/raft/testkit/*.java</include>
@@ -704,7 +712,7 @@
                 </group>
                 <group>
                   <title>Extensions</title>
-                  <packages>io.balsa.raft.coordination:io.balsa.raft.micrometer:io.balsa.raft.spring</packages>
+                  <packages>io.balsa.raft.coordination:io.balsa.raft.jackson:io.balsa.raft.micrometer:io.balsa.raft.spring</packages>
                 </group>
                 <group>
                   <title>Test kit</title>

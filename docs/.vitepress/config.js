@@ -85,7 +85,7 @@ export default defineConfig({
     sidebar: [
       section('Start', 'start', ['tutorial', 'concepts', 'comparison']),
       section('Guides', 'guides', ['state-machines', 'database', 'client', 'coordination', 'listeners', 'spring',
-        'multi-raft', 'testing', 'upgrading', 'plug-ins']),
+        'multi-raft', 'testing', 'upgrading', 'plug-ins', 'switching']),
       section('Operate', 'operate', ['deployment', 'kubernetes', 'security', 'monitoring', 'runbooks',
         'troubleshooting']),
       section('Reference', 'reference', ['configuration', 'guarantees', 'metrics', 'tool', 'performance']),

@@ -40,6 +40,17 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-jackson</artifactId>
+      <exclusions>
+        <!-- The codec uses the Jackson of the service: 2 with Spring Boot 3, and 3 with Spring Boot 4. -->
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-micrometer</artifactId>
     </dependency>
 
@@ -68,13 +79,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <!-- Spring Boot 4 has Jackson 3. Jackson 2 comes with the web starter above. -->
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.integration</groupId>

@@ -84,6 +84,10 @@
       <dependencies>
         <dependency>
           <groupId>io.balsa</groupId>
+          <artifactId>raft-jackson</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.balsa</groupId>
           <artifactId>raft-testkit</artifactId>
         </dependency>
       </dependencies>

@@ -1,8 +1,7 @@
 package io.balsa.raft;
 
-import java.time.Duration;
 import io.balsa.raft.status.NodeStatus;
-import java.time.Instant;
+import java.time.Duration;
 
 /**
  * The context in which the state machine executes a command. The context has the same values on all
@@ -19,10 +18,10 @@ public interface CommandContext {
   long index();
 
   /**
-   * Returns the log time. The log time starts at zero when the cluster starts,
-   * runs at the speed of the leader's monotonic clock, and never goes back. The log time stops
-   * while there is no leader, so it is not the wall clock. Use the log time for durations, for
-   * example the expiry of a lock. The resolution of the log time is a millisecond.
+   * Returns the log time. The log time starts at zero when the cluster starts, runs at the speed of
+   * the leader's monotonic clock, and never goes back. The log time stops while there is no leader,
+   * so it is not the wall clock. Use the log time for durations, for example the expiry of a lock.
+   * The resolution of the log time is a millisecond.
    */
   Duration logTime();
 
@@ -58,8 +57,8 @@ public interface CommandContext {
   void reportProblem(String problem);
 
   /**
-   * Creates a context for unit tests of a state machine, with log time zero, no
-   * session, version 1, timers that never fire, and no waiting queries.
+   * Creates a context for unit tests of a state machine, with log time zero, no session, version 1,
+   * timers that never fire, and no waiting queries.
    *
    * @param index the index of the command
    * @return the context

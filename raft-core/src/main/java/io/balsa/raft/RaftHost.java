@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.host.HostEnvironment;
 import io.balsa.raft.internal.link.GroupEndpoint;
@@ -10,6 +9,7 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;

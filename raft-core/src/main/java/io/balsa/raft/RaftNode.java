@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.internal.NodeRuntime;
 import io.balsa.raft.internal.apply.Decorators;
@@ -17,6 +16,7 @@ import io.balsa.raft.internal.support.ServiceFuture;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeEvent;

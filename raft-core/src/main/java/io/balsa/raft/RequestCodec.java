@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the requests and results of a service to bytes and back, so that the service can work
- * with objects. For example, this codec converts Protocol Buffers messages:
+ * with objects. For records, use {@code JsonCodec} of the module {@code raft-jackson}. This codec
+ * converts Protocol Buffers messages:
  *
  * <pre>{@code
  * static final RequestCodec<Command, Result> CODEC =
@@ -24,6 +27,8 @@ import java.util.function.Function;
  *       commands with {@code node::propose}, {@code session::propose} or {@code client::propose}.
  *   <li>To execute queries of a {@code RaftClient}, call {@link #execute} in {@link
  *       StateMachine#query}. Send queries with {@code client::read}.
+ *   <li>A result may be null, and then bypasses the encoder and the decoder. A query with a null
+ *       result waits in {@link RaftGroup#readWhen}.
  * </ul>
  *
  * <p>The functions of the codec must be deterministic and thread-safe. If a function of the codec
@@ -34,7 +39,7 @@ import java.util.function.Function;
  * @param <Q> the type of requests
  * @param <R> the type of results
  */
-public final class RequestCodec<Q, R> {
+public final class RequestCodec<Q, R extends @Nullable Object> {
   /** The first byte of a response, in front of the result. */
   private static final byte RESULT = 0;
 
@@ -47,7 +52,7 @@ public final class RequestCodec<Q, R> {
    * @param <T> the type of the object
    */
   @FunctionalInterface
-  public interface Encoder<T> {
+  public interface Encoder<T extends @Nullable Object> {
 
     /**
      * Converts an object to bytes.
@@ -66,7 +71,7 @@ public final class RequestCodec<Q, R> {
    * @param <T> the type of the object
    */
   @FunctionalInterface
-  public interface Decoder<T> {
+  public interface Decoder<T extends @Nullable Object> {
 
     /**
      * Converts bytes to an object.
@@ -82,7 +87,7 @@ public final class RequestCodec<Q, R> {
 
   private final Encoder<? super Q> requestEncoder;
   private final Decoder<? extends Q> requestDecoder;
-  private final Encoder<? super R> resultEncoder;
+  private final Encoder<? super @NonNull R> resultEncoder;
   private final Decoder<? extends R> resultDecoder;
 
   /**
@@ -96,7 +101,7 @@ public final class RequestCodec<Q, R> {
   public RequestCodec(
       Encoder<? super Q> requestEncoder,
       Decoder<? extends Q> requestDecoder,
-      Encoder<? super R> resultEncoder,
+      Encoder<? super @NonNull R> resultEncoder,
       Decoder<? extends R> resultDecoder) {
     this.requestEncoder = requestEncoder;
     this.requestDecoder = requestDecoder;
@@ -137,13 +142,12 @@ public final class RequestCodec<Q, R> {
    * Decodes the response to a request that was sent without {@link #send}. Thread-safe.
    *
    * @param response the bytes that the state machine has returned
-   * @return the result
+   * @return the result; null if the response is null or empty
    * @throws ResponseLostException if the result cannot be encoded or decoded
    */
-  public R decodeResult(byte[] response) {
-    if (response.length == 0) {
-      throw new ResponseLostException(
-          "the state machine does not use a RequestCodec for this request");
+  public R decodeResult(byte @Nullable [] response) {
+    if (response == null || response.length == 0) {
+      return null;
     }
     byte[] encoded = Arrays.copyOfRange(response, 1, response.length);
     if (response[0] == INVALID_RESULT) {
@@ -162,12 +166,12 @@ public final class RequestCodec<Q, R> {
    *
    * @param request the bytes from {@link #send}
    * @param function executes the request
-   * @return the encoded result. If the result cannot be encoded, the returned bytes report this
-   *     error to the caller of {@link #send}.
+   * @return the encoded result, or null for a null result. If the result cannot be encoded, the
+   *     returned bytes report this error to the caller of {@link #send}.
    * @throws CommandRejectedException if the request cannot be decoded
    * @throws UnknownCommandException if the decoder throws it
    */
-  public byte[] execute(byte[] request, Function<? super Q, ? extends R> function) {
+  public byte @Nullable [] execute(byte[] request, Function<? super Q, ? extends R> function) {
     Q decoded;
     try {
       decoded = requestDecoder.decode(request);
@@ -177,6 +181,9 @@ public final class RequestCodec<Q, R> {
       throw new CommandRejectedException("cannot decode the request: " + e, e);
     }
     R result = function.apply(decoded);
+    if (result == null) {
+      return null;
+    }
     try {
       return response(RESULT, resultEncoder.encode(result));
     } catch (IOException | RuntimeException e) {

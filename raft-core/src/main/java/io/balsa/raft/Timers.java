@@ -1,7 +1,6 @@
 package io.balsa.raft;
 
 import java.time.Duration;
-import java.time.Instant;
 
 /**
  * Schedules commands for a later log time. The timers are part of the replicated state and of

@@ -1,13 +1,15 @@
 package io.balsa.raft;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A {@link StateMachine} whose commands and results are objects instead of byte arrays. Clients
  * propose the commands of a typed state machine with {@link RequestCodec#send}.
  *
  * @param <C> the type of commands
- * @param <R> the type of results
+ * @param <R> the type of results, which may be nullable
  */
-public interface TypedStateMachine<C, R> extends StateMachine {
+public interface TypedStateMachine<C, R extends @Nullable Object> extends StateMachine {
 
   /**
    * Returns the codec of the commands and results.
@@ -34,7 +36,7 @@ public interface TypedStateMachine<C, R> extends StateMachine {
    * {@link CommandRejectedException}.
    */
   @Override
-  default byte[] apply(CommandContext context, byte[] command) {
+  default byte @Nullable [] apply(CommandContext context, byte[] command) {
     return codec().execute(command, decoded -> execute(context, decoded));
   }
 }

@@ -5,6 +5,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.jackson.JsonCodec;
 import io.balsa.raft.micrometer.RaftMetrics;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryCluster;
@@ -66,5 +67,10 @@ class BundleTest {
   void starterAndLocksLoad() throws Exception {
     assertNotNull(Class.forName("io.balsa.raft.spring.BalsaAutoConfiguration"));
     assertNotNull(Class.forName("io.balsa.raft.coordination.Coordination"));
+  }
+
+  @Test
+  void codecFindsJackson() {
+    assertArrayEquals("Long 7".getBytes(), JsonCodec.of(Long.class, Void.class).encode(7L));
   }
 }

@@ -1,9 +1,9 @@
 package io.balsa.raft.spi;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

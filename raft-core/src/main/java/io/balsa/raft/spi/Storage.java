@@ -1,11 +1,11 @@
 package io.balsa.raft.spi;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 
 /**

@@ -1,6 +1,5 @@
 package io.balsa.raft.spi;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
@@ -12,6 +11,7 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.status.UnreachablePeer;
 import java.io.IOException;

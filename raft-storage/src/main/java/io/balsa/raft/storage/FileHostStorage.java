@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
@@ -8,6 +7,7 @@ import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.support.Interrupts;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.DirectoryLock;

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.log.Entry;
@@ -14,6 +13,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.snapshot.FileSnapshots;

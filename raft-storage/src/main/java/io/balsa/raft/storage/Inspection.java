@@ -1,7 +1,7 @@
 package io.balsa.raft.storage;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.wal.DataDirectory;

@@ -66,7 +66,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
       NettyClientThread thread,
       AdminConnection connection,
       String group,
-      @Nullable Duration timeout, boolean ownsConnection) {
+      @Nullable Duration timeout,
+      boolean ownsConnection) {
     this.thread = thread;
     this.connection = connection;
     this.group = group;
@@ -165,7 +166,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
 
   /**
    * Returns an object for another group on the same host, which shares the connection and the
-   * thread. The call is cheap. The new object works until this one is closed; its own {@link #close} does nothing.
+   * thread. The call is cheap. The new object works until this one is closed; its own {@link
+   * #close} does nothing.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
    * @return an object with all methods of this one
@@ -366,12 +368,15 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
     return ServiceFuture.forService(response.thenApply(result), thread.callbacks());
   }
 
-  /** Closes the connection. Pending requests fail. Blocks for a few seconds at most. Does nothing on a result of {@link #group}. */
+  /**
+   * Closes the connection. Pending requests fail. Blocks for a few seconds at most. Does nothing on
+   * a result of {@link #group}.
+   */
   @Override
   public void close() {
-if (ownsConnection) {
-    thread.call(() -> connection.close("the connection is closed"));
-    thread.close();
-}
+    if (ownsConnection) {
+      thread.call(() -> connection.close("the connection is closed"));
+      thread.close();
+    }
   }
 }

@@ -51,7 +51,11 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   private final Runnable onClose;
 
   /** Creates a client of one of its groups. The clock has the timeout of the requests. */
-  RaftClient(ClientGroups groups, GroupClient group, Deadlines clock, Runnable onClose) {
+  RaftClient(ClientGroups groups, GroupClient group, Deadlines clock) {
+    this(groups, group, clock, groups::close);
+  }
+
+  private RaftClient(ClientGroups groups, GroupClient group, Deadlines clock, Runnable onClose) {
     this.groups = groups;
     this.group = group;
     this.clock = clock;
@@ -73,8 +77,8 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
    *
    * <p>The client finds the leader of each group. All groups share the thread, the limits and one
    * connection to each host, but an overloaded group leaves a quarter of the memory to the others.
-   * The new object works until this client is closed; its own {@link #close} does nothing. The client keeps a few
-   * kilobytes for each name until then.
+   * The new object works until this client is closed; its own {@link #close} does nothing. The
+   * client keeps a few kilobytes for each name until then.
    *
    * @param name the name of the group, 1 to 255 bytes in UTF-8
    * @return an object with all methods of this client, always for the same session of the group
@@ -262,7 +266,8 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
   /**
    * Closes the session and the connection. Pending requests fail with a {@link ClosedException}, or
    * with an {@link io.balsa.raft.OutcomeUnknownException} if the cluster may have executed the
-   * command. Idempotent. Blocks for a few seconds at most. Does nothing on a result of {@link #group}.
+   * command. Idempotent. Blocks for a few seconds at most. Does nothing on a result of {@link
+   * #group}.
    */
   @Override
   public void close() {
@@ -407,7 +412,7 @@ public final class RaftClient implements RaftGroup, AutoCloseable {
                   bytesInFlight, Limits.MAX_COMMAND_BYTES, ClientRequest.Propose.PART_BYTES),
               new NettyClientThread(tls),
               new ConcurrentHashMap<>());
-      return new RaftClient(groups, groups.group(group), clock, groups::close);
+      return new RaftClient(groups, groups.group(group), clock);
     }
   }
 }

@@ -30,7 +30,9 @@ class RaftAdminTest {
             reply.accept(new ClientResponse.Done());
           };
 
-      admin.group("b").deleteGroup().join();
+      try (RaftAdmin view = admin.group("b").withTimeout(LONG)) {
+        view.deleteGroup().join();
+      }
       admin.discardReplica().join();
 
       assertThat(requests).containsExactly("b DeleteGroup", "a DiscardReplica");

@@ -367,6 +367,17 @@ class RaftClientFaultsTest {
     assertThat(node.transport.usage().clients()).isOne();
   }
 
+  @Test
+  void closingTheViewOfAGroupLeavesTheClientOpen() throws Exception {
+    RaftClient client = client(new FakeNode("n1").transport.address()).withTimeout(LONG);
+    RaftClient view = client.group("other");
+    view.close();
+    view.withTimeout(LONG).close();
+    assertThat(client.clusterStatus()).succeedsWithin(LONG);
+    client.close();
+    assertThat(view.isOpen()).isFalse();
+  }
+
   /** The connection stays open for another group, so the node may still execute the command. */
   @Test
   void outcomeIsUnknownWhenAGroupLeavesASharedConnection() throws Exception {

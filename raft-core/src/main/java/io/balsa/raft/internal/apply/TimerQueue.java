@@ -1,13 +1,12 @@
 package io.balsa.raft.internal.apply;
 
-import java.time.Duration;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.Timers;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,9 +1,8 @@
 package io.balsa.raft.internal.value;
 
-import java.time.Duration;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.Timers;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The implementation of {@link CommandContext}. */

@@ -23,7 +23,7 @@ final class FailedTranscript {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return "To watch this run, open https://balsa-raft.github.io/balsa/consensus/ and drop this file on the"
+    return "To watch this run, open See consensus (docs/internals/lecture.md) and drop this file on the"
         + " page: "
         + file;
   }

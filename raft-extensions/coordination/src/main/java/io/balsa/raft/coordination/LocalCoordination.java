@@ -7,7 +7,6 @@ import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -145,16 +144,10 @@ public final class LocalCoordination {
     T result;
     synchronized (this) {
       Set<String> changed = new HashSet<>();
-        result =
+      result =
           command.apply(
               new CommandContextRecord(
-                  ++lastIndex,
-                  time,
-                  session,
-                  1,
-                  new StateTimers(),
-                  changed::add,
-                  problem -> {}));
+                  ++lastIndex, time, session, 1, new StateTimers(), changed::add, problem -> {}));
       waiting.removeIf(
           query -> {
             Runnable completion = changed.contains(query.topic) ? query.execute(state) : null;

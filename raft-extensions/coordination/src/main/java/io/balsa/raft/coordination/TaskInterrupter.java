@@ -1,8 +1,8 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.model.Unstable;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,9 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Coordination;
+import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,8 +23,8 @@ class BalsaLockAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
-    ClusterLockRegistry lockRegistry(Coordination coordination) {
-      return new ClusterLockRegistry(coordination);
+    @Nullable ClusterLockRegistry lockRegistry(Optional<Coordination> coordination) {
+      return coordination.map(ClusterLockRegistry::new).orElse(null);
     }
   }
 

@@ -4,8 +4,10 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.micrometer.RaftMetrics;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -29,15 +31,15 @@ class BalsaMonitoringAutoConfiguration {
 
   @Bean
   @ConditionalOnSingleCandidate(Coordination.class)
-  LockMetrics lockMetrics(Coordination coordination) {
-    return new LockMetrics(coordination);
+  @Nullable LockMetrics lockMetrics(Optional<Coordination> coordination) {
+    return coordination.map(LockMetrics::new).orElse(null);
   }
 
   @Bean
   @ConditionalOnSingleCandidate(Coordination.class)
   @ConditionalOnClass(name = ENDPOINT)
-  LocksEndpoint balsaLocksEndpoint(Coordination coordination) {
-    return new LocksEndpoint(coordination);
+  LocksEndpoint balsaLocksEndpoint(Optional<Coordination> coordination) {
+    return new LocksEndpoint(coordination.orElse(null));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -91,8 +93,9 @@ class BalsaMonitoringAutoConfiguration {
     @Bean
     @ConditionalOnClass(name = ENDPOINT)
     ClientEndpoint clientEndpoint(
-        RaftClient client, Coordination coordination, BalsaProperties properties) {
-      return new ClientEndpoint(client, coordination, ClusterMembers.of(properties).id());
+        RaftClient client, Optional<Coordination> coordination, BalsaProperties properties) {
+      return new ClientEndpoint(
+          client, coordination.orElse(null), ClusterMembers.of(properties).id());
     }
   }
 }

@@ -1,14 +1,17 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -36,9 +39,14 @@ class ClientConfiguration {
     return tls == null ? builder.insecure().open() : builder.tls(tls).open();
   }
 
-  @Bean
+  /** Null as on the nodes: their state machine on disk would get the commands of the locks. */
+  @Bean(NodeConfiguration.COORDINATION)
   @ConditionalOnMissingBean
-  Coordination coordination(RaftClient client, BalsaProperties properties) {
+  @Nullable Coordination coordination(
+      RaftClient client, BalsaProperties properties, ObjectProvider<StateMachine> stateMachines) {
+    if (stateMachines.stream().anyMatch(own -> own.appliedIndex() != StateMachine.IN_MEMORY)) {
+      return null;
+    }
     return Coordination.connect(client, ClusterMembers.of(properties).id().value());
   }
 }

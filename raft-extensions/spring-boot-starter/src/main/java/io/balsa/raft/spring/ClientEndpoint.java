@@ -19,10 +19,10 @@ class ClientEndpoint {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final RaftClient client;
-  private final Coordination coordination;
+  private final @Nullable Coordination coordination;
   private final NodeId id;
 
-  ClientEndpoint(RaftClient client, Coordination coordination, NodeId id) {
+  ClientEndpoint(RaftClient client, @Nullable Coordination coordination, NodeId id) {
     this.client = client.withTimeout(TIMEOUT);
     this.coordination = coordination;
     this.id = id;
@@ -34,10 +34,11 @@ class ClientEndpoint {
       @Nullable String leader,
       String problem,
       List<String> members,
-      LockStatistics locks) {}
+      @Nullable LockStatistics locks) {}
 
   @ReadOperation
   Status status() {
+    LockStatistics locks = coordination == null ? null : coordination.lockStatistics();
     try {
       ClusterStatus cluster = client.clusterStatus().join();
       Member leader = cluster.leader();
@@ -46,10 +47,10 @@ class ClientEndpoint {
           leader == null ? null : leader.id().value(),
           leader == null ? "the cluster has no leader" : "",
           cluster.members().stream().map(Member::toString).toList(),
-          coordination.lockStatistics());
+          locks);
     } catch (CompletionException e) {
       String problem = e.getCause().getMessage();
-      return new Status(id.value(), null, problem, List.of(), coordination.lockStatistics());
+      return new Status(id.value(), null, problem, List.of(), locks);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -20,7 +21,11 @@ import org.springframework.context.annotation.Primary;
 @Conditional(ProcessRole.Node.class)
 @ConditionalOnMissingBean(RaftNode.class)
 class NodeConfiguration {
+  static final String COORDINATION = "coordination";
   static final String LOCKS_NODE = "locksNode";
+
+  /** Set before the node starts, because only the node may call the state machine afterwards. */
+  private boolean isOnDisk;
 
   @Bean
   @ConditionalOnMissingBean
@@ -38,7 +43,8 @@ class NodeConfiguration {
     ClusterMembers cluster = ClusterMembers.of(properties);
     StateMachine stateMachine = stateMachine(stateMachines, locks);
     RaftNode.Builder<StateMachine> builder = RaftNode.builder(cluster.id().value(), stateMachine);
-    if (stateMachine != locks) {
+    isOnDisk = stateMachine.appliedIndex() != StateMachine.IN_MEMORY;
+    if (stateMachine != locks && !isOnDisk) {
       builder.decorate(locks::beside);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
@@ -84,9 +90,10 @@ class NodeConfiguration {
     return process.node();
   }
 
-  @Bean
+  /** Null fails only an injection, which the {@link MissingCoordinationAnalyzer} explains. */
+  @Bean(COORDINATION)
   @ConditionalOnMissingBean
-  Coordination coordination(RaftNode<?> node, CoordinationState locks) {
-    return Coordination.of(node, locks);
+  @Nullable Coordination coordination(RaftNode<?> node, CoordinationState locks) {
+    return isOnDisk ? null : Coordination.of(node, locks);
   }
 }

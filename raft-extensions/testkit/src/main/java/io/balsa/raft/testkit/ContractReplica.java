@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit;
 
-import java.time.Duration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -11,10 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,18 +33,28 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   record Command(CommandContext context, byte[] command) implements Entry {
     @Override
     public String toString() {
-      return "command " + Arrays.toString(command) + " at " + context;
+      return "command " + ContractRule.excerpt(text(command), 0) + " at index " + context.index();
     }
   }
 
-  record EndOfSession(CommandContext context, long session) implements Entry {}
+  record EndOfSession(CommandContext context, long session) implements Entry {
+    @Override
+    public String toString() {
+      return "the end of session " + session + " at index " + context.index();
+    }
+  }
 
-  record DueTimers(CommandContext context) implements Entry {}
+  record DueTimers(CommandContext context) implements Entry {
+    @Override
+    public String toString() {
+      return "the timers at index " + context.index();
+    }
+  }
 
   record Timer(String name, Duration time, ByteBuffer command) {
     @Override
     public String toString() {
-      return "timer %s with %s at %s".formatted(name, Arrays.toString(command.array()), time);
+      return "timer %s with %s at %s".formatted(name, text(command.array()), time);
     }
   }
 
@@ -109,10 +120,25 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  static String text(byte[] response) {
-    return response == REJECTED
-        ? "a rejection"
-        : response == null ? "[]" : Arrays.toString(response);
+  /** Returns bytes as text if they are mostly printable. Different bytes give different results. */
+  static String text(byte[] bytes) {
+    if (bytes == REJECTED) {
+      return "a rejection";
+    }
+    String text = bytes == null ? "" : new String(bytes, UTF_8);
+    long controls = text.chars().filter(Character::isISOControl).count();
+    if (text.indexOf('\uFFFD') >= 0 || controls > text.length() / 2) {
+      return "0x" + HexFormat.of().formatHex(bytes);
+    }
+    StringBuilder quoted = new StringBuilder("'");
+    for (char c : text.toCharArray()) {
+      if (Character.isISOControl(c) || c == '\\') {
+        quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
+      } else {
+        quoted.append(c);
+      }
+    }
+    return quoted.append("'").toString();
   }
 
   /** Returns the timers in the order in which they fire. */

@@ -1,9 +1,12 @@
 package io.balsa.raft.testkit;
 
-import java.time.Duration;
 import static io.balsa.raft.testkit.ContractReplica.call;
 import static io.balsa.raft.testkit.ContractReplica.text;
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.balsa.raft.testkit.ContractRule.APPLIED_INDEX;
+import static io.balsa.raft.testkit.ContractRule.ARRAYS;
+import static io.balsa.raft.testkit.ContractRule.DETERMINISM;
+import static io.balsa.raft.testkit.ContractRule.REJECTION;
+import static io.balsa.raft.testkit.ContractRule.SNAPSHOT;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.StateMachine;
@@ -16,6 +19,7 @@ import io.balsa.raft.testkit.ContractReplica.EndOfSession;
 import io.balsa.raft.testkit.ContractReplica.Entry;
 import io.balsa.raft.testkit.internal.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +69,8 @@ import org.junit.jupiter.api.parallel.Resources;
  *       same responses, timers, digests and states as one that has never stopped.
  *   <li>The state machine does not modify the arrays of commands and responses.
  *   <li>An invalid command has the same effect on every node, and a rejected one has none.
+ *   <li>For a state on disk, {@link StateMachine#appliedIndex} follows each batch and each restore.
+ *       The tests cannot check that the index is durable.
  * </ul>
  *
  * <p>The tests cannot find differences between processes, such as two versions of a library,
@@ -125,14 +131,6 @@ public abstract class StateMachineContract<M extends StateMachine> {
     return false;
   }
 
-  /** A command and its context. */
-  private record Step(CommandContext context, byte[] command) {
-    @Override
-    public String toString() {
-      return "command " + Arrays.toString(command) + " at " + context;
-    }
-  }
-
   /** The response to a command, or the exception and its class name. */
   private record Outcome(String text, Throwable failure) {}
 
@@ -140,15 +138,15 @@ public abstract class StateMachineContract<M extends StateMachine> {
    * Creates commands with rising indexes and times. There are gaps, as between the commands of a
    * log.
    */
-  private List<Step> steps(long seed) {
+  private List<Command> steps(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
-    List<Step> steps = new ArrayList<>();
+    List<Command> steps = new ArrayList<>();
     long index = 0;
     Duration time = Duration.ZERO;
     for (int i = 0; i < COMMANDS; i++) {
       index += random.nextInt(8) == 0 ? random.nextInt(1, 100) : 1;
       time = time.plusMillis(random.nextInt(4) == 0 ? random.nextInt(10_000) : 0);
-      steps.add(new Step(context(index, time, random.nextInt(3)), command(random)));
+      steps.add(new Command(context(index, time, random.nextInt(3)), command(random)));
     }
     return steps;
   }
@@ -157,7 +155,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     return new CommandContextRecord(index, time, session, 1, NO_TIMERS, topic -> {}, problem -> {});
   }
 
-  private static Outcome outcome(StateMachine machine, Step step) {
+  private static Outcome outcome(StateMachine machine, Command step) {
     try {
       return new Outcome(response(machine, step), null);
     } catch (RuntimeException e) {
@@ -165,8 +163,8 @@ public abstract class StateMachineContract<M extends StateMachine> {
     }
   }
 
-  private static String response(StateMachine machine, Step step) {
-    CommandContext context = step.context;
+  private static String response(StateMachine machine, Command step) {
+    CommandContext context = step.context();
     RecordedTimers timers = new RecordedTimers(new TreeMap<>());
     CommandContext recording =
         new CommandContextRecord(
@@ -177,7 +175,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
             timers,
             topic -> {},
             problem -> {});
-    String response = text(call(machine, recording, step.command.clone()));
+    String response = text(call(machine, recording, step.command().clone()));
     return timers.changes.isEmpty() ? response : response + " and the timers " + timers.changes;
   }
 
@@ -194,13 +192,22 @@ public abstract class StateMachineContract<M extends StateMachine> {
     }
   }
 
-  private static List<String> responses(StateMachine machine, List<Step> steps) {
+  private static List<String> responses(StateMachine machine, List<Command> steps) {
     return steps.stream().map(step -> response(machine, step)).toList();
   }
 
-  private void assertSameState(String situation, M expected, M actual) {
-    assertThat(state(actual)).as("state %s", situation).isEqualTo(state(expected));
-    assertThat(actual.digest()).as("digest() %s", situation).isEqualTo(expected.digest());
+  private void assertSameState(ContractRule rule, String situation, M expected, M actual) {
+    rule.check(state(expected), state(actual), "state %s", situation);
+    rule.check(expected.digest(), actual.digest(), "digest() %s", situation);
+  }
+
+  private static void assertResponses(
+      String situation, List<String> expected, StateMachine machine, List<Command> steps) {
+    for (int i = 0; i < steps.size(); i++) {
+      Command step = steps.get(i);
+      DETERMINISM.check(
+          expected.get(i), response(machine, step), "response to %s, %s", step, situation);
+    }
   }
 
   @Test
@@ -208,12 +215,11 @@ public abstract class StateMachineContract<M extends StateMachine> {
     for (int seed = 0; seed < SEEDS; seed++) {
       M first = stateMachine();
       M second = stateMachine();
-      assertSameState("of two new state machines", first, second);
-      for (Step step : steps(seed)) {
-        assertThat(response(second, step))
-            .as("response of a second state machine to %s, seed %d", step, seed)
-            .isEqualTo(response(first, step));
-        assertSameState("of a second state machine after " + step, first, second);
+      assertSameState(DETERMINISM, "of two new state machines", first, second);
+      for (Command step : steps(seed)) {
+        DETERMINISM.check(
+            response(first, step), response(second, step), "response to %s, seed %d", step, seed);
+        assertSameState(DETERMINISM, "of a second state machine after " + step, first, second);
       }
     }
   }
@@ -221,7 +227,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
   @Test
   void replayGivesEqualResponsesAndStates() {
     for (int seed = 0; seed < SEEDS; seed++) {
-      List<Step> steps = steps(seed);
+      List<Command> steps = steps(seed);
       M first = stateMachine();
       List<String> expected = responses(first, steps);
       for (int cut : new int[] {0, 1, COMMANDS / 2, COMMANDS}) {
@@ -229,14 +235,11 @@ public abstract class StateMachineContract<M extends StateMachine> {
         M stopped = stateMachine();
         responses(stopped, steps.subList(0, cut));
         M replayed = stateMachine();
-        assertThat(responses(replayed, steps.subList(0, cut)))
-            .as("responses during a replay of %d commands, seed %d", cut, seed)
-            .isEqualTo(expected.subList(0, cut));
-        assertSameState(situation, stopped, replayed);
-        assertThat(responses(replayed, steps.subList(cut, COMMANDS)))
-            .as("responses %s", situation)
-            .isEqualTo(expected.subList(cut, COMMANDS));
-        assertSameState(situation + ", and all others", first, replayed);
+        assertResponses("in a replay, seed " + seed, expected, replayed, steps.subList(0, cut));
+        assertSameState(DETERMINISM, situation, stopped, replayed);
+        assertResponses(
+            situation, expected.subList(cut, COMMANDS), replayed, steps.subList(cut, COMMANDS));
+        assertSameState(DETERMINISM, situation + ", and all others", first, replayed);
       }
     }
   }
@@ -248,7 +251,7 @@ public abstract class StateMachineContract<M extends StateMachine> {
     Locale locale = Locale.getDefault();
     TimeZone zone = TimeZone.getDefault();
     try {
-      List<Step> steps = steps(SEEDS);
+      List<Command> steps = steps(SEEDS);
       changeEnvironment(Locale.ROOT, "UTC");
       M first = stateMachine();
       List<String> expected = responses(first, steps);
@@ -258,10 +261,9 @@ public abstract class StateMachineContract<M extends StateMachine> {
         String[] words = place.split(" ");
         changeEnvironment(Locale.forLanguageTag(words[0]), words[1]);
         M second = stateMachine();
-        assertThat(responses(second, steps))
-            .as("responses with another clock, locale and time zone (%s)", place)
-            .isEqualTo(expected);
-        assertSameState("with another clock, locale and time zone: " + place, first, second);
+        String situation = "with another clock, locale and time zone (" + place + ")";
+        assertResponses(situation, expected, second, steps);
+        assertSameState(DETERMINISM, situation, first, second);
       }
     } finally {
       Locale.setDefault(locale);
@@ -280,13 +282,12 @@ public abstract class StateMachineContract<M extends StateMachine> {
   void commandsAreNotModified() {
     for (int seed = 0; seed < SEEDS; seed++) {
       M machine = stateMachine();
-      List<Step> steps = steps(seed);
-      List<byte[]> before = steps.stream().map(step -> step.command.clone()).toList();
-      steps.forEach(step -> call(machine, step.context, step.command));
+      List<Command> steps = steps(seed);
+      List<byte[]> before = steps.stream().map(step -> step.command().clone()).toList();
+      steps.forEach(step -> call(machine, step.context(), step.command()));
       for (int i = 0; i < COMMANDS; i++) {
-        assertThat(steps.get(i).command)
-            .as("array of command %d after apply(), seed %d", i, seed)
-            .isEqualTo(before.get(i));
+        ARRAYS.check(
+            before.get(i), steps.get(i).command(), "command %d after apply(), seed %d", i, seed);
       }
     }
   }
@@ -297,14 +298,19 @@ public abstract class StateMachineContract<M extends StateMachine> {
       M machine = stateMachine();
       List<byte[]> responses = new ArrayList<>();
       List<String> before = new ArrayList<>();
-      for (Step step : steps(seed)) {
-        byte[] response = call(machine, step.context, step.command.clone());
+      for (Command step : steps(seed)) {
+        byte[] response = call(machine, step.context(), step.command().clone());
         responses.add(response);
         before.add(text(response));
       }
-      assertThat(responses.stream().map(ContractReplica::text))
-          .as("arrays returned by apply(), after later commands, seed %d", seed)
-          .isEqualTo(before);
+      for (int i = 0; i < COMMANDS; i++) {
+        ARRAYS.check(
+            before.get(i),
+            text(responses.get(i)),
+            "response %d after later commands, seed %d",
+            i,
+            seed);
+      }
     }
   }
 
@@ -320,11 +326,13 @@ public abstract class StateMachineContract<M extends StateMachine> {
       int cut = random.nextInt(log.size());
       List<Entry> rest = log.subList(cut, log.size());
       ContractReplica<M> source = replica(log.subList(0, cut));
+      ContractReplica<M> original = replica(log.subList(0, cut));
+      assertSameState(
+          DETERMINISM, "after equal commands, seed " + seed, original.machine, source.machine);
       source.capture().writer().close(); // a node may drop a snapshot
       ContractReplica.Capture capture = source.capture();
       rest.forEach(source::apply); // a node writes a snapshot while it applies further commands
       ContractReplica.Snapshot snapshot = capture.write();
-      ContractReplica<M> original = replica(log.subList(0, cut));
       List<ContractReplica<M>> twins =
           Arrays.asList(
               replica(List.of()).restore(snapshot),
@@ -334,9 +342,13 @@ public abstract class StateMachineContract<M extends StateMachine> {
       for (Entry entry : rest) {
         List<String> responses = original.apply(entry);
         for (int twin = 0; twin < twins.size(); twin++) {
-          assertThat(twins.get(twin).apply(entry))
-              .as("responses of a %s state machine %s, to %s", TWINS.get(twin), when, entry)
-              .isEqualTo(responses);
+          SNAPSHOT.check(
+              responses,
+              twins.get(twin).apply(entry),
+              "responses of a %s state machine %s, to %s",
+              TWINS.get(twin),
+              when,
+              entry);
         }
         if (random.nextInt(ENTRIES_PER_RESTART) == 0) {
           twins.set(0, replica(List.of()).restore(twins.get(0).capture().write()));
@@ -346,21 +358,43 @@ public abstract class StateMachineContract<M extends StateMachine> {
     }
   }
 
+  @Test
+  void appliedIndexFollowsBatchesAndSnapshots() throws IOException {
+    ContractReplica<M> source = replica(List.of());
+    if (source.machine.appliedIndex() == StateMachine.IN_MEMORY) {
+      return;
+    }
+    APPLIED_INDEX.check(0L, source.machine.appliedIndex(), "index of a new state machine");
+    List<Entry> log = log(new SplittableRandom(0));
+    log.removeIf(DueTimers.class::isInstance); // a state on disk has no timers
+    for (Entry entry : log) {
+      source.apply(entry);
+      APPLIED_INDEX.check(
+          entry.context().index(), source.machine.appliedIndex(), "index after %s", entry);
+    }
+    ContractReplica.Snapshot snapshot = source.capture().write();
+    for (int cut : new int[] {0, log.size() / 2}) {
+      M restored = replica(log.subList(0, cut)).restore(snapshot).machine;
+      APPLIED_INDEX.check(
+          source.machine.appliedIndex(), restored.appliedIndex(), "index after restore()");
+    }
+  }
+
   /** Creates commands in two sessions at a time or in none, ends of sessions, and timer entries. */
   private List<Entry> log(RandomGenerator random) {
     List<Entry> log = new ArrayList<>();
     long ended = 0;
-    for (Step step : steps(random.nextLong())) {
-      long index = step.context.index();
-      Duration time = step.context.logTime();
-      long session = step.context.session() == 0 ? 0 : ended + step.context.session();
+    for (Command step : steps(random.nextLong())) {
+      long index = step.context().index();
+      Duration time = step.context().logTime();
+      long session = step.context().session() == 0 ? 0 : ended + step.context().session();
       int kind = random.nextInt(20);
       if (kind == 0) {
         log.add(new EndOfSession(context(index, time, 0), ++ended));
       } else if (kind < 4) {
         log.add(new DueTimers(context(index, time, 0)));
       } else {
-        log.add(new Command(context(index, time, session), step.command));
+        log.add(new Command(context(index, time, session), step.command()));
       }
     }
     return log;
@@ -376,8 +410,8 @@ public abstract class StateMachineContract<M extends StateMachine> {
       String when, ContractReplica<M> original, List<ContractReplica<M>> twins) {
     for (int twin = 0; twin < twins.size(); twin++) {
       String situation = "of a " + TWINS.get(twin) + " state machine " + when;
-      assertSameState(situation, original.machine, twins.get(twin).machine);
-      assertThat(twins.get(twin).timers()).as("timers %s", situation).isEqualTo(original.timers());
+      assertSameState(SNAPSHOT, situation, original.machine, twins.get(twin).machine);
+      SNAPSHOT.check(original.timers(), twins.get(twin).timers(), "timers %s", situation);
     }
   }
 
@@ -388,23 +422,23 @@ public abstract class StateMachineContract<M extends StateMachine> {
       RandomGenerator random = new SplittableRandom(seed);
       M first = stateMachine();
       M second = stateMachine();
-      for (Step step : steps(seed)) {
-        assertThat(response(second, step)).isEqualTo(response(first, step));
-        Step invalid = new Step(step.context, corrupt(step.command, random));
+      for (Command step : steps(seed)) {
+        DETERMINISM.check(
+            response(first, step), response(second, step), "response to %s, seed %d", step, seed);
+        Command invalid = new Command(step.context(), corrupt(step.command(), random));
         List<Object> before = Arrays.asList(state(first), first.digest());
         Outcome expected = outcome(first, invalid);
         Outcome actual = outcome(second, invalid);
         String situation = "invalid " + invalid + ", seed " + seed;
-        assertThat(actual.text)
-            .as("outcome on a second state machine of the %s", situation)
-            .isEqualTo(expected.text);
+        DETERMINISM.check(expected.text, actual.text, "outcome of the %s", situation);
         if (expected.text.startsWith(text(ContractReplica.REJECTED))) {
-          assertThat(Arrays.asList(expected.text, state(first), first.digest()))
-              .as("timers, state and digest() after the rejection of the %s", situation)
-              .containsExactly(text(ContractReplica.REJECTED), before.get(0), before.get(1));
+          REJECTION.check(
+              text(ContractReplica.REJECTED), expected.text, "timers after the %s", situation);
+          REJECTION.check(before.get(0), state(first), "state after the %s", situation);
+          REJECTION.check(before.get(1), first.digest(), "digest() after the %s", situation);
         } else if (expected.failure == null
             || expected.failure instanceof UnknownCommandException) {
-          assertSameState("after the " + situation, first, second);
+          assertSameState(DETERMINISM, "after the " + situation, first, second);
         } else if (respondsToInvalidCommands()) {
           throw new AssertionError(
               "apply() threw an exception instead of a CommandRejectedException: " + situation,

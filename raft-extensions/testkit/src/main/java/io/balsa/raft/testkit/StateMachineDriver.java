@@ -8,7 +8,6 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.Timers;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -11,7 +10,7 @@ import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -80,6 +79,7 @@ class ContractsCanFailTest {
       tests.put("response", this::responsesAreNotModifiedLater);
       tests.put("snapshot", this::restoredReplicaBehavesLikeOneThatNeverStopped);
       tests.put("invalid", this::invalidCommandsHaveTheSameEffectEverywhere);
+      tests.put("index", this::appliedIndexFollowsBatchesAndSnapshots);
       return tests;
     }
   }
@@ -142,7 +142,10 @@ class ContractsCanFailTest {
             red(
                 () ->
                     (context, command) -> {
-                      context.timers().schedule("lease", Duration.ofMillis(System.currentTimeMillis()), command);
+                      context
+                          .timers()
+                          .schedule(
+                              "lease", Duration.ofMillis(System.currentTimeMillis()), command);
                       return null;
                     }))
         .contains("environment");
@@ -327,5 +330,65 @@ class ContractsCanFailTest {
   void acceptsATimerThatIsScheduledAgainUnchanged() {
     assertThat(red(schedulingOnce(now -> Duration.ofSeconds(Long.MAX_VALUE)))).isEmpty();
     assertThat(red(schedulingOnce(now -> Duration.ZERO))).isEmpty();
+  }
+
+  @Test
+  void reportsTheRuleAndOnlyTheFirstDifference() {
+    AtomicInteger shared = new AtomicInteger();
+    String padding = "x".repeat(5000);
+    Stateless machine =
+        (context, command) -> bytes("\0" + padding + "call " + shared.incrementAndGet() + padding);
+    assertThat(
+            catchThrowable(new Machines(() -> machine, false).tests().get("replay")).getMessage())
+        .contains("deterministic", "call 1x", "call 201x")
+        .hasLineCount(4)
+        .hasSizeLessThan(600);
+  }
+
+  /** Its whole state is the applied index; subclasses contain mistakes. */
+  private static class OnDisk implements StateMachine {
+    long index;
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      index = context.index();
+      return null;
+    }
+
+    @Override
+    public void batchApplied(long lastIndex) {
+      index = lastIndex;
+    }
+
+    @Override
+    public long appliedIndex() {
+      return index;
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      byte[] image = bytes(index);
+      return out -> out.write(image);
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      index = Long.parseLong(new String(snapshot.readAllBytes(), StandardCharsets.UTF_8));
+    }
+  }
+
+  @Test
+  void detectsAWrongAppliedIndex() {
+    class IgnoringBatches extends OnDisk {
+      @Override
+      public void batchApplied(long lastIndex) {}
+    }
+    class KeepingItsIndex extends OnDisk {
+      @Override
+      public void restore(InputStream snapshot) {}
+    }
+    assertThat(red(new Machines(OnDisk::new, true).tests())).isEmpty();
+    assertThat(red(new Machines(IgnoringBatches::new, true).tests())).containsExactly("index");
+    assertThat(red(new Machines(KeepingItsIndex::new, true).tests())).containsExactly("index");
   }
 }

@@ -1,11 +1,11 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.protocol.LinkUsage;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;

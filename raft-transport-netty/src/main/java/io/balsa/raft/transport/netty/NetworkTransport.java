@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.protocol.LinkUsage;
@@ -8,6 +7,7 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.status.UnreachablePeer;

@@ -4,12 +4,12 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
-import io.balsa.raft.spring.JsonCodec;
+import io.balsa.raft.jackson.JsonCodec;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.stereotype.Component;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The replicated jobs. The result of a command tells whether it has changed a job. */
 @Component
@@ -60,12 +60,11 @@ class Jobs implements TypedStateMachine<Jobs.Command, Boolean> {
 
   @Override
   public SnapshotWriter snapshot() {
-    Listing copy = new Listing(Map.copyOf(jobs));
-    return out -> JsonMapper.shared().writeValue(out, copy);
+    return JsonCodec.snapshot(new Listing(Map.copyOf(jobs)));
   }
 
   @Override
-  public void restore(InputStream snapshot) {
-    jobs = new TreeMap<>(JsonMapper.shared().readValue(snapshot, Listing.class).jobs);
+  public void restore(InputStream snapshot) throws IOException {
+    jobs = new TreeMap<>(JsonCodec.restore(snapshot, Listing.class).jobs);
   }
 }

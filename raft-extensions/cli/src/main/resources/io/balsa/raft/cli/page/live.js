@@ -191,7 +191,7 @@ function drawLatency({latency, leader}) {
   const steps = Object.entries(latency?.steps ?? {});
   const total = steps.reduce((sum, [, ms]) => sum + ms, 0);
   const [longest] = steps.toSorted((a, b) => b[1] - a[1])[0] ?? [];
-  $('latency').querySelector('h2').textContent = latency ? `A write takes ${precise.format(total)} ms, mostly ${PLACES[longest]}` : leader ? 'No writes in the last minute' : 'No writes without a leader';
+  $('latency').querySelector('h2').textContent = latency ? `A write takes ${precise.format(total)} ms, mostly ${PLACES[longest]}` : leader ? 'No recent writes seen' : 'No writes without a leader';
   $('latency').querySelector('p').textContent = latency
     ? `Average of the last minute, ${whole.format(latency.count)} writes. 99 of 100 were on a majority after ${precise.format(latency.slowest)} ms.` : '';
   let start = 0;

@@ -3,7 +3,7 @@ package io.balsa.raft.examples.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.examples.guide.Presence.Event;
+import io.balsa.raft.examples.guide.Presence.Active;
 import io.balsa.raft.testkit.MemoryCluster;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -15,9 +15,9 @@ class PresenceClusterTest {
   void usersSurviveTheLossOfTheLeader() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
       RaftNode<Presence> first = cluster.leader();
-      Presence.CODEC.send(new Event('a', "ann"), first::propose).join();
+      Presence.CODEC.send(new Active("ann"), first::propose).join();
       cluster.stop(first);
-      Presence.CODEC.send(new Event('a', "bob"), cluster.leader()::propose).join();
+      Presence.CODEC.send(new Active("bob"), cluster.leader()::propose).join();
       RaftNode<Presence> restarted = cluster.restart(first);
       assertThat(restarted.read(state -> Set.copyOf(state.users)).join())
           .containsOnly("ann", "bob");
@@ -29,7 +29,7 @@ class PresenceClusterTest {
   @Test
   void usersSurviveTheRestartOfAllNodes() {
     try (var cluster = MemoryCluster.start(Presence::new)) {
-      Presence.CODEC.send(new Event('a', "ann"), cluster.leader()::propose).join();
+      Presence.CODEC.send(new Active("ann"), cluster.leader()::propose).join();
       var nodes = cluster.nodes();
       nodes.forEach(cluster::stop);
       assertThat(cluster.nodes()).isEmpty();

@@ -2,7 +2,7 @@ package io.balsa.raft.examples.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.guide.Presence.Event;
+import io.balsa.raft.examples.guide.Presence.Active;
 import io.balsa.raft.testkit.StateMachineDriver;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class PresenceRulesTest {
   @Test
   void usersLeaveAfterOneMinute() {
     StateMachineDriver<Presence> driver = new StateMachineDriver<>(new Presence());
-    Presence.CODEC.send(new Event('a', "ann"), driver::propose).join();
+    Presence.CODEC.send(new Active("ann"), driver::propose).join();
     driver.advance(Duration.ofSeconds(59));
     assertThat(driver.stateMachine().users).containsExactly("ann");
     driver.advance(Duration.ofSeconds(1)); // the timer fires

@@ -1,17 +1,19 @@
 package io.balsa.raft.examples.guide;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.client.RaftClient;
-import io.balsa.raft.examples.guide.Presence.Event;
+import io.balsa.raft.examples.guide.Presence.Active;
+import io.balsa.raft.jackson.JsonCodec;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -24,16 +26,11 @@ class PresenceTest {
 
   private static class QueriedPresence extends Presence {
     // docs/guides/client.md begins
-    static final RequestCodec<String, Boolean> IS_ACTIVE =
-        new RequestCodec<>(
-            user -> user.getBytes(UTF_8),
-            bytes -> new String(bytes, UTF_8),
-            active -> new byte[] {(byte) (active ? 1 : 0)},
-            bytes -> bytes[0] == 1);
+    static final RequestCodec<String, String> FIND = JsonCodec.of(String.class, String.class);
 
     @Override
     public byte[] query(byte[] query) {
-      return IS_ACTIVE.execute(query, users::contains);
+      return FIND.execute(query, user -> users.contains(user) ? user : null);
     }
     // docs/guides/client.md ends
   }
@@ -63,7 +60,7 @@ class PresenceTest {
   @Test
   void countsUsers() {
     // docs/guides/state-machines.md begins
-    int number = Presence.CODEC.send(new Event('a', "ann"), node::propose).join();
+    int number = Presence.CODEC.send(new Active("ann"), node::propose).join();
     Set<String> users = node.read(presence -> Set.copyOf(presence.users)).join();
     // docs/guides/state-machines.md ends
     assertThat(number).isEqualTo(1);
@@ -79,7 +76,7 @@ class PresenceTest {
     // docs/guides/client.md ends
     node.readBarrier().join();
     assertThat(arrival).isNotDone();
-    Presence.CODEC.send(new Event('a', "bob"), node::propose).join();
+    Presence.CODEC.send(new Active("bob"), node::propose).join();
     assertThat(arrival.join()).isNotNull();
   }
 
@@ -87,9 +84,24 @@ class PresenceTest {
   void clientSendsTypedRequests() throws IOException {
     try (RaftClient client =
         RaftClient.builder(address).insecure().requestTimeout(TIMEOUT).open()) {
-      Presence.CODEC.send(new Event('a', "ann"), client::propose).join();
-      assertThat(QueriedPresence.IS_ACTIVE.send("ann", client::read).join()).isTrue();
-      assertThat(QueriedPresence.IS_ACTIVE.send("bob", client::read).join()).isFalse();
+      Presence.CODEC.send(new Active("ann"), client::propose).join();
+      assertThat(QueriedPresence.FIND.send("ann", client::read).join()).isEqualTo("ann");
+      assertThat(QueriedPresence.FIND.send("bob", client::read).join()).isNull();
+    }
+  }
+
+  @Test
+  void typedQueryWaitsWhileItsResultIsNull() throws IOException {
+    try (RaftClient client =
+        RaftClient.builder(address).insecure().requestTimeout(TIMEOUT).open()) {
+      Map.<String, RaftGroup>of("ann", node, "bob", client)
+          .forEach(
+              (user, group) -> {
+                var arrival = QueriedPresence.FIND.send(user, query -> group.readWhen(user, query));
+                assertThat(QueriedPresence.FIND.send(user, group::read).join()).isNull();
+                Presence.CODEC.send(new Active(user), group::propose).join();
+                assertThat(arrival.join()).isEqualTo(user);
+              });
     }
   }
 }

@@ -11,7 +11,6 @@ import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

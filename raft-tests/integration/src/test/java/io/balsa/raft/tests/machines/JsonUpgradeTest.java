@@ -3,7 +3,6 @@ package io.balsa.raft.tests.machines;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.tests.support.TurnCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
@@ -11,14 +10,15 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
+import io.balsa.raft.jackson.JsonCodec;
 import io.balsa.raft.tests.support.TurnCluster;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The second release of a service adds a field to its command, its result and its snapshot. */
 class JsonUpgradeTest {
@@ -33,11 +33,7 @@ class JsonUpgradeTest {
 
     record Image(Map<String, Booking> bookings) {}
 
-    static final JsonMapper JSON = JsonMapper.builder().disable(FAIL_ON_UNKNOWN_PROPERTIES).build();
-    static final RequestCodec<Reserve, Booking> CODEC =
-        new RequestCodec<>(
-            JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, Reserve.class),
-            JSON::writeValueAsBytes, bytes -> JSON.readValue(bytes, Booking.class));
+    static final RequestCodec<Reserve, Booking> CODEC = JsonCodec.of(Reserve.class, Booking.class);
 
     Map<String, Booking> bookings = new TreeMap<>();
 
@@ -67,13 +63,12 @@ class JsonUpgradeTest {
 
     @Override
     public SnapshotWriter snapshot() {
-      Image image = new Image(Map.copyOf(bookings));
-      return out -> JSON.writeValue(out, image);
+      return JsonCodec.snapshot(new Image(Map.copyOf(bookings)));
     }
 
     @Override
-    public void restore(InputStream snapshot) {
-      bookings = new TreeMap<>(JSON.readValue(snapshot, Image.class).bookings);
+    public void restore(InputStream snapshot) throws IOException {
+      bookings = new TreeMap<>(JsonCodec.restore(snapshot, Image.class).bookings);
     }
   }
 
@@ -86,10 +81,7 @@ class JsonUpgradeTest {
 
     record Image(Map<String, Booking> bookings) {}
 
-    static final RequestCodec<Reserve, Booking> CODEC =
-        new RequestCodec<>(
-            Seats.JSON::writeValueAsBytes, bytes -> Seats.JSON.readValue(bytes, Reserve.class),
-            Seats.JSON::writeValueAsBytes, bytes -> Seats.JSON.readValue(bytes, Booking.class));
+    static final RequestCodec<Reserve, Booking> CODEC = JsonCodec.of(Reserve.class, Booking.class);
 
     Map<String, Booking> bookings = new TreeMap<>();
 
@@ -115,13 +107,12 @@ class JsonUpgradeTest {
 
     @Override
     public SnapshotWriter snapshot() {
-      Image image = new Image(Map.copyOf(bookings));
-      return out -> Seats.JSON.writeValue(out, image);
+      return JsonCodec.snapshot(new Image(Map.copyOf(bookings)));
     }
 
     @Override
-    public void restore(InputStream snapshot) {
-      bookings = new TreeMap<>(Seats.JSON.readValue(snapshot, Image.class).bookings);
+    public void restore(InputStream snapshot) throws IOException {
+      bookings = new TreeMap<>(JsonCodec.restore(snapshot, Image.class).bookings);
     }
   }
 

@@ -12,7 +12,6 @@ import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

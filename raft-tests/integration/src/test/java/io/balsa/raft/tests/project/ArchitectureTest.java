@@ -153,6 +153,7 @@ class ArchitectureTest {
                 "raft-transport-netty",
                 "raft-examples",
                 "raft-extensions/cli",
+                "raft-extensions/jackson",
                 "raft-extensions/testkit"));
   }
 
@@ -322,6 +323,7 @@ class ArchitectureTest {
             "raft-storage",
             "raft-transport-netty",
             "raft-examples",
+            "raft-extensions/jackson",
             "raft-extensions/testkit",
             "raft-tests/integration");
     noClasses()

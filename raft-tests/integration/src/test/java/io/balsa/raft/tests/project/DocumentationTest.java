@@ -100,7 +100,10 @@ class DocumentationTest {
   @Test
   void hiddenMembersAreUnstable() {
     Pattern unmarked = Pattern.compile("@hidden\\s+\\*/(?!\\s+@Unstable)");
-    assertThat(files("\\.java").filter(f -> unmarked.matcher(f.getValue()).find()).map(Map.Entry::getKey))
+    assertThat(
+            files("\\.java")
+                .filter(f -> unmarked.matcher(f.getValue()).find())
+                .map(Map.Entry::getKey))
         .isEmpty();
   }
 
@@ -145,6 +148,15 @@ class DocumentationTest {
                       && (link.group(2) == null || anchors(target).contains(link.group(2)));
                 }))
         .isEmpty();
+  }
+
+  @Test
+  void indexListsAllPages() {
+    assertThat(files.get(ROOT.resolve("docs/index.md")))
+        .contains(
+            files("^docs/(?!decisions)\\w+/.*\\.md")
+                .map(page -> name(page.getKey()).substring("docs/".length()))
+                .toList());
   }
 
   @Test

@@ -1,0 +1,128 @@
+package io.balsa.raft.jackson;
+
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.balsa.raft.UnknownCommandException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON of a {@link JsonCodec} with Jackson 2. Must agree with {@link Jackson3}. */
+final class Jackson2 implements Json {
+  static final Json INSTANCE = new Jackson2();
+
+  private final JsonMapper requests =
+      builder(new JsonFactory()).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+  private final JsonMapper snapshots = builder(unlimited()).build();
+
+  private Jackson2() {}
+
+  private static JsonFactory unlimited() {
+    return JsonFactory.builder()
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .build())
+        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // fails if many keys collide
+        .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+        .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+        .build();
+  }
+
+  private static JsonMapper.Builder builder(JsonFactory factory) {
+    return JsonMapper.builder(factory)
+        .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+        .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()) // permits none
+        .annotationIntrospector(new SealedInterfaces())
+        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+        .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        .addModules(new JavaTimeModule(), new Jdk8Module())
+        .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+        .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+        .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+        .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+  }
+
+  @Override
+  public String write(Object value) throws IOException {
+    return requests.writeValueAsString(value);
+  }
+
+  @Override
+  public <T> @Nullable T read(String json, Class<T> type) throws IOException {
+    try {
+      return requests.readValue(json, type);
+    } catch (InvalidTypeIdException e) {
+      if (e.getTypeId() != null) {
+        throw new UnknownCommandException(e.getOriginalMessage());
+      }
+      throw e;
+    } catch (InvalidFormatException e) {
+      if (e.getTargetType().isEnum()) {
+        throw new UnknownCommandException(e.getOriginalMessage());
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void writeSnapshot(Object state, OutputStream out) throws IOException {
+    snapshots.writeValue(out, state);
+  }
+
+  @Override
+  public <T> T readSnapshot(InputStream in, Class<T> type) throws IOException {
+    return snapshots.readValue(in, type);
+  }
+
+  /** A mix-in would also change the JSON of the subtypes, wherever they are declared directly. */
+  private static final class SealedInterfaces extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+        MapperConfig<?> config, Annotated type) {
+      JsonTypeInfo.Value own = super.findPolymorphicTypeInfo(config, type);
+      return own == null && isSealed(type) ? Sealed.TYPE_INFO : own;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(Annotated type) {
+      List<NamedType> own = super.findSubtypes(type);
+      return own == null && isSealed(type)
+          ? SupportedTypes.classesOf(type.getRawType()).values().stream()
+              .map(NamedType::new)
+              .toList()
+          : own;
+    }
+
+    private static boolean isSealed(Annotated type) {
+      return type instanceof AnnotatedClass && SupportedTypes.isSealedInterface(type.getRawType());
+    }
+  }
+}

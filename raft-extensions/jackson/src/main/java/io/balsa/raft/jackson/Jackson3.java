@@ -1,0 +1,139 @@
+package io.balsa.raft.jackson;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.balsa.raft.UnknownCommandException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.InvalidFormatException;
+import tools.jackson.databind.exc.InvalidTypeIdException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.module.SimpleModule;
+
+/** The JSON of a {@link JsonCodec} with Jackson 3. Must agree with {@link Jackson2}. */
+final class Jackson3 implements Json {
+  static final Json INSTANCE = new Jackson3();
+
+  private final JsonMapper requests =
+      builder(new JsonFactory()).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+  private final JsonMapper snapshots = builder(unlimited()).build();
+
+  private Jackson3() {}
+
+  private static JsonFactory unlimited() {
+    return JsonFactory.builder()
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .build())
+        .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES) // fails if many keys collide
+        .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+        .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+        .build();
+  }
+
+  private static JsonMapper.Builder builder(JsonFactory factory) {
+    return JsonMapper.builder(factory)
+        .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+        .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()) // permits none
+        .annotationIntrospector(new SealedInterfaces())
+        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+        .disable(EnumFeature.READ_ENUMS_USING_TO_STRING, EnumFeature.WRITE_ENUMS_USING_TO_STRING);
+  }
+
+  @Override
+  public String write(Object value) {
+    return requests.writeValueAsString(value);
+  }
+
+  @Override
+  public <T> @Nullable T read(String json, Class<T> type) {
+    try {
+      return requests.readValue(json, type);
+    } catch (InvalidTypeIdException e) {
+      if (e.getTypeId() != null) {
+        throw new UnknownCommandException(e.getOriginalMessage());
+      }
+      throw e;
+    } catch (InvalidFormatException e) {
+      if (e.getTargetType().isEnum()) {
+        throw new UnknownCommandException(e.getOriginalMessage());
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void writeSnapshot(Object state, OutputStream out) throws IOException {
+    try {
+      snapshots.writeValue(out, state);
+    } catch (JacksonException e) {
+      throw checked(e);
+    }
+  }
+
+  @Override
+  public <T> T readSnapshot(InputStream in, Class<T> type) throws IOException {
+    try {
+      return snapshots.readValue(new SurrogateReader(new InputStreamReader(in, UTF_8)), type);
+    } catch (JacksonException e) {
+      throw checked(e);
+    }
+  }
+
+  private static IOException checked(JacksonException e) {
+    return e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+  }
+
+  /** A mix-in would also change the JSON of the subtypes, wherever they are declared directly. */
+  private static final class SealedInterfaces extends JacksonAnnotationIntrospector {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(
+        MapperConfig<?> config, Annotated type) {
+      JsonTypeInfo.Value own = super.findPolymorphicTypeInfo(config, type);
+      return own == null && isSealed(type) ? Sealed.TYPE_INFO : own;
+    }
+
+    @Override
+    public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated type) {
+      List<NamedType> own = super.findSubtypes(config, type);
+      return own == null && isSealed(type)
+          ? SupportedTypes.classesOf(type.getRawType()).values().stream()
+              .map(NamedType::new)
+              .toList()
+          : own;
+    }
+
+    private static boolean isSealed(Annotated type) {
+      return type instanceof AnnotatedClass && SupportedTypes.isSealedInterface(type.getRawType());
+    }
+  }
+}

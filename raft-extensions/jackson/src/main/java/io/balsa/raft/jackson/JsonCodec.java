@@ -1,0 +1,180 @@
+package io.balsa.raft.jackson;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the commands, queries, results and snapshots of a state machine to JSON:
+ *
+ * <pre>{@code
+ * sealed interface Command {}
+ * record Reserve(String seat, String user) implements Command {}
+ * record Cancel(String seat) implements Command {}
+ *
+ * static final RequestCodec<Command, Boolean> CODEC = JsonCodec.of(Command.class, Boolean.class);
+ * }</pre>
+ *
+ * <p>The bytes are the simple name of the class and its JSON: {@code Cancel {"seat":"A1"}}. The log
+ * stores these bytes, so do not rename classes or fields.
+ *
+ * <ul>
+ *   <li>An unknown class or enum constant causes an {@link UnknownCommandException}.
+ *   <li>An unknown field is ignored. A missing field is null, 0 or false.
+ *   <li>An exception of a record's constructor rejects the command.
+ *   <li>The maps of requests and results are written in the order of their keys. Decoded maps and
+ *       sets keep the written order.
+ *   <li>The bytes never choose a class outside of the declared types. Jackson's annotations work,
+ *       except for type ids that are class names. The {@code spring.jackson} properties have no
+ *       effect, so they cannot change the meaning of the log.
+ * </ul>
+ *
+ * <h2>Supported types</h2>
+ *
+ * <ul>
+ *   <li>Records and enums. In Kotlin, a data class needs {@code @JvmRecord}.
+ *   <li>Strings, boxed primitives, {@code Void}, {@code BigInteger}, {@code BigDecimal}, {@code
+ *       UUID}, {@code URI}, {@code Currency}, and the values of {@code java.time}.
+ *   <li>Final classes without fields, such as a Kotlin {@code data object}.
+ *   <li>Final classes with Jackson annotations. The codec does not check their mapping.
+ *   <li>Sealed interfaces of these types.
+ * </ul>
+ *
+ * <p>The components of a record follow the same rule. They may also be primitives, arrays, and the
+ * JDK's optionals, collections and maps. The keys of a map must be enums or the JDK's values above.
+ * A component of another type needs {@code @JsonDeserialize}.
+ *
+ * <p>The codec uses Jackson 3. Without it on the class path, as with Spring Boot 3, the codec uses
+ * Jackson 2 and its modules {@code jdk8} and {@code jsr310}. A named module must open the package
+ * of its records to {@code tools.jackson.databind}.
+ */
+public final class JsonCodec {
+  private static final Pattern NAME = Pattern.compile("(\\p{javaJavaIdentifierPart}+) ");
+
+  private JsonCodec() {}
+
+  /**
+   * Returns a codec for commands or queries. Wrap a collection or an array in a record.
+   *
+   * @param requests the type of requests, which must not be null
+   * @param results the type of results, which may be null
+   * @param <Q> the type of requests
+   * @param <R> the type of results
+   * @return a thread-safe codec; keep it in a constant
+   * @throws IllegalArgumentException if a type is not supported, or has two classes of one name
+   * @throws IllegalStateException if Jackson is not on the class path
+   */
+  public static <Q, R extends @Nullable Object> RequestCodec<Q, R> of(
+      Class<Q> requests, Class<@NonNull R> results) {
+    return of(requests, results, json());
+  }
+
+  static <Q, R> RequestCodec<Q, R> of(Class<Q> requests, Class<R> results, Json json) {
+    Format<Q> request = new Format<>(requests, json);
+    Format<R> result = new Format<>(results, json);
+    return new RequestCodec<>(request::encode, request::decode, result::encode, result::decode);
+  }
+
+  /**
+   * Returns a writer for {@link StateMachine#snapshot}. Maps and sets keep their order, but not a
+   * custom comparator.
+   *
+   * @param copy a record with <b>a copy</b> of the state, because the writer runs on another thread
+   *     while further commands execute
+   * @return a writer that streams the JSON of the copy
+   * @throws IllegalArgumentException if the type of the copy is not supported
+   * @throws IllegalStateException if Jackson is not on the class path
+   */
+  public static SnapshotWriter snapshot(Record copy) {
+    Json json = json();
+    SupportedTypes.check(copy.getClass());
+    return out -> json.writeSnapshot(copy, out);
+  }
+
+  /**
+   * Reads the result of {@link #snapshot}, for {@link StateMachine#restore}. Blocks until the end
+   * of the stream, and leaves it open.
+   *
+   * @param snapshot the stream
+   * @param type the class of the record
+   * @param <S> the type of the record
+   * @return the record, whose collections and maps are mutable
+   * @throws IOException if the stream fails, or its JSON does not fit the type
+   * @throws IllegalArgumentException if the type is not supported
+   * @throws IllegalStateException if Jackson is not on the class path
+   */
+  public static <S extends Record> S restore(InputStream snapshot, Class<S> type)
+      throws IOException {
+    Json json = json();
+    SupportedTypes.check(type);
+    return json.readSnapshot(snapshot, type);
+  }
+
+  private static Json json() {
+    if (isPresent("tools.jackson.databind.json.JsonMapper")) {
+      return Jackson3.INSTANCE;
+    } else if (isPresent("com.fasterxml.jackson.datatype.jsr310.JavaTimeModule")) {
+      return Jackson2.INSTANCE;
+    }
+    throw new IllegalStateException(
+        "JsonCodec needs Jackson: add tools.jackson.core:jackson-databind, or spring-boot-starter-json");
+  }
+
+  private static boolean isPresent(String className) {
+    try {
+      Class.forName(className, false, JsonCodec.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException e) {
+      return false;
+    }
+  }
+
+  /** Converts the classes of one declared type. */
+  private static final class Format<T> {
+    private final Map<String, Class<?>> classes;
+    private final Class<T> declared;
+    private final Json json;
+
+    Format(Class<T> declared, Json json) {
+      SupportedTypes.check(declared);
+      this.classes = SupportedTypes.classesOf(declared);
+      this.declared = declared;
+      this.json = json;
+    }
+
+    byte[] encode(T value) throws IOException {
+      Class<?> type = declared.cast(value).getClass();
+      while (classes.get(type.getSimpleName()) != type) {
+        type = type.getSuperclass(); // for example, an enum constant with a body
+      }
+      return (type.getSimpleName() + " " + json.write(value)).getBytes(UTF_8);
+    }
+
+    T decode(byte[] bytes) throws IOException {
+      String text = new String(bytes, UTF_8);
+      Matcher name = NAME.matcher(text);
+      if (!name.lookingAt()) {
+        throw new IOException("the bytes do not begin with the name of a class");
+      }
+      Class<?> type = classes.get(name.group(1));
+      if (type == null) {
+        throw new UnknownCommandException(name.group(1) + " is no " + declared.getName());
+      }
+      T value = declared.cast(json.read(text.substring(name.end()), type));
+      if (value == null) {
+        throw new IOException(name.group(1) + " is null");
+      }
+      return value;
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package io.balsa.raft.jackson;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the types whose values could change on their way through JSON. For an ordinary class,
+ * Jackson guesses the properties from the names of methods, and a wrong guess silently loses a
+ * field.
+ */
+final class SupportedTypes {
+  private static final Set<Class<?>> VALUES =
+      Set.of(
+          String.class,
+          Boolean.class,
+          Character.class,
+          Byte.class,
+          Short.class,
+          Integer.class,
+          Long.class,
+          Float.class,
+          Double.class,
+          Void.class,
+          BigInteger.class,
+          BigDecimal.class,
+          UUID.class,
+          URI.class,
+          Currency.class,
+          ZoneId.class);
+
+  /** With these annotations, the service decides how to read a type. Each Jackson has its own. */
+  private static final Set<String> OWN_DECODING =
+      Set.of("JsonDeserialize", "JsonTypeInfo", "JsonIgnore");
+
+  private final Set<Class<?>> checked = new HashSet<>();
+
+  private SupportedTypes() {}
+
+  /** Throws an {@link IllegalArgumentException} unless a type and its components are supported. */
+  static void check(Class<?> declared) {
+    for (Class<?> type : classesOf(declared).values()) {
+      if (type.isPrimitive() || type.isArray() || type.getTypeParameters().length > 0) {
+        throw refusal(type, declared.getSimpleName(), "wrap it in a record");
+      } else if (!isValue(type) && !Modifier.isFinal(type.getModifiers())) {
+        throw refusal(
+            type, declared.getSimpleName(), "use a record, or a sealed interface of records");
+      }
+    }
+    new SupportedTypes().checkClass(declared, declared.getSimpleName());
+  }
+
+  /**
+   * Returns the classes that a sealed interface permits, or else the type itself, by simple name.
+   */
+  static Map<String, Class<?>> classesOf(Class<?> declared) {
+    if (!isSealedInterface(declared)) {
+      return Map.of(declared.getSimpleName(), declared);
+    }
+    Map<String, Class<?>> classes = new TreeMap<>();
+    for (Class<?> subtype : declared.getPermittedSubclasses()) {
+      for (Class<?> type : classesOf(subtype).values()) {
+        Class<?> other = classes.put(type.getSimpleName(), type);
+        if (other != null && other != type) {
+          throw new IllegalArgumentException(
+              "%s and %s have the same simple name: rename one"
+                  .formatted(other.getName(), type.getName()));
+        }
+      }
+    }
+    return classes;
+  }
+
+  static boolean isSealedInterface(Class<?> type) {
+    return type.isInterface() && type.isSealed();
+  }
+
+  private void checkClass(Class<?> type, String place) {
+    if (isValue(type) || !checked.add(type)) {
+      return;
+    }
+    if (isSealedInterface(type)) {
+      classesOf(type).values().forEach(subtype -> checkClass(subtype, place));
+    } else if (type.isRecord()) {
+      for (Field field : fields(type).toList()) {
+        if (!hasOwnDecoding(field)) {
+          checkComponent(field.getGenericType(), type.getSimpleName() + "." + field.getName());
+        }
+      }
+    } else if (!isEmpty(type) && !isAnnotated(type)) {
+      throw refusal(
+          type,
+          place,
+          "use a record (in Kotlin, a data class with @JvmRecord), or map the class with Jackson annotations");
+    }
+  }
+
+  /** A type variable needs no check, because each use of its record has an argument for it. */
+  private void checkComponent(Type type, String place) {
+    if (type instanceof WildcardType wildcard) {
+      checkComponent(wildcard.getUpperBounds()[0], place);
+    } else if (type instanceof GenericArrayType array) {
+      checkComponent(array.getGenericComponentType(), place);
+    } else if (type instanceof ParameterizedType generic) {
+      checkGeneric((Class<?>) generic.getRawType(), generic.getActualTypeArguments(), place);
+    } else if (type instanceof Class<?> plain && !plain.isPrimitive()) {
+      if (plain.isArray()) {
+        checkComponent(plain.getComponentType(), place);
+      } else if (plain.getTypeParameters().length > 0) {
+        throw refusal(plain, place, "declare its type arguments");
+      } else {
+        checkClass(plain, place);
+      }
+    }
+  }
+
+  private void checkGeneric(Class<?> type, Type[] arguments, String place) {
+    if (!isContainer(type)) {
+      checkClass(type, place);
+    } else if (Map.class.isAssignableFrom(type)
+        && !(arguments[0] instanceof Class<?> key && isValue(key))) {
+      throw refusal(
+          arguments[0],
+          place,
+          "JSON keys are text, so use a string, number or enum as the key, or a list of records");
+    }
+    for (Type argument : arguments) {
+      checkComponent(argument, place);
+    }
+  }
+
+  private static boolean isValue(Class<?> type) {
+    return type.isEnum()
+        || VALUES.contains(type)
+        || type.getPackageName().equals("java.time") && Modifier.isFinal(type.getModifiers());
+  }
+
+  private static boolean isContainer(Class<?> type) {
+    return type.getPackageName().startsWith("java.util")
+        && Stream.of(Collection.class, Map.class, Optional.class)
+            .anyMatch(c -> c.isAssignableFrom(type));
+  }
+
+  /** A subclass could add fields, so the class must be final. */
+  private static boolean isEmpty(Class<?> type) {
+    return Modifier.isFinal(type.getModifiers()) && fields(type).findAny().isEmpty();
+  }
+
+  private static Stream<Field> fields(Class<?> type) {
+    return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+        .flatMap(c -> Stream.of(c.getDeclaredFields()))
+        .filter(field -> !Modifier.isStatic(field.getModifiers()));
+  }
+
+  private static boolean hasOwnDecoding(Field field) {
+    return annotations(field).anyMatch(OWN_DECODING::contains);
+  }
+
+  private static boolean isAnnotated(Class<?> type) {
+    List<AnnotatedElement> elements = new ArrayList<>(fields(type).toList());
+    elements.add(type);
+    Collections.addAll(elements, type.getDeclaredMethods());
+    for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+      elements.add(constructor);
+      Collections.addAll(elements, constructor.getParameters());
+    }
+    return elements.stream().flatMap(SupportedTypes::annotations).findAny().isPresent();
+  }
+
+  /** Returns the simple names of the Jackson annotations. */
+  private static Stream<String> annotations(AnnotatedElement element) {
+    return Stream.of(element.getAnnotations())
+        .map(Annotation::annotationType)
+        .filter(type -> type.isAnnotationPresent(JacksonAnnotation.class))
+        .map(Class::getSimpleName);
+  }
+
+  private static IllegalArgumentException refusal(Type type, String place, String remedy) {
+    return new IllegalArgumentException(
+        "JsonCodec does not support %s in %s: %s".formatted(type.getTypeName(), place, remedy));
+  }
+}

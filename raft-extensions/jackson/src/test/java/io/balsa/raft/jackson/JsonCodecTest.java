@@ -1,0 +1,291 @@
+package io.balsa.raft.jackson;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.UnknownCommandException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.Month;
+import java.time.OffsetDateTime;
+import java.time.Year;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Both versions of Jackson write and read the same bytes, because a service upgrades Spring. */
+@ParameterizedClass
+@ValueSource(ints = {2, 3})
+class JsonCodecTest {
+  sealed interface Command {}
+
+  record Reserve(String seat, int price) implements Command {
+    Reserve {
+      Objects.requireNonNull(seat, "seat");
+    }
+  }
+
+  record Plan(Set<DayOfWeek> days, Map<String, Integer> prices, Instant start, Duration length)
+      implements Command {}
+
+  record Clear() implements Command {}
+
+  record Open(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object any) implements Command {}
+
+  record Batch(Command first, List<Command> rest) implements Command {}
+
+  static final class Ping implements Command {}
+
+  enum Switch implements Command {
+    ON,
+    OFF {}
+  }
+
+  private final Json json;
+  private final RequestCodec<Command, Command> codec;
+  private final List<Command> executed = new ArrayList<>();
+
+  JsonCodecTest(int jackson) {
+    json = jackson == 2 ? Jackson2.INSTANCE : Jackson3.INSTANCE;
+    codec = JsonCodec.of(Command.class, Command.class, json);
+  }
+
+  private Command echo(String command) {
+    return codec.decodeResult(
+        codec.execute(
+            command.getBytes(UTF_8),
+            decoded -> {
+              executed.add(decoded);
+              return decoded;
+            }));
+  }
+
+  private String text(Command command) {
+    return new String(codec.encode(command), UTF_8);
+  }
+
+  @Test
+  void bytesDependOnlyOnTheValue() {
+    Map<String, Integer> prices = new LinkedHashMap<>();
+    prices.put("tax", 2);
+    prices.put("net", 10);
+    Plan plan = new Plan(Set.of(DayOfWeek.MONDAY), prices, Instant.EPOCH, Duration.ofHours(1));
+    assertThat(text(plan))
+        .isEqualTo(
+            """
+            Plan {"days":["MONDAY"],"prices":{"net":10,"tax":2},\
+            "start":"1970-01-01T00:00:00Z","length":"PT1H"}""");
+    assertThat(echo(text(plan))).isEqualTo(plan);
+    assertThat(echo(text(new Clear()))).isEqualTo(new Clear());
+  }
+
+  @Test
+  void decodedSetKeepsTheOrderOfTheLog() {
+    Plan plan = (Plan) echo("Plan {\"days\":[\"SUNDAY\",\"FRIDAY\",\"MONDAY\",\"TUESDAY\"]}");
+    assertThat(plan.days()).extracting(DayOfWeek::getValue).containsExactly(7, 5, 1, 2);
+  }
+
+  @Test
+  void readsFieldsOfOtherReleases() {
+    assertThat(echo("Reserve {\"seat\":\"A1\",\"user\":\"ann\"}")).isEqualTo(new Reserve("A1", 0));
+  }
+
+  @Test
+  void neverRejectsTypesOfLaterReleases() {
+    for (String command :
+        List.of(
+            "Cancel {}", "Batch {\"first\":{\"Cancel\":{}}}", "Plan {\"days\":[\"HOLIDAY\"]}")) {
+      assertThatThrownBy(() -> echo(command)).isInstanceOf(UnknownCommandException.class);
+    }
+  }
+
+  @Test
+  void rejectsInvalidCommands() {
+    for (String command :
+        List.of("", "{}", "Reserve {}", "Reserve null", "Clear {} x", "java.io.File \"x\"")) {
+      assertThatThrownBy(() -> echo(command), command).isInstanceOf(CommandRejectedException.class);
+    }
+  }
+
+  @Test
+  void createsNoClassThatTheBytesName() {
+    assertThatThrownBy(() -> echo("Open {\"any\":[\"java.io.File\",\"x\"]}"));
+    assertThat(executed).isEmpty();
+  }
+
+  @Test
+  void resultMayBeNull() {
+    assertThat(codec.decodeResult(codec.execute(codec.encode(new Clear()), clear -> null)))
+        .isNull();
+  }
+
+  @Test
+  void refusesOpenTypes() {
+    assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.of(Object.class, Void.class));
+    assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.of(String.class, Map.class));
+  }
+
+  /** The class that Kotlin compiles a data class to. Jackson would call its property "active". */
+  static final class Flag {
+    private final boolean isActive;
+
+    public Flag(boolean isActive) {
+      this.isActive = isActive;
+    }
+
+    public boolean isActive() {
+      return isActive;
+    }
+  }
+
+  record Box<T>(T content) {}
+
+  @Test
+  void refusesOrdinaryClassesAtAnyDepth() {
+    record Direct(Flag flag) {}
+    record Renamed(@JsonProperty("f") Flag flag) {}
+    record Deep(Map<String, List<? extends Direct[]>> flags) {}
+    record Generic(Box<Flag>[] boxes) {}
+    record Untyped(List<?> values) {}
+    for (Class<?> type :
+        List.of(
+            Flag.class, Direct.class, Renamed.class, Deep.class, Generic.class, Untyped.class)) {
+      assertThatIllegalArgumentException()
+          .as(type.getName())
+          .isThrownBy(() -> JsonCodec.of(type, Void.class))
+          .withMessageContaining("@JvmRecord");
+      assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.of(String.class, type));
+    }
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JsonCodec.snapshot(new Direct(null)))
+        .withMessageContaining("Direct.flag");
+  }
+
+  @Test
+  @SuppressWarnings("rawtypes")
+  void refusesTypesThatCannotBeReadAgain() {
+    record RecordKeys(Map<Reserve, String> users) {}
+    record Raw(Box box) {}
+    for (Class<?> type : List.of(RecordKeys.class, Raw.class, Box.class, int.class, Flag[].class)) {
+      assertThatIllegalArgumentException()
+          .as(type.getName())
+          .isThrownBy(() -> JsonCodec.of(type, Void.class));
+    }
+  }
+
+  /** Encodes with this Jackson, and expects an equal value from both versions. */
+  private <T> void assertArrives(Class<T> type, T value) {
+    byte[] bytes = JsonCodec.of(type, type, json).encode(value);
+    for (Json receiver : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
+      RequestCodec<T, T> other = JsonCodec.of(type, type, receiver);
+      assertThat(other.encode(value)).asString(UTF_8).isEqualTo(new String(bytes, UTF_8));
+      assertThat(other.decodeResult(other.execute(bytes, same -> same)))
+          .usingRecursiveComparison()
+          .withStrictTypeChecking()
+          .isEqualTo(value);
+    }
+  }
+
+  static final class MappedFlag {
+    @JsonProperty final boolean isActive;
+
+    MappedFlag(@JsonProperty("isActive") boolean isActive) {
+      this.isActive = isActive;
+    }
+  }
+
+  @Test
+  void componentsArriveUnchanged() {
+    record Parts(
+        boolean isActive,
+        byte[] data,
+        Box<Long> box,
+        Optional<UUID> id,
+        Map<Long, MappedFlag> flags) {}
+    assertArrives(
+        Parts.class,
+        new Parts(
+            true,
+            new byte[] {-1},
+            new Box<>(1L),
+            Optional.of(new UUID(1, 2)),
+            new LinkedHashMap<>(Map.of(7L, new MappedFlag(true)))));
+    assertArrives(MappedFlag.class, new MappedFlag(true));
+  }
+
+  @Test
+  void valuesArriveUnchanged() {
+    ZonedDateTime time = ZonedDateTime.parse("2030-06-01T12:00:00.000000001+02:00[Europe/Berlin]");
+    assertArrives(ZonedDateTime.class, time);
+    assertArrives(OffsetDateTime.class, time.toOffsetDateTime());
+    assertArrives(LocalDateTime.class, time.toLocalDateTime());
+    assertArrives(ZoneId.class, time.getZone());
+    assertArrives(BigDecimal.class, new BigDecimal("1.10"));
+    assertArrives(Double.class, 0.1);
+    assertArrives(Year.class, Year.of(2030));
+    assertArrives(Month.class, Month.JUNE);
+  }
+
+  @Test
+  void componentMayBeASealedInterface() {
+    assertThat(text(new Batch(new Clear(), List.of(Switch.ON))))
+        .isEqualTo("Batch {\"first\":{\"Clear\":{}},\"rest\":[{\"Switch\":\"ON\"}]}");
+    List<Command> all = new ArrayList<>(List.of(new Reserve("A1", 2), new Ping(), Switch.OFF));
+    all.forEach(command -> assertArrives(Command.class, command));
+    assertArrives(Command.class, new Batch(new Clear(), all));
+  }
+
+  record Image(Map<String, String> entries) {}
+
+  @Test
+  void snapshotKeepsAnyKeyAndTheOrder() throws IOException {
+    Map<String, String> entries = new LinkedHashMap<>();
+    for (String key :
+        List.of(
+            "z",
+            "k".repeat(100_000),
+            "",
+            "\uD83D\uDE00",
+            "\uD83Dx".repeat(20_000),
+            "\\uD83D\\\uD83D",
+            "\uDE00",
+            "\uD83D")) {
+      entries.put(key, key);
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    json.writeSnapshot(new Image(entries), out);
+    for (Json receiver : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
+      Image image = receiver.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Image.class);
+      assertThat(image.entries).containsExactlyEntriesOf(entries);
+    }
+  }
+
+  @Test
+  void truncatedSnapshotIsAnIoException() {
+    assertThatThrownBy(
+            () -> json.readSnapshot(new ByteArrayInputStream(new byte[] {'{'}), Image.class))
+        .isInstanceOf(IOException.class);
+  }
+}

@@ -1,0 +1,61 @@
+package io.balsa.raft.testkit;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A rule of {@link StateMachineContract}, which reports its violation in a few lines. */
+enum ContractRule {
+  DETERMINISM(
+      "a state machine must be deterministic: use no clock, random number, default locale, identity hash code or static field"),
+  SNAPSHOT(
+      "snapshot() must capture a copy of the whole state, and restore() must replace the whole state"),
+  ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
+  REJECTION("a rejected command must change nothing"),
+  APPLIED_INDEX(
+      "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first");
+
+  /** The characters that a report shows on each side of the first difference. */
+  private static final int CONTEXT = 60;
+
+  private final String text;
+
+  ContractRule(String text) {
+    this.text = text;
+  }
+
+  /**
+   * Throws an {@link AssertionError} unless two values are equal. The subject is a format string.
+   */
+  void check(
+      @Nullable Object expected, @Nullable Object actual, String subject, Object... arguments) {
+    if (Objects.deepEquals(expected, actual)) {
+      return;
+    }
+    String first = describe(expected);
+    String second = describe(actual);
+    int difference = Math.max(0, Arrays.mismatch(first.toCharArray(), second.toCharArray()));
+    throw new AssertionError(
+        "%s%n  first difference: %s%n  expected: %s%n   but was: %s"
+            .formatted(
+                text,
+                subject.formatted(arguments),
+                excerpt(first, difference),
+                excerpt(second, difference)));
+  }
+
+  private static String describe(@Nullable Object value) {
+    if (value instanceof byte[] bytes) {
+      return ContractReplica.text(bytes);
+    }
+    String inBrackets = Arrays.deepToString(new Object[] {value}); // for arrays of any type
+    return inBrackets.substring(1, inBrackets.length() - 1);
+  }
+
+  /** Returns the part of a text around a position. */
+  static String excerpt(String text, int position) {
+    int from = Math.max(0, position - CONTEXT);
+    int to = Math.min(text.length(), from + 2 * CONTEXT);
+    return (from > 0 ? "..." : "") + text.substring(from, to) + (to < text.length() ? "..." : "");
+  }
+}
