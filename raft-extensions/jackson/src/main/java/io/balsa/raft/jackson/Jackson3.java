@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.time.Month;
+import java.time.Year;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** The JSON of a {@link JsonCodec} with Jackson 3. Must agree with {@link Jackson2}. */
 final class Jackson3 implements Json {
@@ -60,6 +63,10 @@ final class Jackson3 implements Json {
     return JsonMapper.builder(factory)
         .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
         .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()) // permits none
+        .addModule(
+            new SimpleModule("as Jackson 2")
+                .addSerializer(Year.class, ToStringSerializer.instance)
+                .addSerializer(Month.class, ToStringSerializer.instance))
         .annotationIntrospector(new SealedInterfaces())
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)

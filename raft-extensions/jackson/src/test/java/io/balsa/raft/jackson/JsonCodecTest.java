@@ -18,9 +18,11 @@ import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.Month;
 import java.time.OffsetDateTime;
 import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -245,6 +247,8 @@ class JsonCodecTest {
     assertArrives(BigDecimal.class, new BigDecimal("1.10"));
     assertArrives(Double.class, 0.1);
     assertArrives(Year.class, Year.of(2030));
+    assertArrives(YearMonth.class, YearMonth.from(time));
+    assertArrives(LocalTime.class, LocalTime.NOON);
     assertArrives(Month.class, Month.JUNE);
   }
 

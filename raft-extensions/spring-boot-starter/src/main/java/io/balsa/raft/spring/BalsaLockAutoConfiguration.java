@@ -1,15 +1,14 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Coordination;
-import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Gives the locks of the cluster to Spring Integration and ShedLock. */
@@ -22,9 +21,10 @@ class BalsaLockAutoConfiguration {
   static class SpringIntegration {
 
     @Bean
+    @Lazy // Spring Integration has many uses without locks
     @ConditionalOnMissingBean(LockRegistry.class)
-    @Nullable ClusterLockRegistry lockRegistry(Optional<Coordination> coordination) {
-      return coordination.map(ClusterLockRegistry::new).orElse(null);
+    ClusterLockRegistry lockRegistry(Coordination coordination) {
+      return new ClusterLockRegistry(coordination);
     }
   }
 

@@ -4,10 +4,10 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.micrometer.RaftMetrics;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -31,15 +31,27 @@ class BalsaMonitoringAutoConfiguration {
 
   @Bean
   @ConditionalOnSingleCandidate(Coordination.class)
-  @Nullable LockMetrics lockMetrics(Optional<Coordination> coordination) {
-    return coordination.map(LockMetrics::new).orElse(null);
+  LockMetrics lockMetrics(ObjectProvider<Coordination> coordination) {
+    return new LockMetrics(ifSupported(coordination));
   }
 
   @Bean
   @ConditionalOnSingleCandidate(Coordination.class)
   @ConditionalOnClass(name = ENDPOINT)
-  LocksEndpoint balsaLocksEndpoint(Optional<Coordination> coordination) {
-    return new LocksEndpoint(coordination.orElse(null));
+  LocksEndpoint balsaLocksEndpoint(ObjectProvider<Coordination> coordination) {
+    return new LocksEndpoint(ifSupported(coordination));
+  }
+
+  /** Returns null beside a state on disk, because monitoring is no use of the locks. */
+  private static @Nullable Coordination ifSupported(ObjectProvider<Coordination> coordination) {
+    try {
+      return coordination.getIfUnique();
+    } catch (BeanCreationException e) {
+      if (e.contains(NoCoordinationException.class)) {
+        return null;
+      }
+      throw e;
+    }
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -72,7 +84,7 @@ class BalsaMonitoringAutoConfiguration {
     @Bean
     @ConditionalOnClass(name = ENDPOINT)
     ClusterEndpoint clusterEndpoint(RaftNode<?> node, ObjectProvider<Coordination> coordination) {
-      return new ClusterEndpoint(node, coordination.getIfUnique());
+      return new ClusterEndpoint(node, ifSupported(coordination));
     }
   }
 
@@ -93,9 +105,9 @@ class BalsaMonitoringAutoConfiguration {
     @Bean
     @ConditionalOnClass(name = ENDPOINT)
     ClientEndpoint clientEndpoint(
-        RaftClient client, Optional<Coordination> coordination, BalsaProperties properties) {
+        RaftClient client, ObjectProvider<Coordination> coordination, BalsaProperties properties) {
       return new ClientEndpoint(
-          client, coordination.orElse(null), ClusterMembers.of(properties).id());
+          client, ifSupported(coordination), ClusterMembers.of(properties).id());
     }
   }
 }

@@ -6,7 +6,6 @@ import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.transport.netty.Tls;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -16,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /** The beans of a further replica, which has no node and uses those of the other replicas. */
 @Configuration(proxyBeanMethods = false)
@@ -39,13 +39,14 @@ class ClientConfiguration {
     return tls == null ? builder.insecure().open() : builder.tls(tls).open();
   }
 
-  /** Null as on the nodes: their state machine on disk would get the commands of the locks. */
-  @Bean(NodeConfiguration.COORDINATION)
+  /** Fails as on the nodes: their state machine on disk would get the commands of the locks. */
+  @Bean
+  @Lazy
   @ConditionalOnMissingBean
-  @Nullable Coordination coordination(
+  Coordination coordination(
       RaftClient client, BalsaProperties properties, ObjectProvider<StateMachine> stateMachines) {
     if (stateMachines.stream().anyMatch(own -> own.appliedIndex() != StateMachine.IN_MEMORY)) {
-      return null;
+      throw new NoCoordinationException();
     }
     return Coordination.connect(client, ClusterMembers.of(properties).id().value());
   }

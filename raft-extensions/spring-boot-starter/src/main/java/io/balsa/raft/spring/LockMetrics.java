@@ -5,17 +5,21 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes how many locks this process has, waits for, and has lost. */
 final class LockMetrics implements MeterBinder {
-  private final Coordination coordination;
+  private final @Nullable Coordination coordination;
 
-  LockMetrics(Coordination coordination) {
+  LockMetrics(@Nullable Coordination coordination) {
     this.coordination = coordination;
   }
 
   @Override
   public void bindTo(MeterRegistry registry) {
+    if (coordination == null) {
+      return;
+    }
     Gauge.builder("balsa.locks.held", coordination, c -> c.lockStatistics().held().size())
         .description("Locks, semaphores and elections that this process has")
         .register(registry);

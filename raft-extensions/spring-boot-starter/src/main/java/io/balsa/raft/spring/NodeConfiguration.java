@@ -6,7 +6,6 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -21,7 +20,6 @@ import org.springframework.context.annotation.Primary;
 @Conditional(ProcessRole.Node.class)
 @ConditionalOnMissingBean(RaftNode.class)
 class NodeConfiguration {
-  static final String COORDINATION = "coordination";
   static final String LOCKS_NODE = "locksNode";
 
   /** Set before the node starts, because only the node may call the state machine afterwards. */
@@ -90,10 +88,14 @@ class NodeConfiguration {
     return process.node();
   }
 
-  /** Null fails only an injection, which the {@link MissingCoordinationAnalyzer} explains. */
-  @Bean(COORDINATION)
+  /** Lazy, so that a state on disk fails only a service that injects this bean. */
+  @Bean
+  @Lazy
   @ConditionalOnMissingBean
-  @Nullable Coordination coordination(RaftNode<?> node, CoordinationState locks) {
-    return isOnDisk ? null : Coordination.of(node, locks);
+  Coordination coordination(RaftNode<?> node, CoordinationState locks) {
+    if (isOnDisk) {
+      throw new NoCoordinationException();
+    }
+    return Coordination.of(node, locks);
   }
 }

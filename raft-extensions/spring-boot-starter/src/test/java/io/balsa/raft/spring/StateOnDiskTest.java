@@ -8,8 +8,6 @@ import io.balsa.raft.RequestCodec;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.jackson.JsonCodec;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -77,7 +75,8 @@ class StateOnDiskTest {
   @Test
   void clientHasNoCoordinationEither() {
     try (var service = service(OwnLocks.class).properties(CLIENT).run()) {
-      assertThat(service.getBeanProvider(Coordination.class).getIfAvailable()).isNull();
+      assertThatThrownBy(() -> service.getBean(Coordination.class))
+          .hasRootCauseInstanceOf(NoCoordinationException.class);
     }
   }
 
@@ -89,15 +88,6 @@ class StateOnDiskTest {
   }
 
   private static void assertExplained(SpringApplicationBuilder service) {
-    PrintStream console = System.out;
-    ByteArrayOutputStream log = new ByteArrayOutputStream();
-    System.setOut(new PrintStream(log));
-    try {
-      assertThatThrownBy(
-          () -> service.run("--logging.level.org.springframework.boot.diagnostics=error"));
-    } finally {
-      System.setOut(console);
-    }
-    assertThat(log.toString()).contains("state on disk");
+    assertThatThrownBy(service::run).hasRootCauseInstanceOf(NoCoordinationException.class);
   }
 }
