@@ -646,6 +646,10 @@
                   <parameter>
                     <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                     <onlyModified>true</onlyModified>
+                    <!-- An old jar may implement an internal type that another module has renamed since. -->
+                    <ignoreMissingClassesByRegularExpressions>
+                      <expression>io\.balsa\..*</expression>
+                    </ignoreMissingClassesByRegularExpressions>
                     <!-- Without subpackages. Services only pass the types of "spi" on. -->
                     <includeExclusively>true</includeExclusively>
                     <includes>
