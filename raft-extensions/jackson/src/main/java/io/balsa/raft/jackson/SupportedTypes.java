@@ -57,6 +57,8 @@ final class SupportedTypes {
   private static final Set<String> OWN_DECODING =
       Set.of("JsonDeserialize", "JsonTypeInfo", "JsonIgnore");
 
+  private static final String DECLARED = "requests or results";
+
   private final Set<Class<?>> checked = new HashSet<>();
 
   private SupportedTypes() {}
@@ -65,13 +67,12 @@ final class SupportedTypes {
   static void check(Class<?> declared) {
     for (Class<?> type : classesOf(declared).values()) {
       if (type.isPrimitive() || type.isArray() || type.getTypeParameters().length > 0) {
-        throw refusal(type, declared.getSimpleName(), "wrap it in a record");
+        throw refusal(type, DECLARED, "wrap it in a record");
       } else if (!isValue(type) && !Modifier.isFinal(type.getModifiers())) {
-        throw refusal(
-            type, declared.getSimpleName(), "use a record, or a sealed interface of records");
+        throw refusal(type, DECLARED, "use a record, or a sealed interface of records");
       }
     }
-    new SupportedTypes().checkClass(declared, declared.getSimpleName());
+    new SupportedTypes().checkClass(declared, DECLARED);
   }
 
   /**
@@ -201,6 +202,6 @@ final class SupportedTypes {
 
   private static IllegalArgumentException refusal(Type type, String place, String remedy) {
     return new IllegalArgumentException(
-        "JsonCodec does not support %s in %s: %s".formatted(type.getTypeName(), place, remedy));
+        "JsonCodec does not support %s for %s: %s".formatted(type.getTypeName(), place, remedy));
   }
 }
