@@ -16,6 +16,7 @@ import io.balsa.raft.internal.support.ServiceFuture;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeEvent;
@@ -858,6 +859,7 @@ public final class RaftNode<M extends StateMachine>
      * @return this
      * @hidden
      */
+    @Unstable
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;

@@ -2,13 +2,13 @@ package io.balsa.raft.internal.value;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.Timers;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** The implementation of {@link CommandContext}. */
 public record CommandContextRecord(
     long index,
-    Instant time,
+    Duration logTime,
     long session,
     int version,
     Timers timers,

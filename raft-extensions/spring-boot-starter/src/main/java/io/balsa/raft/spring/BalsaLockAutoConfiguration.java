@@ -8,6 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Gives the locks of the cluster to Spring Integration and ShedLock. */
@@ -20,6 +21,7 @@ class BalsaLockAutoConfiguration {
   static class SpringIntegration {
 
     @Bean
+    @Lazy // Spring Integration has many uses without locks
     @ConditionalOnMissingBean(LockRegistry.class)
     ClusterLockRegistry lockRegistry(Coordination coordination) {
       return new ClusterLockRegistry(coordination);

@@ -22,6 +22,9 @@ import org.springframework.context.annotation.Primary;
 class NodeConfiguration {
   static final String LOCKS_NODE = "locksNode";
 
+  /** Set before the node starts, because only the node may call the state machine afterwards. */
+  private boolean isOnDisk;
+
   @Bean
   @ConditionalOnMissingBean
   CoordinationState coordinationState() {
@@ -38,7 +41,8 @@ class NodeConfiguration {
     ClusterMembers cluster = ClusterMembers.of(properties);
     StateMachine stateMachine = stateMachine(stateMachines, locks);
     RaftNode.Builder<StateMachine> builder = RaftNode.builder(cluster.id().value(), stateMachine);
-    if (stateMachine != locks) {
+    isOnDisk = stateMachine.appliedIndex() != StateMachine.IN_MEMORY;
+    if (stateMachine != locks && !isOnDisk) {
       builder.decorate(locks::beside);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
@@ -84,9 +88,14 @@ class NodeConfiguration {
     return process.node();
   }
 
+  /** Lazy, so that a state on disk fails only a service that injects this bean. */
   @Bean
+  @Lazy
   @ConditionalOnMissingBean
   Coordination coordination(RaftNode<?> node, CoordinationState locks) {
+    if (isOnDisk) {
+      throw new NoCoordinationException();
+    }
     return Coordination.of(node, locks);
   }
 }
