@@ -10,6 +10,7 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Transport;
 import java.io.IOException;
@@ -571,6 +572,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
      * @return this
      * @hidden
      */
+    @Unstable
     public Builder<M> environment(Environment environment) {
       this.environment = Objects.requireNonNull(environment, "environment");
       return this;

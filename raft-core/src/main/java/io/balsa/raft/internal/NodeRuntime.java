@@ -145,7 +145,7 @@ private volatile String closedText = " is closed";
     clock = new Deadlines(environment::nanoTime, settings.requestTimeout());
     serviceRequests = new RequestContext(budget, readTokenIndex, callbacks, measurements);
     ownRequests = new RequestContext(budget, readTokenIndex, ServiceFuture.IN_PLACE, measurements);
-    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits);
+    OutcomeBatcher outcomes = new OutcomeBatcher(link, limits, settings.tuning().unsentResults());
     applier = new Applier(settings, applierTasks, mailbox, outcomes, events, measurements);
     disk =
         new DiskMonitor(
@@ -176,6 +176,7 @@ private volatile String closedText = " is closed";
             (data, startedAt, deadline) ->
                 submit(new Proposal(EntryType.SESSION, data, ownRequests, startedAt, deadline)),
             clock,
+            this::responseTimeoutNanos,
             settings.tuning().sessionCommands().share(limits.proposedBytes() / 4),
             this::onSessionRequestFailed);
     sessions =
@@ -299,6 +300,11 @@ private volatile String closedText = " is closed";
   }
 
   // ---- requests
+
+  private long responseTimeoutNanos() {
+    NodeId leader = status.published().leader();
+    return leader == null || leader.equals(id()) ? 0 : 2 * settings.electionTimeout().toNanos();
+  }
 
   /** Counts the failures that the event loop does not see. */
   private void onSessionRequestFailed(Throwable failure) {

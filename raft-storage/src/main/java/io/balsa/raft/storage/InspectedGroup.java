@@ -13,6 +13,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.snapshot.FileSnapshots;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * One group in the data directory of a stopped node; see {@link Inspection}. The types of {@link
  * io.balsa.raft.core.log}, which show its entries, are unstable.
  */
+@Unstable
 public final class InspectedGroup {
   private final DataDirectory directory;
   private final Owner owner;
@@ -49,6 +51,7 @@ public final class InspectedGroup {
 
   /** Receives the entries of a log in order. */
   @FunctionalInterface
+  @Unstable
   public interface EntryVisitor {
     /**
      * Receives an entry.

@@ -269,7 +269,7 @@ class RaftClientFaultsTest {
     RaftClient client = client(node.transport.address());
     List<CompletableFuture<byte[]>> all = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      all.add(client.withTimeout(LONG).propose(new byte[] {(byte) i}));
+      all.add(client.openSession(LONG).join().propose(new byte[] {(byte) i}, LONG));
     }
     TestNode.until(() -> later.size() == 100);
     later.forEach(Runnable::run);
@@ -365,6 +365,17 @@ class RaftClientFaultsTest {
       assertThat(results.get(i).join()).hasSize(10_000 + i);
     }
     assertThat(node.transport.usage().clients()).isOne();
+  }
+
+  @Test
+  void closingTheViewOfAGroupLeavesTheClientOpen() throws Exception {
+    RaftClient client = client(new FakeNode("n1").transport.address()).withTimeout(LONG);
+    RaftClient view = client.group("other");
+    view.close();
+    view.withTimeout(LONG).close();
+    assertThat(client.clusterStatus()).succeedsWithin(LONG);
+    client.close();
+    assertThat(view.isOpen()).isFalse();
   }
 
   /** The connection stays open for another group, so the node may still execute the command. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.model.Member;
@@ -9,10 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /** The beans of a further replica, which has no node and uses those of the other replicas. */
 @Configuration(proxyBeanMethods = false)
@@ -36,9 +39,15 @@ class ClientConfiguration {
     return tls == null ? builder.insecure().open() : builder.tls(tls).open();
   }
 
+  /** Fails as on the nodes: their state machine on disk would get the commands of the locks. */
   @Bean
+  @Lazy
   @ConditionalOnMissingBean
-  Coordination coordination(RaftClient client, BalsaProperties properties) {
+  Coordination coordination(
+      RaftClient client, BalsaProperties properties, ObjectProvider<StateMachine> stateMachines) {
+    if (stateMachines.stream().anyMatch(own -> own.appliedIndex() != StateMachine.IN_MEMORY)) {
+      throw new NoCoordinationException();
+    }
     return Coordination.connect(client, ClusterMembers.of(properties).id().value());
   }
 }

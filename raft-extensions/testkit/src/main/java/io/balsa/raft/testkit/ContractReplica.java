@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -10,10 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,18 +33,28 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   record Command(CommandContext context, byte[] command) implements Entry {
     @Override
     public String toString() {
-      return "command " + Arrays.toString(command) + " at " + context;
+      return "command " + ContractRule.excerpt(text(command), 0) + " at index " + context.index();
     }
   }
 
-  record EndOfSession(CommandContext context, long session) implements Entry {}
-
-  record DueTimers(CommandContext context) implements Entry {}
-
-  record Timer(String name, Instant time, ByteBuffer command) {
+  record EndOfSession(CommandContext context, long session) implements Entry {
     @Override
     public String toString() {
-      return "timer %s with %s at %s".formatted(name, Arrays.toString(command.array()), time);
+      return "the end of session " + session + " at index " + context.index();
+    }
+  }
+
+  record DueTimers(CommandContext context) implements Entry {
+    @Override
+    public String toString() {
+      return "the timers at index " + context.index();
+    }
+  }
+
+  record Timer(String name, Duration time, ByteBuffer command) {
+    @Override
+    public String toString() {
+      return "timer %s with %s at %s".formatted(name, text(command.array()), time);
     }
   }
 
@@ -63,7 +75,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
 
   final M machine;
   private Map<String, Timer> timers = new TreeMap<>();
-  private Instant now = Instant.EPOCH;
+  private Duration now = Duration.ZERO;
 
   ContractReplica(M machine) {
     this.machine = machine;
@@ -72,7 +84,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   /** Returns the responses to the executed commands. */
   List<String> apply(Entry entry) {
     long index = entry.context().index();
-    now = entry.context().time();
+    now = entry.context().logTime();
     CommandContext context =
         new CommandContextRecord(
             index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
@@ -83,7 +95,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
       machine.sessionsEnded(context, List.of(end.session));
     } else {
       for (Timer timer : timers()) {
-        if (!timer.time.isAfter(now) && timers.remove(timer.name, timer)) {
+        if (timer.time.compareTo(now) <= 0 && timers.remove(timer.name, timer)) {
           responses.add(execute(context, timer.command.array()));
         }
       }
@@ -108,10 +120,25 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  static String text(byte[] response) {
-    return response == REJECTED
-        ? "a rejection"
-        : response == null ? "[]" : Arrays.toString(response);
+  /** Returns bytes as text if they are mostly printable. Different bytes give different results. */
+  static String text(byte[] bytes) {
+    if (bytes == REJECTED) {
+      return "a rejection";
+    }
+    String text = bytes == null ? "" : new String(bytes, UTF_8);
+    long controls = text.chars().filter(Character::isISOControl).count();
+    if (text.indexOf('\uFFFD') >= 0 || controls > text.length() / 2) {
+      return "0x" + HexFormat.of().formatHex(bytes);
+    }
+    StringBuilder quoted = new StringBuilder("'");
+    for (char c : text.toCharArray()) {
+      if (Character.isISOControl(c) || c == '\\') {
+        quoted.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
+      } else {
+        quoted.append(c);
+      }
+    }
+    return quoted.append("'").toString();
   }
 
   /** Returns the timers in the order in which they fire. */
@@ -120,7 +147,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   @Override
-  public void schedule(String name, Instant time, byte[] command) {
+  public void schedule(String name, Duration time, byte[] command) {
     Timer timer = new Timer(name, notInThePast(time), ByteBuffer.wrap(command));
     Timer before = timers.get(name);
     if (before == null
@@ -129,8 +156,8 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  private Instant notInThePast(Instant time) {
-    return time.isBefore(now) ? now : time;
+  private Duration notInThePast(Duration time) {
+    return time.compareTo(now) < 0 ? now : time;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
@@ -114,6 +115,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public void start(ProcessId self, String scope, Receiver receiver) {
     security.checkOwn(self.node());
@@ -123,6 +125,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public void setPeers(Collection<Member> peers) {
     NodeId self = started().id().node();
@@ -146,6 +149,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public List<Problem> problems() {
     List<Problem> problems = new ArrayList<>(security.problems());
@@ -156,6 +160,7 @@ public final class NettyTransport extends NetworkTransport {
   /**
    * @hidden
    */
+  @Unstable
   @Override
   public LinkUsage usage() {
     LinkUsage usage = super.usage();

@@ -111,7 +111,7 @@ public class RandomLog implements StateMachine {
     for (int i = 0; i < ENTRIES_PER_SEED; i++) {
       index++;
       // The first entries of a new leader can have an earlier time.
-      long time = Math.max(0, context.time().toEpochMilli() - random.nextInt(100));
+      long time = Math.max(0, context.logTime().toMillis() - random.nextInt(100));
       try {
         events.add(HexFormat.of().formatHex(state.apply(entry(random, time))));
       } catch (CommandRejectedException e) {
@@ -154,13 +154,15 @@ public class RandomLog implements StateMachine {
     String owner = "owner" + client % 2;
     int kind = random.nextInt(100);
     if (kind < 6 || sessions[client] == 0) {
+      SessionKey replaced =
+          kind < 2 ? new SessionKey(sessions[client], -sessions[client]) : SessionKey.NONE;
       sessions[client] = index;
-      return new OpenSession(random.nextInt(5_000, 60_000), -index, owner);
+      return new OpenSession(random.nextInt(5_000, 60_000), -index, owner, replaced);
     }
     SessionKey session = new SessionKey(sessions[client], -sessions[client]);
     long oldest = 1 + index / 25;
-    long sequence = oldest + random.nextInt(4);
-    long completedBelow = oldest + random.nextInt(-4, 2);
+    long sequence = oldest + random.nextInt(3);
+    long completedBelow = oldest + random.nextInt(-1, 2);
     if (kind < 7) {
       return new EndSessions(owner);
     } else if (kind < 9) {
@@ -249,7 +251,7 @@ public class RandomLog implements StateMachine {
           List.of(
               call,
               context.index(),
-              context.time(),
+              context.logTime(),
               context.session(),
               context.version(),
               digest()));

@@ -96,6 +96,17 @@ class DocumentationTest {
     return text.replaceAll("(?m)^ +", "") + "\n";
   }
 
+  /** The comparison with the previous release sees annotations, but no Javadoc tags. */
+  @Test
+  void hiddenMembersAreUnstable() {
+    Pattern unmarked = Pattern.compile("@hidden\\s+\\*/(?!\\s+@Unstable)");
+    assertThat(
+            files("\\.java")
+                .filter(f -> unmarked.matcher(f.getValue()).find())
+                .map(Map.Entry::getKey))
+        .isEmpty();
+  }
+
   @Test
   void classesAndTheirMembersExist() {
     assertThat(wrong(CLASS, (page, name) -> hasMember(name.group(1), name.group(2)))).isEmpty();
@@ -137,6 +148,15 @@ class DocumentationTest {
                       && (link.group(2) == null || anchors(target).contains(link.group(2)));
                 }))
         .isEmpty();
+  }
+
+  @Test
+  void indexListsAllPages() {
+    assertThat(files.get(ROOT.resolve("docs/index.md")))
+        .contains(
+            files("^docs/(?!decisions)\\w+/.*\\.md")
+                .map(page -> name(page.getKey()).substring("docs/".length()))
+                .toList());
   }
 
   @Test
