@@ -1,7 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.protocol.Packet.Standing;
-import io.balsa.raft.internal.store.Departure.Kind;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.host.Departures;
@@ -10,7 +8,9 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet.HostedGroup;
+import io.balsa.raft.internal.protocol.Packet.Standing;
 import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.internal.store.Departure.Kind;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.LogLimiter;
 import io.balsa.raft.internal.value.GroupSummaryRecord;
@@ -210,7 +210,8 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
       dropJoiner(group, node);
       return null;
     } else if (departures.isDeleted(group, cluster)) {
-      remove(group, null, departures.isAbandoned(group, cluster) ? Extent.LOG : Extent.LOG_AND_STATE);
+      remove(
+          group, null, departures.isAbandoned(group, cluster) ? Extent.LOG : Extent.LOG_AND_STATE);
       return null;
     }
     return announce(group, node);
@@ -277,7 +278,7 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     }
     UUID moved = departures.movedCluster(group);
     boolean isAbsent = !nodes.containsKey(group) && !storage.groups().contains(group);
-if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
+    if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
       start(group, null, cluster);
       joining.put(group, new Join(invitation, environment.nanoTime()));
     }
@@ -326,9 +327,10 @@ if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
 
   private boolean isOtherCreation(String group, RaftNode<M> node, UUID founded) {
     HostedGroup invitation = invitation(group, node);
-    boolean isFounding = invitation == null
-        ? node.status().configuration().isFounding()
-        : invitation.standing() == Standing.FOUNDING_MEMBER;
+    boolean isFounding =
+        invitation == null
+            ? node.status().configuration().isFounding()
+            : invitation.standing() == Standing.FOUNDING_MEMBER;
     return isFounding && !founded.equals(clusterOf(group, node));
   }
 
@@ -439,14 +441,19 @@ if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
     if (node.clusterId() == null) {
       Configuration members = node.status().configuration();
       UUID founded = members.isFounding() ? null : members.clusterId();
-      remove(group, founded == null ? null : new Departure(group, founded, Kind.MOVED), writtenBy(node));
+      remove(
+          group,
+          founded == null ? null : new Departure(group, founded, Kind.MOVED),
+          writtenBy(node));
     }
   }
 
   /** A node without entry and snapshot has not changed the state of the service. */
   private static Extent writtenBy(RaftNode<?> node) {
     NodeStatus status = node.status();
-    return status.lastIndex() == 0 && status.snapshotIndex() == 0 ? Extent.LOG : Extent.LOG_AND_STATE;
+    return status.lastIndex() == 0 && status.snapshotIndex() == 0
+        ? Extent.LOG
+        : Extent.LOG_AND_STATE;
   }
 
   private void remove(Departure trace) throws IOException {
@@ -463,7 +470,8 @@ if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
     }
   }
 
-  private void removeOnce(String group, @Nullable Departure trace, Extent extent) throws IOException {
+  private void removeOnce(String group, @Nullable Departure trace, Extent extent)
+      throws IOException {
     IOException failure = null;
     if (trace != null && trace.kind() == Kind.ABANDONED) {
       addDurably(trace); // after a crash, the joiners would report it back as a deletion
@@ -480,8 +488,8 @@ if (isAbsent && (isFounded || moved == null || moved.equals(cluster))) {
       closeAtOnce(node);
     }
     if (extent == Extent.LOG_AND_STATE) {
-service.deleting(group);
-}
+      service.deleting(group);
+    }
     storage.delete(group);
     failures.remove(group);
     joining.remove(group);
@@ -552,7 +560,7 @@ service.deleting(group);
   private void checkJoin(String group, long now) throws IOException {
     RaftNode<M> node = nodes.get(group);
     Join join = joining.get(group);
-if (join == null || node == null || node.clusterId() != null) {
+    if (join == null || node == null || node.clusterId() != null) {
       joining.remove(group);
     } else if (node.status().leader() != null
         || node.status().health().state() != NodeStatus.State.WAITING) {
@@ -605,7 +613,7 @@ if (join == null || node == null || node.clusterId() != null) {
     if (request instanceof ClientRequest.Groups) {
       reply.accept(new ClientResponse.Groups(summaries()));
     } else if (request instanceof ClientRequest.DeleteGroup deletion) {
-submit(deletion.purges() ? () -> purgeGroup(group) : () -> deleteGroup(group), reply);
+      submit(deletion.purges() ? () -> purgeGroup(group) : () -> deleteGroup(group), reply);
     } else if (request instanceof ClientRequest.DiscardReplica) {
       submit(() -> discardReplica(group), reply);
     } else {

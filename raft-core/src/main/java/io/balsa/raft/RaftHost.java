@@ -158,7 +158,8 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * @throws IOException if the storage fails
    */
   public RaftNode<M> createGroup(String name, Collection<String> members) throws IOException {
-    return groups.create(RaftNode.Builder.checkGroup(name), Configurations.foundedBy(voters(members), id));
+    return groups.create(
+        RaftNode.Builder.checkGroup(name), Configurations.foundedBy(voters(members), id));
   }
 
   /**
@@ -167,16 +168,18 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * when they return. Otherwise, the call works and fails like {@link #createGroup(String,
    * String...)}.
    *
-   * <p><b>Never call this method as part of a start.</b> If the group exists, a majority without its
-   * data forms a second cluster, for example after a restore.
+   * <p><b>Never call this method as part of a start.</b> If the group exists, a majority without
+   * its data forms a second cluster, for example after a restore.
    *
    * @param name a name that no group has had
    * @param members each {@code id=host:port}, with this host
    * @return the node of the group on this host
    * @throws IOException if the storage fails
    */
-  public RaftNode<M> createGroupWithNewName(String name, Collection<String> members) throws IOException {
-    return groups.create(RaftNode.Builder.checkGroup(name), Configurations.foundedByMajority(voters(members), id));
+  public RaftNode<M> createGroupWithNewName(String name, Collection<String> members)
+      throws IOException {
+    return groups.create(
+        RaftNode.Builder.checkGroup(name), Configurations.foundedByMajority(voters(members), id));
   }
 
   private Configuration voters(Collection<String> members) {
@@ -226,12 +229,13 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * others follow in the background, and an absent host when it reaches one of them.
    *
    * <p>The call always means the whole group, <b>also on a host that has missed a move</b>: the
-   * present members delete the group as soon as they hear from this host. To clean up one host, call
-   * {@link #discardReplica}. A failed replica on another host stays until its restart, or until {@code
-   * balsa groups delete}. Idempotent.
+   * present members delete the group as soon as they hear from this host. To clean up one host,
+   * call {@link #discardReplica}. A failed replica on another host stays until its restart, or
+   * until {@code balsa groups delete}. Idempotent.
    *
    * @param name the name of the group
-   * @throws IllegalStateException if this host knows that it is no member, cannot start the group, or is closed
+   * @throws IllegalStateException if this host knows that it is no member, cannot start the group,
+   *     or is closed
    * @throws IOException if the storage fails; repeat the call
    */
   public void deleteGroup(String name) throws IOException {
@@ -251,8 +255,9 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
   }
 
   /**
-   * Deletes the data of a group on this host only, for example because it is corrupt, or the group has moved. If this host
-   * is a member, the leader gives it a new replica. Blocks. Has no effect without data.
+   * Deletes the data of a group on this host only, for example because it is corrupt, or the group
+   * has moved. If this host is a member, the leader gives it a new replica. Blocks. Has no effect
+   * without data.
    *
    * <p>Check first that the other members have a leader. A replica that does not run, or reaches no
    * leader, cannot tell whether it is the last one.
@@ -541,9 +546,9 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
      * disk. The host calls it when a replica leaves: after the node is closed, and before its log
      * is deleted. If the function throws, the log stays.
      *
-     * <p>Unless a caller has asked for the deletion, the host keeps a state that the group has never
-     * changed. This applies to the creator of an interrupted or abandoned creation, and to a replica
-     * without entry and snapshot.
+     * <p>Unless a caller has asked for the deletion, the host keeps a state that the group has
+     * never changed. This applies to the creator of an interrupted or abandoned creation, and to a
+     * replica without entry and snapshot.
      *
      * @param action gets the name of the group; it must be idempotent
      * @return this

@@ -521,11 +521,11 @@ public final class RaftNode<M extends StateMachine>
 
   void endLoop() {
     runtime.endLoop();
-}
+  }
 
-void endLoop(String reason) {
-runtime.endLoop(reason);
-}
+  void endLoop(String reason) {
+    runtime.endLoop(reason);
+  }
 
   /**
    * Shuts this node down. The node refuses new requests with a {@link ClosedException}, transfers

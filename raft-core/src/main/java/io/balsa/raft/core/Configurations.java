@@ -176,8 +176,7 @@ public final class Configurations {
    * knows which members are a quorum.
    */
   public static boolean isKnown(Configuration c) {
-    return c.roles().values().stream()
-            .allMatch(role -> role.equals(REJOINING) || isFounder(role))
+    return c.roles().values().stream().allMatch(role -> role.equals(REJOINING) || isFounder(role))
         && (c.next() == null || isKnown(c.next()));
   }
 

@@ -30,7 +30,8 @@ import java.util.UUID;
  *   <li>A member with a new incarnation has lost its disk. It becomes a learner under that
  *       incarnation, and a voter again once it has caught up. The configuration marks it as
  *       rejoining, so every leader can continue.
- *   <li>The creator of a group makes its founding members voters, once they have joined. It makes no other change before.
+ *   <li>The creator of a group makes its founding members voters, once they have joined. It makes
+ *       no other change before.
  * </ul>
  */
 final class Reconfiguration {
@@ -363,7 +364,10 @@ final class Reconfiguration {
     }
   }
 
-  /** Even a majority waits an election timeout for the others, because one change is faster than two. */
+  /**
+   * Even a majority waits an election timeout for the others, because one change is faster than
+   * two.
+   */
   private void endFounding(Configuration current) {
     Configuration complete = Configurations.founded(current, id -> true);
     Configuration target = Configurations.founded(current, this::hasCaughtUp);

@@ -254,7 +254,7 @@ public final class NodeLoop {
     } else if (event instanceof LoopEvent.Drain m) {
       drain(m.drained());
     } else if (event instanceof LoopEvent.Close m) {
-close(m.why());
+      close(m.why());
     } else if (event instanceof LoopEvent.Captured m
         && (driver instanceof StoppedDriver || m.log() != openStore)) {
       SnapshotWorker.release(m, context.forSnapshots());
@@ -603,10 +603,7 @@ close(m.why());
   private void close(ClosedException why) {
     driver.transferLeadership(now);
     if (!driver.hasEnded()) {
-      end(
-          NodeStatus.State.CLOSED,
-          "closed",
-          why);
+      end(NodeStatus.State.CLOSED, "closed", why);
       events.info(Kind.NODE, "the service has closed this node");
     }
   }

@@ -108,7 +108,7 @@ public final class NodeRuntime {
   /** Refuses new requests, while those in progress end. */
   private volatile boolean isClosing;
 
-private volatile String closedText = " is closed";
+  private volatile String closedText = " is closed";
 
   /** Completes when the closing node has no requests in progress. Null before. */
   private CompletableFuture<Void> drained;

@@ -82,7 +82,9 @@ public final class Configuration {
     this.roles = Map.copyOf(roles);
     this.next = next;
     members = allMembers();
-    isFounding = roles.containsValue(ConfigurationCodec.FOUNDING) || roles.containsValue(ConfigurationCodec.INVITED);
+    isFounding =
+        roles.containsValue(ConfigurationCodec.FOUNDING)
+            || roles.containsValue(ConfigurationCodec.INVITED);
   }
 
   /**
@@ -338,8 +340,8 @@ public final class Configuration {
   }
 
   /**
-   * Returns whether the group is being created. Until its members have joined, it accepts no request,
-   * and its creator is the only voter.
+   * Returns whether the group is being created. Until its members have joined, it accepts no
+   * request, and its creator is the only voter.
    *
    * @return true if the other intended voters are still learners
    */

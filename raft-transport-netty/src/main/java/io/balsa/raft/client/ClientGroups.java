@@ -37,7 +37,10 @@ record ClientGroups(
     return groups.computeIfAbsent(name, missing -> new GroupClient(missing, this));
   }
 
-  /** Completes all requests and stops the threads, within a few seconds. Sessions of the caller expire, because their locks may still be in use. */
+  /**
+   * Completes all requests and stops the threads, within a few seconds. Sessions of the caller
+   * expire, because their locks may still be in use.
+   */
   void close() {
     thread.call(() -> groups.values().forEach(group -> group.sessions().closeSharedInCluster()));
     ClosedException why = new ClosedException("the client is closed", null);

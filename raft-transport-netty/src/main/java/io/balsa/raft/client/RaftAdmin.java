@@ -182,7 +182,8 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
    * io.balsa.raft.RaftHost#deleteGroup}. Idempotent.
    *
    * @return a future that completes when this host has deleted the group. The other hosts follow in
-   *     the background. A single node refuses the request, and so does a host that knows that it is no member.
+   *     the background. A single node refuses the request, and so does a host that knows that it is
+   *     no member.
    */
   public CompletableFuture<Void> deleteGroup() {
     return change(new ClientRequest.DeleteGroup(false), LONG_TIMEOUT, response -> null);

@@ -328,7 +328,8 @@ public final class ReplicatedStateMachine {
     }
     if (Checkpoint.differ(own.digest(), digest)) {
       throw diverged(
-          "the digest() at index " + index + " differs from that of the majority" + UNSTABLE_DIGEST, false);
+          "the digest() at index " + index + " differs from that of the majority" + UNSTABLE_DIGEST,
+          false);
     }
   }
 
@@ -487,7 +488,9 @@ public final class ReplicatedStateMachine {
     restoreMachine(new SnapshotInput(snapshot));
     if (Checkpoint.differ(progress.getLong(), digest())) {
       throw diverged(
-          "after restore(...), the digest() differs from that of the state in " + metadata + UNSTABLE_DIGEST,
+          "after restore(...), the digest() differs from that of the state in "
+              + metadata
+              + UNSTABLE_DIGEST,
           isOnDisk()); // a restart would continue with this state
     }
     return true;

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.host;
 
-import io.balsa.raft.internal.store.Departure.Kind;
 import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.internal.store.Departure.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -376,7 +376,8 @@ public final class HostLink implements Transport.Receiver {
   private void onIdentity(ProcessId from, HostedGroup identity) {
     String name = identity.name();
     if (owner != null && identity.clusterId() != null) {
-      boolean claimsName = identity.incarnation() != null || identity.standing() == Standing.NAME_TAKEN;
+      boolean claimsName =
+          identity.incarnation() != null || identity.standing() == Standing.NAME_TAKEN;
       if (claimsName && owner.isDeleted(name, identity.clusterId())) {
         present(from, absence(name, identity.clusterId(), Standing.DELETED));
         return;

@@ -196,7 +196,8 @@ final class SharedLink implements Link {
       if (remote.isOpen || now.inForce.member(remote.id) == null) {
         continue;
       }
-      String conflict = remote.refusal == Refusal.OTHER_CLUSTER ? conflict(remote, now.inForce) : null;
+      String conflict =
+          remote.refusal == Refusal.OTHER_CLUSTER ? conflict(remote, now.inForce) : null;
       if (conflict != null) {
         problems = with(problems, Condition.TWO_CLUSTERS, conflict);
       }
@@ -210,7 +211,9 @@ final class SharedLink implements Link {
     return problems;
   }
 
-  /** Returns the advice about a member with another cluster, or null if only the creator has one. */
+  /**
+   * Returns the advice about a member with another cluster, or null if only the creator has one.
+   */
   private String conflict(RemoteNode remote, Configuration members) {
     HostedGroup other = remote.presented;
     if (!members.isFounding()) {
@@ -322,7 +325,7 @@ final class SharedLink implements Link {
     boolean isMember = view.inForce.member(other.id) != null;
     if (runsCluster) {
       return !isMember && view.finalIndex > 0 ? Standing.REMOVED : Standing.UNKNOWN;
-    } else if (isMember && view.leads && other.inbound == 0) {
+    } else if (isMember && view.leads && !other.isOpen) { // an empty node may await another cluster
       return view.inForce.isFounding() ? Standing.FOUNDING_MEMBER : Standing.MEMBER;
     }
     boolean isFounded = view.inForce != Configuration.NONE && !view.inForce.isFounding();

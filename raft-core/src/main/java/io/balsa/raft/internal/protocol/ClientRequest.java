@@ -228,7 +228,8 @@ public sealed interface ClientRequest {
    */
   record Command(byte[] command) implements ClientRequest, Administrative {}
 
-  /** Deletes the group on the host that receives the request, and so on all its hosts.
+  /**
+   * Deletes the group on the host that receives the request, and so on all its hosts.
    *
    * @param purges whether a host that is no member deletes its remains, instead of refusing
    */

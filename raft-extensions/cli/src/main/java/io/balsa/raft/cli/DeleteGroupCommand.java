@@ -75,7 +75,10 @@ final class DeleteGroupCommand implements Callable<Integer> {
       Set<String> spared = new HashSet<>();
       all.replicas().forEach(replica -> spared.add(replica.address()));
       if (all.clusters().areSeveral()) { // former hosts protect the name of the other cluster
-        view.hosts().stream().filter(HostView::responds).map(HostView::address).forEach(spared::add);
+        view.hosts().stream()
+            .filter(HostView::responds)
+            .map(HostView::address)
+            .forEach(spared::add);
       }
       group.replicas().forEach(replica -> spared.remove(replica.address()));
       view.hosts().stream()

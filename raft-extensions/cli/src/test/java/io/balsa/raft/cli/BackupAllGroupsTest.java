@@ -1,10 +1,10 @@
 package io.balsa.raft.cli;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.balsa.raft.NotExecutedException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.LocalCluster.Register;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One command saves all groups of some hosts, and one restores them. */
 class BackupAllGroupsTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
-private static final List<String> GROUPS = List.of("Orders", "default", "orders");
+  private static final List<String> GROUPS = List.of("Orders", "default", "orders");
 
   @TempDir Path directory;
   private final List<RaftHost<Register>> hosts = new ArrayList<>();
@@ -87,7 +87,9 @@ private static final List<String> GROUPS = List.of("Orders", "default", "orders"
   private RaftNode<Register> awaitVoter(RaftHost<Register> host, String group)
       throws InterruptedException {
     RaftNode<Register> node = host.group(group);
-    while (node == null || !node.status().ready().ok() || !node.status().configuration().isVoter(host.id())) {
+    while (node == null
+        || !node.status().ready().ok()
+        || !node.status().configuration().isVoter(host.id())) {
       Thread.sleep(10);
       node = host.group(group);
     }
@@ -108,7 +110,9 @@ private static final List<String> GROUPS = List.of("Orders", "default", "orders"
     Object[] restore = {
       "restore",
       backup,
-      "--data=" + directory.resolve("new/h2"), "--node=h2", "--address=" + transports.get(2).address(),
+      "--data=" + directory.resolve("new/h2"),
+      "--node=h2",
+      "--address=" + transports.get(2).address(),
       "--members=" + String.join(",", members(transports))
     };
     balsa(ExitCode.OK, restore);
@@ -120,7 +124,8 @@ private static final List<String> GROUPS = List.of("Orders", "default", "orders"
       hosts.get(i).createGroup(GROUPS.get(i), members(transports));
     }
     RaftNode<Register> empty = hosts.get(0).group(GROUPS.get(0));
-    assertThatThrownBy(empty.withTimeout(ELECTION_TIMEOUT.multipliedBy(3)).propose(new byte[1])::join)
+    assertThatThrownBy(
+            empty.withTimeout(ELECTION_TIMEOUT.multipliedBy(3)).propose(new byte[1])::join)
         .hasCauseInstanceOf(NotExecutedException.class);
     start("new", transports.subList(2, 3));
     hosts.get(2).createGroup(GROUPS.get(2), members(transports));

@@ -117,7 +117,7 @@ class HostsTest {
     for (int i = 0; i < 5; i++) {
       hosts.refused.add("h3/new-" + i);
       List<String> members = List.of(hosts.member("h1"), hosts.member("h2"), hosts.member("h3"));
-hosts.host("h1").createGroupWithNewName("new-" + i, members).ready().join();
+      hosts.host("h1").createGroupWithNewName("new-" + i, members).ready().join();
     }
     assertThat(hosts.awaitBalsa(NO, "status", "new-0 on h3", "2 more on h3"))
         .doesNotContain("new-4 on h3");

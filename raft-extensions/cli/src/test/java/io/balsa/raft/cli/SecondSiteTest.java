@@ -47,8 +47,10 @@ class SecondSiteTest {
   }
 
   private RaftNode<Register> start(String id, String disk, boolean joins) throws IOException {
-    RaftNode.Builder<Register> node = RaftNode.builder(id, new Register())
-        .storage(FileStorage.open(directory.resolve(disk).resolve(id))).transport(transports.get(id));
+    RaftNode.Builder<Register> node =
+        RaftNode.builder(id, new Register())
+            .storage(FileStorage.open(directory.resolve(disk).resolve(id)))
+            .transport(transports.get(id));
     if (joins) {
       node.joinExistingCluster(address(id));
     } else {
@@ -80,7 +82,12 @@ class SecondSiteTest {
     stopAll();
 
     listen();
-    String advice = balsa("recover", "--take=" + directory.resolve("old/n4"), "--address=" + address("n4"), "--accept-data-loss");
+    String advice =
+        balsa(
+            "recover",
+            "--take=" + directory.resolve("old/n4"),
+            "--address=" + address("n4"),
+            "--accept-data-loss");
     assertThat(advice).contains("joinExistingCluster", "balsa.members");
     start("n4", "old", true).ready().join();
     for (String id : VOTERS) {

@@ -55,8 +55,6 @@ final class Claim {
   /** Completes when the release has an outcome, or if the claim has ended without one. */
   final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
 
-  
-
   private final Claims claims;
   private final RequestSender sender;
   private final Acquire command;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /** The claims of a process, from their request until their release. Thread-safe. */
 final class Claims {
@@ -143,7 +142,6 @@ final class Claims {
     for (Claim claim : all()) {
       claim.result.completeExceptionally(Coordination.closedException());
       claim.lose();
-      
     }
     if (awaitReleases(WAIT_FOR_HOLDERS)) {
       return true;

@@ -69,7 +69,6 @@ public final class ClusterLock {
     return await(claim, LEAVE_LIMIT);
   }
 
-  
   Claim claim(boolean waits) {
     return sender.claims().request(command.waiting(waits));
   }

@@ -231,7 +231,7 @@ public final class Coordination implements AutoCloseable {
    * <ul>
    *   <li>Requests that wait fail with a {@link ClosedException}.
    *   <li>All grants are lost, so their tasks are interrupted. Each lock passes on as soon as its
-   *       task has ended, or its holder has closed the grant. 
+   *       task has ended, or its holder has closed the grant.
    *   <li>The call waits up to 3 seconds for the holders, and a second for the cluster. The locks
    *       that are still in use then pass on after the session timeout, as after a kill.
    * </ul>

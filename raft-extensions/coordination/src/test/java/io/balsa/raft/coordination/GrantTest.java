@@ -438,7 +438,7 @@ class GrantTest {
 
   @Test
   void closeOfTheProcessKeepsALockInUseAsLongAsAKillWould() throws Exception {
- ann.lock("a").acquire(); // the closing thread may have given the grant to a worker
+    ann.lock("a").acquire(); // the closing thread may have given the grant to a worker
     CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
     ann.close();
     cluster.advance(Coordination.SHORTEST_SESSION.minus(MILLISECOND));

@@ -31,7 +31,8 @@ class DeparturesTest {
           new Departure("orders", new UUID(1, 2), Departure.Kind.DELETED),
           new Departure("größe".repeat(51), new UUID(-3, 4), Departure.Kind.MOVED),
           new Departure("orders", new UUID(0, 0), Departure.Kind.DELETED));
-  private static final Departure LATER = new Departure("later", new UUID(5, 6), Departure.Kind.ABANDONED);
+  private static final Departure LATER =
+      new Departure("later", new UUID(5, 6), Departure.Kind.ABANDONED);
 
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
 

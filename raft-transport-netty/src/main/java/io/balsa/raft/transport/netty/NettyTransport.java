@@ -86,7 +86,9 @@ public final class NettyTransport extends NetworkTransport {
     LOG.log(
         transport.network.isLoopback() ? Level.INFO : Level.WARN,
         "listening on {} ({}) without TLS: traffic is not encrypted and peers are not"
- + " authenticated; restrict access to trusted hosts", transport.address(), transport.network.boundAddress());
+            + " authenticated; restrict access to trusted hosts",
+        transport.address(),
+        transport.network.boundAddress());
     return transport;
   }
 

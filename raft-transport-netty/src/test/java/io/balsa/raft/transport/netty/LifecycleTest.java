@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty;
 
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.netty.channel.ChannelPromise;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -213,7 +213,8 @@ class LifecycleTest {
     try (NettyTransport transport = NettyTransport.insecure("localhost:0")) {
       assertThat(BackgroundLogger.flush(120_000)).isTrue();
       String bound = InetAddress.getByName("localhost").getHostAddress();
-      assertThat(log.toString().lines()).anyMatch(line -> line.contains(transport.address()) && line.contains(bound));
+      assertThat(log.toString().lines())
+          .anyMatch(line -> line.contains(transport.address()) && line.contains(bound));
     } finally {
       System.setErr(before);
     }

@@ -244,7 +244,9 @@ public final class ClusterRecovery {
     text.println(
         ("Done. Start " + taken.node() + " with its usual command. It is the only voter of the")
             + " new cluster"
-            + (group == null ? OTHER_NODES : ". Recover each other group of the directory separately"));
+            + (group == null
+                ? OTHER_NODES
+                : ". Recover each other group of the directory separately"));
     if (facts.json()) {
       String cluster = context.cluster.toString();
       facts.print(

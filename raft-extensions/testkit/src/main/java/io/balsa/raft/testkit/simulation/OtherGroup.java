@@ -1,8 +1,5 @@
 package io.balsa.raft.testkit.simulation;
 
-import io.balsa.raft.testkit.schedule.Fault;
-import java.util.HashMap;
-import java.util.Map;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Configuration;
@@ -10,14 +7,17 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.testkit.schedule.Fault;
 import io.balsa.raft.testkit.simulation.OtherGroups.NumberSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -29,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
  * RaftHost}.
  *
  * <ul>
- *   <li>One host creates the group from its existing data. It repeats the call at each start until the
- *       group is deleted, also after the loss of its disk, and after the group has moved away.
+ *   <li>One host creates the group from its existing data. It repeats the call at each start until
+ *       the group is deleted, also after the loss of its disk, and after the group has moved away.
  *   <li>One listed member keeps data or a trace of the group, as the guarantees require.
  *   <li>An operator deletes an unfinished creation if the status of the creator says so.
  *   <li>{@code onDelete} removes the last copy of the data only after a deletion.
@@ -105,7 +105,7 @@ final class OtherGroup {
     this.cluster = cluster;
     this.random = random;
     this.name = name;
-usesNewName = random.nextInt(4) == 0;
+    usesNewName = random.nextInt(4) == 0;
     planCreation();
   }
 
@@ -232,7 +232,10 @@ usesNewName = random.nextInt(4) == 0;
    */
   void loseTraces() {
     for (SimulatedHost<?> host : founders) {
-      if (!isDeleting && lacksGroup(host) && hasWitnessBesides(host) && witnesses.remove(host.id())) {
+      if (!isDeleting
+          && lacksGroup(host)
+          && hasWitnessBesides(host)
+          && witnesses.remove(host.id())) {
         cluster.note(host.id(), "forgets " + name);
         call(host, raftHost -> raftHost.purgeGroup(name));
         isCreationDue = true;
@@ -253,7 +256,10 @@ usesNewName = random.nextInt(4) == 0;
     checkClusters();
     if (isSettled()) {
       hasLostDisk = false;
-      members().stream().map(Replica::host).filter(founders::contains).forEach(host -> witnesses.add(host.id()));
+      members().stream()
+          .map(Replica::host)
+          .filter(founders::contains)
+          .forEach(host -> witnesses.add(host.id()));
     }
     if (isDeleting) {
       advanceDeletion();
@@ -268,7 +274,9 @@ usesNewName = random.nextInt(4) == 0;
     }
   }
 
-  /** Follows the advice of the creator, whose condition is that all members run and none is ready. */
+  /**
+   * Follows the advice of the creator, whose condition is that all members run and none is ready.
+   */
   private void resolveCreations() {
     Replica own = replicaOn(creator);
     for (Replica replica : replicas()) {
@@ -306,7 +314,8 @@ usesNewName = random.nextInt(4) == 0;
     boolean isNew = usesNewName;
     usesNewName = false;
     try {
-      RaftNode<?> node = isNew ? host.createGroupWithNewName(name, members) : host.createGroup(name, members);
+      RaftNode<?> node =
+          isNew ? host.createGroupWithNewName(name, members) : host.createGroup(name, members);
       Configuration first = node.status().configuration();
       if (first.isFounding() && creations.putIfAbsent(first.clusterId(), host.id()) == null) {
         interruptSometimes();
@@ -319,7 +328,8 @@ usesNewName = random.nextInt(4) == 0;
 
   /** A crash at a random time would rarely hit a creation. */
   private void interruptSometimes() {
-    if (cluster.parameters().faults().containsKey(Fault.CRASH_BETWEEN_OPERATIONS) && random.nextInt(3) == 0) {
+    if (cluster.parameters().faults().containsKey(Fault.CRASH_BETWEEN_OPERATIONS)
+        && random.nextInt(3) == 0) {
       creator.crashAfterOperations(random.nextInt(1 << random.nextInt(7)), random.nextBoolean());
     }
   }
@@ -329,9 +339,9 @@ usesNewName = random.nextInt(4) == 0;
     for (SimulatedHost<?> host : cluster.hosts()) {
       if (lacksGroup(host)) {
         call(host, raftHost -> raftHost.purgeGroup(name));
-}
-}
-}
+      }
+    }
+  }
 
   /** Moves the group to other hosts, or deletes it. */
   void change() {
@@ -359,7 +369,9 @@ usesNewName = random.nextInt(4) == 0;
 
   /** A repeated creation that outlasts a deletion rightly gives a new group. */
   private boolean mayRepeatCreation() {
-    return !witnesses.contains(creator.id()) && !lacksGroup(creator) && current().stream().noneMatch(replica -> replica.host == creator);
+    return !witnesses.contains(creator.id())
+        && !lacksGroup(creator)
+        && current().stream().noneMatch(replica -> replica.host == creator);
   }
 
   private boolean isMoving() {
@@ -385,13 +397,17 @@ usesNewName = random.nextInt(4) == 0;
     }
   }
 
-  /** Returns whether the group keeps a quorum and a witness without a disk, or has served nothing. */
+  /**
+   * Returns whether the group keeps a quorum and a witness without a disk, or has served nothing.
+   */
   boolean canLoseDisk(SimulatedHost<?> host) {
     if (isDeleting || hasLostDisk || isMoving()) {
       return false;
     } else if (clusterId == null) {
       Replica own = replicaOn(creator);
-      return own != null && own.status.configuration().isFounding() && own.status.configuration().isSimple();
+      return own != null
+          && own.status.configuration().isFounding()
+          && own.status.configuration().isSimple();
     }
     return isSettled() && members().size() >= 3 && hasWitnessBesides(host);
   }
@@ -472,7 +488,8 @@ usesNewName = random.nextInt(4) == 0;
       return false;
     }
     TreeSet<Long> first = numbers(members.get(0));
-    return first.containsAll(acknowledged) && first.containsAll(existing)
+    return first.containsAll(acknowledged)
+        && first.containsAll(existing)
         && first.lower(firstNumber) == null
         && queries.stream().allMatch(CompletableFuture::isDone)
         && members.stream()
@@ -489,9 +506,12 @@ usesNewName = random.nextInt(4) == 0;
   private void discardOrphans() {
     List<Replica> members = members();
     for (Replica replica : replicas()) {
-      if (deleted.contains(replica.cluster()) || clusterId != null && orphaned.contains(replica.cluster())) {
+      if (deleted.contains(replica.cluster())
+          || clusterId != null && orphaned.contains(replica.cluster())) {
         call(replica.host, host -> host.purgeGroup(name));
-      } else if (isSettled() && clusterId.equals(replica.cluster()) && replica.status.leader() == null) {
+      } else if (isSettled()
+          && clusterId.equals(replica.cluster())
+          && replica.status.leader() == null) {
         Configuration known = replica.status.configuration();
         boolean hasUndoneChange =
             latestConfiguration().member(replica.host.id()) == null

@@ -1,7 +1,5 @@
 package io.balsa.raft.testkit.simulation;
 
-import java.util.function.Consumer;
-import java.util.Set;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -14,10 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -68,8 +68,8 @@ final class OtherGroups {
       numbers = new TreeSet<>();
       for (int left = data.readInt(); left > 0; left--) {
         numbers.add(data.readLong());
-}
-onRestored.accept(numbers);
+      }
+      onRestored.accept(numbers);
     }
   }
 
@@ -111,7 +111,7 @@ onRestored.accept(numbers);
       repeat(group::advance, 2 * RunParameters.SECOND, () -> true);
       repeat(group::request, LONGEST_PAUSE, () -> !stopped);
       repeat(group::loseTraces, LONGEST_PAUSE / 4, () -> !cluster.parameters().faults().isEmpty());
-repeat(group::change, LONGEST_PAUSE, () -> !cluster.parameters().faults().isEmpty());
+      repeat(group::change, LONGEST_PAUSE, () -> !cluster.parameters().faults().isEmpty());
     }
   }
 

@@ -135,7 +135,7 @@ final class SimulatedProcess<M extends StateMachine> implements Environment {
                   }
                 })
             .onOpen(this::onOpen)
-.onDelete(this::onDelete)
+            .onDelete(this::onDelete)
             .start();
     if (host == cluster.hosts().get(0) && !cluster.isFounded() && machine == null) {
       cluster.onCreation();

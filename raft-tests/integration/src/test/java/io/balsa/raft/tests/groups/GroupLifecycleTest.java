@@ -1,12 +1,9 @@
 package io.balsa.raft.tests.groups;
 
-import io.balsa.raft.model.NodeId;
-import java.util.stream.Stream;
-import java.util.UUID;
-import io.balsa.raft.ClosedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.ClosedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -16,6 +13,7 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.micrometer.HostMetrics;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.status.NodeStatus.Condition;
@@ -39,9 +37,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -215,7 +215,7 @@ class GroupLifecycleTest {
   @Test
   void majorityCreatesAGroupAndTheLastHostJoinsWhenItReturns() throws IOException {
     start(1, 2);
-result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
     runFor(20);
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -246,9 +246,9 @@ result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestClus
   @Test
   void hostThatRefusesTheNameIsAMissingVoterUntilItAcceptsIt() throws IOException {
     refusing.add(3);
-start(1, 2, 3);
-result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
-runFor(8);
+    start(1, 2, 3);
+    result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    runFor(8);
     assertThat(node(3)).isNull();
     assertThat(groupsWith(Condition.VOTER_MISSING)).isOne();
 
@@ -359,7 +359,9 @@ runFor(8);
     moveTo(2, 2, 3, 4);
     start(1);
     RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
-    assertThatThrownBy(() -> result(second.ready())).hasCauseInstanceOf(ClosedException.class).hasMessageContaining(node(2).status().configuration().clusterId().toString());
+    assertThatThrownBy(() -> result(second.ready()))
+        .hasCauseInstanceOf(ClosedException.class)
+        .hasMessageContaining(node(2).status().configuration().clusterId().toString());
     assertThatThrownBy(() -> hosts.get(1).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
 
     loseDisk(3);
@@ -403,6 +405,39 @@ runFor(8);
       storage.claim(new NodeId("h2"));
       assertThat(storage.departures()).isEmpty();
     }
+  }
+
+  @Test
+  void joinerWithoutDataFollowsAFoundedClusterAndKeepsItsState() throws IOException {
+    start(1, 2, 3);
+    result(hosts.get(3).createGroup(G, members(3)).propose(TestCluster.bytes(42)));
+    isLost = packet -> packet instanceof Packet.SnapshotChunk;
+    hosts.get(1).createGroup(G, members(1, 2));
+    runFor(2);
+    RaftNode<Counter> joiner = node(2);
+    CompletableFuture<Void> change = node(3).changeConfiguration(now -> now.withVoter("h2=h2:1"));
+    turns.runUntil(joiner.ready()::isCompletedExceptionally);
+    isLost = packet -> false;
+    result(change);
+    runFor(5);
+    assertRunsOn(2, 3);
+    assertThat(deletions).isEmpty();
+  }
+
+  @Test
+  void creatorInvitesAHostAgainWhoseEmptyNodeHasClosedUnnoticed() throws IOException {
+    start(1, 2);
+    isLost = packet -> packet instanceof Packet.SnapshotChunk;
+    hosts.get(1).createGroup(G, members(1, 2));
+    runFor(2);
+    loseDisk(1);
+    start(1);
+    hosts.get(1).createGroup(G, members(1, 2));
+    isLost =
+        packet ->
+            packet instanceof Packet.HostedGroups m
+                && m.groups().stream().anyMatch(group -> group.incarnation() == null);
+    result(node(1).ready());
   }
 
   @Test
@@ -461,7 +496,7 @@ runFor(8);
         hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(1));
     runFor(10);
     assertThatThrownBy(early::join).hasCauseInstanceOf(ClosedException.class);
-assertThat(deletions).isEmpty();
+    assertThat(deletions).isEmpty();
     assertRunsOn(1, 2, 3);
   }
 
@@ -510,12 +545,12 @@ assertThat(deletions).isEmpty();
     RaftNode<Counter> second = hosts.get(1).createGroup(G, members(1, 2, 3));
     runFor(20);
     assertThat(second.ready()).isCompletedExceptionally();
-assertRunsOn(4, 5, 6);
+    assertRunsOn(4, 5, 6);
   }
 
   @Test
   void hostThatMissedItsRemovalDeletesItsReplica() throws IOException {
-startHostThatHasMissedAMove();
+    startHostThatHasMissedAMove();
     runFor(5);
     assertRunsOn(1, 2, 4);
   }
@@ -550,8 +585,8 @@ startHostThatHasMissedAMove();
     startWithGroup();
     start(4);
     assertThatThrownBy(() -> hosts.get(4).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
-moveTo(1, 1, 2, 4);
-assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
+    moveTo(1, 1, 2, 4);
+    assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
     runFor(5);
     moveTo(1, 1, 2, 3);
     assertRunsOn(1, 2, 3);
@@ -624,13 +659,13 @@ assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateE
     hosts.get(2).deleteGroup(G);
     runFor(0.1);
     assertThat(node(1)).isNull();
-hosts.get(1).deleteGroup(G); // idempotent
+    hosts.get(1).deleteGroup(G); // idempotent
 
     stop(1, 2);
     start(1, 2);
     RaftNode<Counter> next = hosts.get(1).createGroup(G, members(1, 2, 3));
-start(3);
-result(next.ready());
+    start(3);
+    result(next.ready());
     assertThat(value(1)).isZero();
     result(node(1).propose(TestCluster.bytes(42)));
     runFor(10);

@@ -91,10 +91,12 @@ class InitialStateTest {
   void restartWithMoreMembersReportsHowToAddThem() {
     try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
       cluster.result(cluster.start("n1", new Rows()).ready());
-      assertThat(cluster.start("n1", new Rows()).events()).noneMatch(event -> event.text().contains("balsa members add"));
+      assertThat(cluster.start("n1", new Rows()).events())
+          .noneMatch(event -> event.text().contains("balsa members add"));
       List<String> three = THREE.stream().map(TurnCluster::member).toList();
       assertThat(cluster.start("n1", new Rows(), builder -> builder.members(three)).events())
-          .filteredOn(event -> event.text().contains("balsa members add")).hasSize(1);
+          .filteredOn(event -> event.text().contains("balsa members add"))
+          .hasSize(1);
     }
   }
 
