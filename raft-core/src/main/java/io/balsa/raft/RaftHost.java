@@ -250,6 +250,7 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * @throws IOException if the storage fails; repeat the call
    * @hidden
    */
+  @Unstable
   public void purgeGroup(String name) throws IOException {
     groups.purgeGroup(name);
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.GroupAdmin;
 import io.balsa.raft.NotExecutedException;
@@ -195,6 +196,7 @@ public final class RaftAdmin implements GroupAdmin, AutoCloseable {
    * @return see {@link #deleteGroup}
    * @hidden
    */
+  @Unstable
   public CompletableFuture<Void> purgeGroup() {
     return change(new ClientRequest.DeleteGroup(true), LONG_TIMEOUT, response -> null);
   }
