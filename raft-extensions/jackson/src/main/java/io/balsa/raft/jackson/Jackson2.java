@@ -5,24 +5,37 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
+import com.fasterxml.jackson.databind.introspect.AccessorNamingStrategy;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
+import com.fasterxml.jackson.databind.type.CollectionType;
+import com.fasterxml.jackson.databind.type.MapType;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.balsa.raft.UnknownCommandException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +46,9 @@ final class Jackson2 implements Json {
   static final Json INSTANCE = new Jackson2();
 
   private final JsonMapper requests =
-      builder(new JsonFactory()).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+      builder(new JsonFactory())
+          .addModule(new SimpleModule("sorting").setSerializerModifier(new Sorting()))
+          .build();
   private final JsonMapper snapshots = builder(unlimited()).build();
 
   private Jackson2() {}
@@ -56,6 +71,7 @@ final class Jackson2 implements Json {
     return JsonMapper.builder(factory)
         .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
         .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build()) // permits none
+        .accessorNaming(new OnlyComponents())
         .annotationIntrospector(new SealedInterfaces())
         .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
         .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
@@ -97,6 +113,59 @@ final class Jackson2 implements Json {
   @Override
   public <T> T readSnapshot(InputStream in, Class<T> type) throws IOException {
     return snapshots.readValue(in, type);
+  }
+
+  /** Jackson would also write a record's other getters, even in place of a component. */
+  private static final class OnlyComponents extends DefaultAccessorNamingStrategy.Provider {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public AccessorNamingStrategy forRecord(MapperConfig<?> config, AnnotatedClass type) {
+      return new DefaultAccessorNamingStrategy.RecordNaming(config, type) {
+        @Override
+        public @Nullable String findNameForRegularGetter(AnnotatedMethod method, String name) {
+          return _fieldNames.contains(name) ? name : null;
+        }
+
+        @Override
+        public @Nullable String findNameForIsGetter(AnnotatedMethod method, String name) {
+          return null;
+        }
+      };
+    }
+  }
+
+  /** Writes sets and maps in {@link CanonicalOrder}, which an {@code EnumSet} has already. */
+  private static final class Sorting extends BeanSerializerModifier {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public JsonSerializer<?> modifyCollectionSerializer(
+        SerializationConfig config,
+        CollectionType type,
+        BeanDescription bean,
+        JsonSerializer<?> plain) {
+      return type.isTypeOrSubTypeOf(Set.class) && !type.isTypeOrSubTypeOf(EnumSet.class)
+          ? sorting(type, plain)
+          : plain;
+    }
+
+    @Override
+    public JsonSerializer<?> modifyMapSerializer(
+        SerializationConfig config, MapType type, BeanDescription bean, JsonSerializer<?> plain) {
+      return sorting(type, plain);
+    }
+
+    private static JsonSerializer<?> sorting(JavaType type, JsonSerializer<?> plain) {
+      StdConverter<Object, Object> sorter =
+          new StdConverter<>() {
+            @Override
+            public Object convert(Object setOrMap) {
+              return CanonicalOrder.sorted(setOrMap, INSTANCE);
+            }
+          };
+      return new StdDelegatingSerializer(sorter, type, plain);
+    }
   }
 
   /** A mix-in would also change the JSON of the subtypes, wherever they are declared directly. */

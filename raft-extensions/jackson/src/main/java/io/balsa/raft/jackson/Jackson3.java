@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.time.Month;
 import java.time.Year;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,28 +20,41 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.exc.InvalidTypeIdException;
+import tools.jackson.databind.introspect.AccessorNamingStrategy;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.std.StdDelegatingSerializer;
 import tools.jackson.databind.ser.std.ToStringSerializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
+import tools.jackson.databind.util.StdConverter;
 
 /** The JSON of a {@link JsonCodec} with Jackson 3. Must agree with {@link Jackson2}. */
 final class Jackson3 implements Json {
   static final Json INSTANCE = new Jackson3();
 
   private final JsonMapper requests =
-      builder(new JsonFactory()).enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
+      builder(new JsonFactory())
+          .addModule(new SimpleModule("sorting").setSerializerModifier(new Sorting()))
+          .build();
   private final JsonMapper snapshots = builder(unlimited()).build();
 
   private Jackson3() {}
@@ -67,6 +81,7 @@ final class Jackson3 implements Json {
             new SimpleModule("as Jackson 2")
                 .addSerializer(Year.class, ToStringSerializer.instance)
                 .addSerializer(Month.class, ToStringSerializer.instance))
+        .accessorNaming(new OnlyComponents())
         .annotationIntrospector(new SealedInterfaces())
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
@@ -116,6 +131,63 @@ final class Jackson3 implements Json {
 
   private static IOException checked(JacksonException e) {
     return e.getCause() instanceof IOException cause ? cause : new IOException(e.getMessage(), e);
+  }
+
+  /** Jackson would also write a record's other getters, even in place of a component. */
+  private static final class OnlyComponents extends DefaultAccessorNamingStrategy.Provider {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public AccessorNamingStrategy forRecord(MapperConfig<?> config, AnnotatedClass type) {
+      return new DefaultAccessorNamingStrategy.RecordNaming(config, type) {
+        @Override
+        public @Nullable String findNameForRegularGetter(AnnotatedMethod method, String name) {
+          return _fieldNames.contains(name) ? name : null;
+        }
+
+        @Override
+        public @Nullable String findNameForIsGetter(AnnotatedMethod method, String name) {
+          return null;
+        }
+      };
+    }
+  }
+
+  /** Writes sets and maps in {@link CanonicalOrder}, which an {@code EnumSet} has already. */
+  private static final class Sorting extends ValueSerializerModifier {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public ValueSerializer<?> modifyCollectionSerializer(
+        SerializationConfig config,
+        CollectionType type,
+        BeanDescription.Supplier bean,
+        ValueSerializer<?> plain) {
+      return type.isTypeOrSubTypeOf(Set.class) && !type.isTypeOrSubTypeOf(EnumSet.class)
+          ? sorting(type, plain)
+          : plain;
+    }
+
+    @Override
+    public ValueSerializer<?> modifyMapSerializer(
+        SerializationConfig config,
+        MapType type,
+        BeanDescription.Supplier bean,
+        ValueSerializer<?> plain) {
+      return sorting(type, plain);
+    }
+
+    @SuppressWarnings("deprecation") // Spring Boot 4.0 has Jackson 3.0, which lacks the successor
+    private static ValueSerializer<?> sorting(JavaType type, ValueSerializer<?> plain) {
+      StdConverter<Object, Object> sorter =
+          new StdConverter<>() {
+            @Override
+            public Object convert(Object setOrMap) {
+              return CanonicalOrder.sorted(setOrMap, INSTANCE);
+            }
+          };
+      return new StdDelegatingSerializer(sorter, type, plain, null);
+    }
   }
 
   /** A mix-in would also change the JSON of the subtypes, wherever they are declared directly. */

@@ -16,7 +16,9 @@ interface Json {
         JsonTypeInfo.Value.from(Sealed.class.getAnnotation(JsonTypeInfo.class));
   }
 
-  /** Writes a request or a result. Maps are sorted, so that equal results have equal bytes. */
+  /**
+   * Writes a request or a result. Sets and maps are sorted, so that equal results have equal bytes.
+   */
   String write(Object value) throws IOException;
 
   /** Throws an {@link UnknownCommandException} for an unknown subtype or enum constant. */

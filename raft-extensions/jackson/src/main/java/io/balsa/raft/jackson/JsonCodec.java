@@ -30,10 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>An unknown class or enum constant causes an {@link UnknownCommandException}.
- *   <li>An unknown field is ignored. A missing field is null, 0 or false.
+ *   <li>An unknown field is ignored. A missing field is null, 0, false or an empty optional.
  *   <li>An exception of a record's constructor rejects the command.
- *   <li>The maps of requests and results are written in the order of their keys. Decoded maps and
- *       sets keep the written order.
+ *   <li>Only the components of a record are written, not its other getters.
+ *   <li>The sets and maps of requests and results arrive sorted, so that all nodes return equal
+ *       bytes. Use a list for another order.
  *   <li>The bytes never choose a class outside of the declared types. Jackson's annotations work,
  *       except for type ids that are class names. The {@code spring.jackson} properties have no
  *       effect, so they cannot change the meaning of the log.
@@ -51,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The components of a record follow the same rule. They may also be primitives, arrays, and the
- * JDK's optionals, collections and maps. The keys of a map must be enums or the JDK's values above.
- * A component of another type needs {@code @JsonDeserialize}.
+ * JDK's optionals, collections and maps. The keys of a map must be enums or the JDK's values above,
+ * and never null. A component of another type needs {@code @JsonDeserialize}.
  *
  * <p>The codec uses Jackson 3. Without it on the class path, as with Spring Boot 3, the codec uses
  * Jackson 2 and its modules {@code jdk8} and {@code jsr310}. A named module must open the package
@@ -87,7 +88,7 @@ public final class JsonCodec {
 
   /**
    * Returns a writer for {@link StateMachine#snapshot}. Maps and sets keep their order, but not a
-   * custom comparator.
+   * custom comparator. If the order matters, avoid {@code Map.copyOf} and {@code Set.copyOf}.
    *
    * @param copy a record with <b>a copy</b> of the state, because the writer runs on another thread
    *     while further commands execute

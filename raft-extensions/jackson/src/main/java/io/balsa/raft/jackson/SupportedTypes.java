@@ -23,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -52,6 +55,9 @@ final class SupportedTypes {
           URI.class,
           Currency.class,
           ZoneId.class);
+
+  private static final Set<Class<?>> PRIMITIVE_OPTIONALS =
+      Set.of(OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
   /** With these annotations, the service decides how to read a type. Each Jackson has its own. */
   private static final Set<String> OWN_DECODING =
@@ -133,7 +139,7 @@ final class SupportedTypes {
         checkComponent(plain.getComponentType(), place);
       } else if (plain.getTypeParameters().length > 0) {
         throw refusal(plain, place, "declare its type arguments");
-      } else {
+      } else if (!PRIMITIVE_OPTIONALS.contains(plain)) {
         checkClass(plain, place);
       }
     }

@@ -26,11 +26,17 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Currency;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -105,7 +111,8 @@ class JsonCodecTest {
 
   @Test
   void decodedSetKeepsTheOrderOfTheLog() {
-    Plan plan = (Plan) echo("Plan {\"days\":[\"SUNDAY\",\"FRIDAY\",\"MONDAY\",\"TUESDAY\"]}");
+    echo("Plan {\"days\":[\"SUNDAY\",\"FRIDAY\",\"MONDAY\",\"TUESDAY\"]}");
+    Plan plan = (Plan) executed.get(0);
     assertThat(plan.days()).extracting(DayOfWeek::getValue).containsExactly(7, 5, 1, 2);
   }
 
@@ -259,6 +266,65 @@ class JsonCodecTest {
     List<Command> all = new ArrayList<>(List.of(new Reserve("A1", 2), new Ping(), Switch.OFF));
     all.forEach(command -> assertArrives(Command.class, command));
     assertArrives(Command.class, new Batch(new Clear(), all));
+  }
+
+  /** The order of {@code Set.copyOf} differs between processes, and nodes compare their results. */
+  @Test
+  void equalSetsHaveEqualBytes() throws IOException {
+    record Sets(Set<Integer> numbers, List<Set<Command>> commands, Set<Switch> switches) {}
+    List<Integer> numbers = Arrays.asList(10, null, 9);
+    List<Command> commands =
+        Arrays.asList(Switch.OFF, new Reserve("B", 1), Switch.ON, new Reserve("A", 1));
+    for (Set<Switch> switches : List.of(EnumSet.allOf(Switch.class), Set.of(Switch.values()))) {
+      Collections.reverse(numbers);
+      Collections.reverse(commands);
+      Sets sets =
+          new Sets(new LinkedHashSet<>(numbers), List.of(new LinkedHashSet<>(commands)), switches);
+      assertThat(json.write(sets))
+          .isEqualTo(
+              """
+              {"numbers":[null,9,10],"commands":[[{"Reserve":{"seat":"A","price":1}},\
+              {"Reserve":{"seat":"B","price":1}},{"Switch":"ON"},{"Switch":"OFF"}]],\
+              "switches":["ON","OFF"]}""");
+    }
+  }
+
+  @Test
+  void sortsKeysWithoutANaturalOrder() throws IOException {
+    record Prices(Map<Currency, Integer> prices) {}
+    Map<Currency, Integer> prices = new LinkedHashMap<>();
+    prices.put(Currency.getInstance("USD"), 2);
+    prices.put(Currency.getInstance("EUR"), 1);
+    assertThat(json.write(new Prices(prices))).isEqualTo("{\"prices\":{\"EUR\":1,\"USD\":2}}");
+  }
+
+  @Test
+  void writesOnlyTheComponentsOfARecord() throws IOException {
+    record Cart(String user, @JsonProperty("goods") List<String> items) {
+      public String getUser() {
+        return "user " + user;
+      }
+
+      public List<String> getAll() {
+        return items;
+      }
+
+      public boolean isEmpty() {
+        return items.isEmpty();
+      }
+    }
+    Cart cart = new Cart("ann", List.of("tea"));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    json.writeSnapshot(cart, out);
+    assertThat(json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), Cart.class))
+        .isEqualTo(cart);
+    assertThat(json.write(cart)).isEqualTo("{\"user\":\"ann\",\"goods\":[\"tea\"]}");
+  }
+
+  @Test
+  void componentMayBeAPrimitiveOptional() {
+    record Range(OptionalLong from, OptionalLong to) {}
+    assertArrives(Range.class, new Range(OptionalLong.of(1), OptionalLong.empty()));
   }
 
   record Image(Map<String, String> entries) {}

@@ -1,0 +1,60 @@
+package io.balsa.raft.jackson;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Sorts sets and maps by class, then by natural order, then by JSON. Nodes compare the bytes of
+ * their results, but the order of {@code Set.copyOf} or a hash table differs between processes.
+ */
+final class CanonicalOrder {
+  private final Json json;
+  private final Map<Object, String> texts = new IdentityHashMap<>();
+
+  private CanonicalOrder(Json json) {
+    this.json = json;
+  }
+
+  /** Returns a sorted copy of a set or a map. */
+  static Object sorted(Object setOrMap, Json json) {
+    Comparator<Object> order = Comparator.nullsFirst(new CanonicalOrder(json)::compare);
+    if (setOrMap instanceof Map<?, ?> map) {
+      Map<Object, Object> copy = new LinkedHashMap<>();
+      map.entrySet().stream()
+          .sorted(Map.Entry.comparingByKey(order))
+          .forEachOrdered(entry -> copy.put(entry.getKey(), entry.getValue()));
+      return copy;
+    }
+    return ((Set<?>) setOrMap).stream().sorted(order).toList();
+  }
+
+  @SuppressWarnings("unchecked")
+  private int compare(Object first, Object second) {
+    if (classOf(first) != classOf(second)) {
+      return classOf(first).getName().compareTo(classOf(second).getName());
+    }
+    int natural = first instanceof Comparable ? ((Comparable<Object>) first).compareTo(second) : 0;
+    return natural != 0
+        ? natural
+        : texts
+            .computeIfAbsent(first, this::write)
+            .compareTo(texts.computeIfAbsent(second, this::write));
+  }
+
+  private static Class<?> classOf(Object value) {
+    return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+  }
+
+  private String write(Object value) {
+    try {
+      return json.write(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
