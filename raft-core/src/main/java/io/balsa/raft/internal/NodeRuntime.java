@@ -50,6 +50,7 @@ import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.status.GroupSummary;
 import io.balsa.raft.status.NodeEvent.Kind;
 import io.balsa.raft.status.NodeMetrics;
+import io.balsa.raft.status.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
@@ -174,7 +175,7 @@ public final class NodeRuntime {
             (data, startedAt, deadline) ->
                 submit(new Proposal(EntryType.SESSION, data, ownRequests, startedAt, deadline)),
             clock,
-            this::responseTimeoutNanos,
+            this::publishedStatus,
             settings.tuning().sessionCommands().share(limits.proposedBytes() / 4),
             this::onSessionRequestFailed);
     sessions =
@@ -299,9 +300,8 @@ public final class NodeRuntime {
 
   // ---- requests
 
-  private long responseTimeoutNanos() {
-    NodeId leader = status.published().leader();
-    return leader == null || leader.equals(id()) ? 0 : 2 * settings.electionTimeout().toNanos();
+  private NodeStatus publishedStatus() {
+    return status.published();
   }
 
   /** Counts the failures that the event loop does not see. */

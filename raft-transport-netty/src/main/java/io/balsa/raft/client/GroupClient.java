@@ -79,6 +79,11 @@ final class GroupClient implements ClientSessions.Access {
   }
 
   @Override
+  public boolean hasLeader() {
+    return dispatcher.hasLeader();
+  }
+
+  @Override
   public long responseTimeoutNanos() {
     return dispatcher.isForwarded() ? RESPONSE_TIMEOUT.toNanos() : 0;
   }

@@ -140,6 +140,10 @@ final class RequestDispatcher implements ResponseReceiver {
     return isSearching ? "requests have found no leader for 10 s: " + leader.lastError() : null;
   }
 
+  boolean hasLeader() {
+    return leader.isReady();
+  }
+
   /** Returns whether a follower forwards the commands. */
   boolean isForwarded() {
     return leader.isForwarded();

@@ -10,9 +10,10 @@ import io.balsa.raft.internal.session.RequestLimits;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.status.NodeStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Executes session requests of this node's service and of remote clients. */
 public final class SessionService implements ClientSessions.Access {
@@ -24,7 +25,7 @@ public final class SessionService implements ClientSessions.Access {
   private final String node;
   private final Proposer proposer;
   private final Deadlines clock;
-  private final LongSupplier responseTimeout;
+  private final Supplier<NodeStatus> status;
   private final Consumer<Throwable> failures;
 
   /** Limits the commands of this node's service. */
@@ -36,7 +37,7 @@ public final class SessionService implements ClientSessions.Access {
    * @param node the owner of the sessions of this node's service
    * @param proposer proposes the requests
    * @param clock the clock of the node
-   * @param responseTimeout see {@link #responseTimeoutNanos}
+   * @param status returns the status of the node
    * @param ownCommands limits the commands of the sessions of this node
    * @param failures receives each failure of a request, except those of the proposer
    */
@@ -44,20 +45,27 @@ public final class SessionService implements ClientSessions.Access {
       String node,
       Proposer proposer,
       Deadlines clock,
-      LongSupplier responseTimeout,
+      Supplier<NodeStatus> status,
       RequestLimits ownCommands,
       Consumer<Throwable> failures) {
     this.failures = failures;
     this.node = node;
     this.proposer = proposer;
     this.clock = clock;
-    this.responseTimeout = responseTimeout;
+    this.status = status;
     this.ownCommands = ownCommands;
   }
 
   @Override
   public long responseTimeoutNanos() {
-    return responseTimeout.getAsLong();
+    NodeStatus now = status.get();
+    boolean forwards = now.leader() != null && !now.leader().equals(now.id());
+    return forwards ? 2 * now.electionTimeout().toNanos() : 0;
+  }
+
+  @Override
+  public boolean hasLeader() {
+    return status.get().leader() != null;
   }
 
   @Override
@@ -85,6 +93,9 @@ public final class SessionService implements ClientSessions.Access {
 
   /** Executes a request of a remote client. */
   CompletableFuture<ClientResponse> execute(String client, ClientRequest.SessionRequest request) {
+    if (request instanceof ClientRequest.CloseSession close) {
+      ownCommands.uploads.release(close.session());
+    }
     return request instanceof ClientRequest.Propose part && part.size() > 0
         ? upload(client, part)
         : execute(client, request, clock.now(), clock.deadline());
@@ -101,7 +112,7 @@ public final class SessionService implements ClientSessions.Access {
         .whenComplete(
             (response, failure) -> {
               if (!(response instanceof ClientResponse.Received)) {
-                ownCommands.uploads.release(part);
+                ownCommands.uploads.release(part.session());
               }
             });
   }

@@ -127,9 +127,12 @@ final class ClientSession implements Session {
                   request instanceof ClientRequest.KeepAlive keepAlive
                       ? keepAlive.session()
                       : new SessionKey(((ClientResponse.Opened) response).session(), secret);
-              if (schedule.isConfirmed(process.clock.now())) {
+              if (!isUnopened()) { // another attempt was faster, or the caller has given up
+                process.access.execute(
+                    new ClientRequest.CloseSession(created), process.clock.deadline());
+              } else if (schedule.isConfirmed(process.clock.now())) {
                 onOpened(created, schedule);
-              } else if (isUnopened()) {
+              } else {
                 open(new ClientRequest.KeepAlive(created, 1), deadline);
               }
             });
@@ -142,7 +145,7 @@ final class ClientSession implements Session {
   private void onOpened(SessionKey created, KeepAliveSchedule schedule) {
     synchronized (monitor) {
       if (!isUnopened()) {
-        return; // another attempt was faster, or the session has ended
+        return;
       }
       keepAlives = schedule;
       key = created;
@@ -249,16 +252,7 @@ final class ClientSession implements Session {
 
   /** Acts on a change: completes futures, and sends the requests that are due. */
   void advance() {
-    List<PendingCommand> finished;
-    Attempt first;
-    synchronized (monitor) {
-      finished = window.takeFinished();
-      first = isSending ? null : nextAttempt();
-    }
-    if (state == State.ENDED) {
-      announceEnd(); // before a caller sees the failure of a command
-    }
-    sendFrom(first, finished);
+    sendAndComplete();
     switch (state) {
       case NEW -> openIfNeeded();
       case CLOSING -> close();
@@ -267,29 +261,36 @@ final class ClientSession implements Session {
     }
   }
 
-  private void sendFrom(Attempt first, List<PendingCommand> finished) {
-    Attempt attempt = first;
+  private void sendAndComplete() {
+    boolean isSender = false;
     try {
-      for (int i = 0; i < finished.size(); i++) {
-        process.complete(finished.get(i));
-      }
-      for (; attempt != null; attempt = nextAttempt()) {
-        send(attempt);
-      }
+      do {
+        Attempt attempt = null;
+        List<PendingCommand> finished;
+        synchronized (monitor) {
+          if (isSender || !isSending) {
+            attempt = isInCluster() ? window.next(key, process.clock.now()) : null;
+            isSender = attempt != null;
+            isSending = isSender;
+          }
+          finished = window.takeFinished();
+        }
+        if (state == State.ENDED) {
+          announceEnd(); // before a caller sees the failure of a command
+        }
+        for (int i = 0; i < finished.size(); i++) {
+          process.complete(finished.get(i));
+        }
+        if (isSender) {
+          send(attempt);
+        }
+      } while (isSender);
     } finally {
-      if (attempt != null) { // after an error, the next tick continues
+      if (isSender) { // after an error, the next tick continues
         synchronized (monitor) {
           isSending = false;
         }
       }
-    }
-  }
-
-  private Attempt nextAttempt() {
-    synchronized (monitor) {
-      Attempt next = isInCluster() ? window.next(key, process.clock.now()) : null;
-      isSending = next != null;
-      return next;
     }
   }
 
@@ -325,9 +326,10 @@ final class ClientSession implements Session {
 
   void tick(long now) {
     long responseTimeout = process.access.responseTimeoutNanos();
+    boolean hasLeader = process.access.hasLeader();
     long completedBelow;
     synchronized (monitor) {
-      window.tick(now, responseTimeout);
+      window.tick(now, hasLeader, responseTimeout);
       completedBelow = window.completedBelow();
       if (isUnopened()) {
         tickOpening(now, responseTimeout);

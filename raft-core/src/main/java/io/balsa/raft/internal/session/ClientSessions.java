@@ -44,6 +44,11 @@ public final class ClientSessions {
       return execute(command, deadline);
     }
 
+    /** Returns whether the process knows a leader. The wait for one is no overload. */
+    default boolean hasLeader() {
+      return true;
+    }
+
     /**
      * Returns the time after which a session repeats a request without a response, or 0 for never.
      * Only a request that a follower forwards can be lost without a failure.

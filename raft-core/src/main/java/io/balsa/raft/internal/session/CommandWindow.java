@@ -73,6 +73,7 @@ final class CommandWindow {
   private long firstDeadline;
 
   private long lastTick;
+  private boolean hasLeader = true;
   private long executedAt;
 
   /** The end of the latest outage. The wait before this time was no overload. */
@@ -150,8 +151,11 @@ final class CommandWindow {
   }
 
   private PendingCommand numberNext(long now) {
-    if (queue.isEmpty() || queue.element().isExpired(now)) {
-      return null; // the next tick removes an expired command
+    while (!queue.isEmpty() && queue.element().isExpired(now)) {
+      failOldest(reasonToWait());
+    }
+    if (queue.isEmpty()) {
+      return null;
     }
     PendingCommand command = queue.remove();
     command.sequence = ++lastSequence;
@@ -168,6 +172,8 @@ final class CommandWindow {
     ClientRequest.Propose request =
         ClientRequest.Propose.next(
             session, command.sequence, completedBelow, command.bytes, command.received, partBytes);
+    command.wasSentCompletely |=
+        request.offset() + request.command().length == command.bytes.length;
     return new Attempt(command, request, ++command.attempts, now, isProbe);
   }
 
@@ -243,10 +249,9 @@ final class CommandWindow {
   /** A command that is sent shortly before its deadline would end with an unknown outcome. */
   private void refuseLateCommands(long now) {
     RaftException why = null;
-    while (!queue.isEmpty() && queue.element().isLate(resumedAt, now)) {
+    while (!queue.isEmpty() && queue.element().isLate(resumedAt, now) && hasLeader) {
       why = why == null ? NotExecutedException.overload(OVERLOADED) : why;
-      queue.element().failure = why;
-      finished.add(queue.remove());
+      failOldest(why);
     }
   }
 
@@ -295,10 +300,15 @@ final class CommandWindow {
       return;
     } else if (command.failure == null) {
       command.failure = endedBy == null ? reasonToWait() : endedBy;
-    } else if (command.isExpired(now)) {
-      congestion.onTimeout();
+    } else if (command.isExpired(now) && command.failure instanceof OutcomeUnknownException) {
+      onTimeout(now);
     }
     finish(command);
+  }
+
+  private void onTimeout(long now) {
+    congestion.onOverload();
+    refuseLateCommands(now);
   }
 
   private void finish(PendingCommand command) {
@@ -319,7 +329,11 @@ final class CommandWindow {
    *
    * @param responseTimeout see {@link ClientSessions.Access#responseTimeoutNanos}
    */
-  void tick(long now, long responseTimeout) {
+  void tick(long now, boolean hasLeader, long responseTimeout) {
+    this.hasLeader = hasLeader;
+    if (!hasLeader) {
+      resumedAt = now;
+    }
     if (now - firstDeadline >= 0 && !isEmpty()) {
       failExpired(now);
     }
@@ -334,6 +348,7 @@ final class CommandWindow {
       nanos = Math.min(nanos, command.deadline - now);
       if (command.isExpired(lastTick) && command.unanswered > 0) { // an error has lost a response
         abandon(command, "the command had no result within its timeout");
+        onTimeout(now);
       } else if (command.isExpired(now)) {
         giveUp(command, now);
       }
@@ -373,6 +388,11 @@ final class CommandWindow {
   private void abandon(PendingCommand command, String reason) {
     command.failure = new OutcomeUnknownException(reason);
     finish(command);
+  }
+
+  private void failOldest(RaftException why) {
+    queue.element().failure = why;
+    finished.add(queue.remove());
   }
 
   private void failQueued(Predicate<PendingCommand> isOver, RaftException why) {

@@ -10,7 +10,10 @@ import io.balsa.raft.internal.protocol.ClientRequest;
  * timeout/8, the limit doubles with each round trip. Above timeout/4, the limit shrinks.
  */
 final class CongestionControl {
-  static final int INITIAL_LIMIT = 16;
+  private static final int INITIAL_LIMIT = 16;
+
+  /** A delay alone leaves this limit, because its cause may be a slow disk and not the load. */
+  private static final int DELAYED_LIMIT = 4;
 
   private final long windowBytes;
   private int limit = INITIAL_LIMIT;
@@ -39,20 +42,15 @@ final class CongestionControl {
     resultBytes = Math.max(bytes, resultBytes - resultBytes / 16);
     shortestRoundTrip = Math.min(shortestRoundTrip, roundTrip);
     long delay = roundTrip - shortestRoundTrip;
-    if (delay > command.timeout() / 4 && limit > INITIAL_LIMIT) {
+    if (delay > command.timeout() / 4 && limit > DELAYED_LIMIT) {
       limit--;
     } else if (delay < command.timeout() / 8 && isLimiting) {
       limit = Math.min(limit + 1, ClientRequest.Propose.MAX_PENDING);
     }
   }
 
-  /** Halves the limit, because a node had no room for a command. */
+  /** Halves the limit, because a node had no room for a command, or no time. */
   void onOverload() {
     limit = Math.max(1, limit / 2);
-  }
-
-  /** Starts again with a small limit, because a command has timed out in flight. */
-  void onTimeout() {
-    limit = Math.min(limit, INITIAL_LIMIT);
   }
 }

@@ -25,6 +25,9 @@ final class PendingCommand {
   /** The number of attempts without a response. */
   int unanswered;
 
+  /** Whether the last part was sent. Before that, the command cannot run. */
+  boolean wasSentCompletely;
+
   /** Whether an attempt had an unknown outcome. */
   boolean mayBeExecuted;
 
@@ -60,7 +63,10 @@ final class PendingCommand {
             || failure instanceof ClosedException;
     if (result != null) {
       future.succeed(result);
-    } else if (isRefusal && mayBeExecuted) {
+    } else if (!wasSentCompletely && failure.getClass() == OutcomeUnknownException.class) {
+      future.fail(
+          new NotExecutedException("the command was not sent completely: " + failure.getMessage()));
+    } else if (isRefusal && mayBeExecuted && wasSentCompletely) {
       future.fail(
           new OutcomeUnknownException(
               "an earlier attempt may have executed the command, and the last attempt failed: "

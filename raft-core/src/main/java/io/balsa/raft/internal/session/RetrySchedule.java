@@ -19,11 +19,11 @@ final class RetrySchedule {
   private boolean isPaused;
   private long pauseEnd;
   private int timeouts;
-  private long waitingSince;
+  private long silentSince;
 
   /** Called when the oldest request is sent. */
   void onSent(long now) {
-    waitingSince = now;
+    silentSince = now;
   }
 
   /** Called when the oldest request has succeeded. */
@@ -31,7 +31,7 @@ final class RetrySchedule {
     failures = 0;
     timeouts = 0;
     isPaused = false;
-    waitingSince = now;
+    silentSince = now;
   }
 
   /** Starts a pause, unless the previous one continues. */
@@ -55,12 +55,12 @@ final class RetrySchedule {
    */
   boolean tick(long now, long responseTimeout) {
     isPaused &= now - pauseEnd < 0;
-    boolean isOverdue = responseTimeout > 0 && now - waitingSince >= responseTimeout << timeouts;
+    boolean isOverdue = responseTimeout > 0 && now - silentSince >= responseTimeout << timeouts;
     if (isOverdue) {
       timeouts = Math.min(timeouts + 1, MAX_DOUBLINGS);
     }
     if (isOverdue || responseTimeout == 0) {
-      waitingSince = now;
+      silentSince = now;
     }
     return isOverdue;
   }

@@ -37,8 +37,8 @@ public final class UploadLimiter {
     return true;
   }
 
-  /** Frees the room of a command that is complete or has failed. */
-  public synchronized void release(ClientRequest.Propose part) {
-    uploads.remove(part.session());
+  /** Frees the room of a session whose command has ended. */
+  public synchronized void release(SessionKey session) {
+    uploads.remove(session);
   }
 }

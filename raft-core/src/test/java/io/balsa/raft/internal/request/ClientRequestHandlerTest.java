@@ -62,7 +62,7 @@ class ClientRequestHandlerTest {
               "n1",
               this::propose,
               TestSettings.clock(() -> 0),
-              () -> 0,
+              () -> status,
               RequestLimits.ofSessions(new Limits(MAX_BYTES, 0, 0, 0, 1, 60, 0, 0, 0)),
               reason -> {}),
           (name, request) -> {

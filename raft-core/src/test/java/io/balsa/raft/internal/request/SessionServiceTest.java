@@ -11,6 +11,7 @@ import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.fakes.TestStatus;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.SessionKey;
 import io.balsa.raft.internal.session.ClientSessions;
@@ -20,6 +21,10 @@ import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.settings.TestSettings;
 import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.status.NodeStatus;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +40,14 @@ import org.junit.jupiter.api.Test;
 /** Tests the retries of sessions; see raft-tests/failure-ids.md for the ids. */
 class SessionServiceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final NodeId SELF = new NodeId("n1");
+  private static final NodeStatus LEADER =
+      TestStatus.of(
+          SELF,
+          Role.LEADER,
+          SELF,
+          new NodeStatus.Health(NodeStatus.State.OK, ""),
+          Configuration.NONE);
   private static final int WINDOW = 16;
   private static final long BACKOFF = Duration.ofMillis(100).toNanos();
   private static final SessionKey KEY = new SessionKey(7, Long.MAX_VALUE);
@@ -55,7 +68,12 @@ class SessionServiceTest {
   private ClientSessions newService(Limits limits) {
     SessionService requests =
         new SessionService(
-            "n1", this::propose, clock, () -> 0, RequestLimits.ofSessions(limits), failures::add);
+            "n1",
+            this::propose,
+            clock,
+            () -> LEADER,
+            RequestLimits.ofSessions(limits),
+            failures::add);
     return new ClientSessions(
         requests, clock, task -> callbacks.execute(task), () -> -1, TIMEOUT, requests.ownCommands);
   }
@@ -529,9 +547,10 @@ class SessionServiceTest {
   @Test
   void cl07_groupsShareTheRoomForLargeCommandsOfClients() {
     RequestLimits host = RequestLimits.ofSessions(LIMITS);
-    var one = new SessionService("h1", this::propose, clock, () -> 0, host.share(1), failures::add);
+    var one =
+        new SessionService("h1", this::propose, clock, () -> LEADER, host.share(1), failures::add);
     var other =
-        new SessionService("h1", this::propose, clock, () -> 0, host.share(1), failures::add);
+        new SessionService("h1", this::propose, clock, () -> LEADER, host.share(1), failures::add);
     one.execute("ann", part(1, 0));
     last().executed(8, received(55));
     assertThatThrownBy(() -> other.execute("bob", part(2, 0)).getNow(null))
@@ -542,6 +561,8 @@ class SessionServiceTest {
     assertThat(other.execute("bob", part(2, 0))).isNotDone();
     nanos += Duration.ofSeconds(10).toNanos(); // bob has crashed
     assertThat(one.execute("ann", part(1, 0))).isNotDone();
+    one.execute("ann", new ClientRequest.CloseSession(part(1, 0).session()));
+    assertThat(other.execute("bob", part(2, 0))).isNotDone();
   }
 
   private static ClientRequest.Propose part(long session, int offset) {

@@ -30,6 +30,7 @@ class CommandWindowTest {
 
   private long now;
   private long index;
+  private boolean hasLeader = true;
   private final Deadlines clock = new Deadlines(() -> now, TIMEOUT);
   private final SessionTable table = new SessionTable(1 << 20);
   private final LinkedList<Sent> network = new LinkedList<>();
@@ -50,6 +51,11 @@ class CommandWindowTest {
         ClientRequest.SessionRequest request, long deadline) {
       network.add(new Sent(request, new CompletableFuture<>()));
       return network.getLast().response;
+    }
+
+    @Override
+    public boolean hasLeader() {
+      return hasLeader;
     }
 
     @Override
@@ -221,6 +227,59 @@ class CommandWindowTest {
     assertThat(executed.size())
         .isGreaterThan(ticks * capacity)
         .isEqualTo(calls.size() - failures.size());
+  }
+
+  /** The window has grown while the state machine was fast, so the first commands time out. */
+  @Test
+  void recoversWhenTheStateMachineSlowsDown() {
+    propose(5000);
+    deliverAll();
+    for (int tick = 0; tick < 3500; tick++) {
+      propose(tick < 3000 ? 2 : 0);
+      serve(1);
+    }
+    var last = IntStream.range(calls.size() - 2000, calls.size()).mapToObj(this::failure).toList();
+    assertThat(last).noneMatch(OutcomeUnknownException.class::isInstance);
+    assertThat(last).filteredOn(failure -> failure == null).hasSizeGreaterThan(800);
+  }
+
+  @Test
+  void commandsWaitForALeaderAlthoughEarlierOnesTimeOut() {
+    open();
+    hasLeader = false;
+    propose(20);
+    pass(3000);
+    propose(100);
+    pass(9000);
+    hasLeader = true;
+    deliverAll();
+    assertThat(calls.subList(21, 121)).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  @Test
+  void largeCommandThatTimesOutBeforeItsLastPartIsNotExecuted() {
+    open();
+    propose(3 * PART, TIMEOUT);
+    pass(10_100);
+    assertThat(failure(1)).isInstanceOf(NotExecutedException.class);
+  }
+
+  /** A quiescent group has no ticks. */
+  @Test
+  void expiredCommandDelaysNoLaterOne() {
+    open();
+    assertThat(sessions.propose(new byte[4], now)).isCompletedExceptionally();
+    open();
+    assertThat(executed).containsExactly(0, 1);
+  }
+
+  @Test
+  void repeatedOpeningLeavesOneSession() {
+    propose(1);
+    pass(2000);
+    assertThat(network).hasSize(2);
+    deliverAll();
+    assertThat(table.size()).isOne();
   }
 
   @Test
