@@ -1,6 +1,5 @@
 package io.balsa.raft.client;
 
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.GroupAdmin;
 import io.balsa.raft.NotExecutedException;
@@ -13,6 +12,7 @@ import io.balsa.raft.internal.support.ServiceFuture;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.GroupSummary;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.status.NodeMetrics;
