@@ -24,7 +24,6 @@ import io.balsa.raft.storage.wal.DataDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +114,7 @@ public final class Backup {
     Path part = file.resolveSibling(file.getFileName() + PART_SUFFIX);
     try {
       try (FileChannel channel = FileIo.create(part)) {
-        write(Channels.newOutputStream(channel), snapshot, bytes);
+        checkSize(FileIo.writeInSteps(channel, bytes), snapshot);
         channel.force(true);
       }
       Backup written = read(part);
@@ -153,11 +152,14 @@ public final class Backup {
    */
   public static void write(OutputStream out, SnapshotMetadata snapshot, InputStream bytes)
       throws IOException {
-    long received = bytes.transferTo(out);
+    checkSize(bytes.transferTo(out), snapshot);
+    out.flush();
+  }
+
+  private static void checkSize(long received, SnapshotMetadata snapshot) throws IOException {
     if (received != snapshot.bytes()) {
       throw new IOException("received " + received + " of " + snapshot.bytes() + " bytes");
     }
-    out.flush();
   }
 
   /**

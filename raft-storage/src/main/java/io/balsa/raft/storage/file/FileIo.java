@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -50,6 +51,8 @@ public final class FileIo {
           "Bad file descriptor");
 
   private static final int CHUNK = 64 << 10;
+
+  private static final int SYNC_STEP = 4 << 20;
 
   private FileIo() {}
 
@@ -202,6 +205,30 @@ public final class FileIo {
     }
   }
 
+  /**
+   * Writes the next part of a large file, and syncs the file every 4 MiB. An fsync of the log can
+   * wait for all unsynced bytes on its disk, so these must stay few. The caller syncs the end.
+   */
+  public static void writeInSteps(FileChannel channel, ByteBuffer bytes, long offset)
+      throws IOException {
+    long end = offset + bytes.remaining();
+    write(channel, bytes, offset);
+    if (end / SYNC_STEP > offset / SYNC_STEP) {
+      channel.force(false);
+    }
+  }
+
+  /** Writes a whole stream in steps, and returns its size. */
+  public static long writeInSteps(FileChannel channel, InputStream bytes) throws IOException {
+    byte[] chunk = new byte[CHUNK];
+    long size = 0;
+    for (int n = bytes.read(chunk); n >= 0; n = bytes.read(chunk)) {
+      writeInSteps(channel, ByteBuffer.wrap(chunk, 0, n), size);
+      size += n;
+    }
+    return size;
+  }
+
   /** Reads until the buffer is full or the file ends. */
   public static void read(FileChannel channel, ByteBuffer bytes, long offset) throws IOException {
     long at = offset;
@@ -232,7 +259,7 @@ public final class FileIo {
       for (long at = 0; at < length; at += chunk.limit()) {
         chunk.clear().limit((int) Math.min(chunk.capacity(), length - at));
         read(source, chunk, at);
-        write(target, chunk.flip(), at);
+        writeInSteps(target, chunk.flip(), at);
       }
       write(target, end, length);
       if (length < size) {

@@ -16,11 +16,11 @@ import java.nio.file.StandardCopyOption;
  * Receives a snapshot file of another node, chunk by chunk.
  *
  * <ul>
- *   <li>Nothing is synced before the file is complete and verified. A crash may leave any content;
+ *   <li>The file is durable only when it is complete and verified. A crash may leave any content;
  *       it is verified with the rest.
  *   <li>A file that an earlier receiver has begun is copied before it is used: a write or fsync of
  *       it may have failed.
- *   <li>A corrupt file, or one that cannot be synced, is discarded as a whole.
+ *   <li>A corrupt file, or one whose last fsync fails, is discarded as a whole.
  * </ul>
  */
 final class SnapshotFileReceiver implements SnapshotStore.Receiver {
@@ -29,7 +29,7 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
   private final SnapshotMetadata snapshot;
   private FileChannel channel;
   private long received;
-  private boolean resumed;
+  private boolean needsCopy;
 
   SnapshotFileReceiver(FileSnapshots store, Path file, SnapshotMetadata snapshot)
       throws IOException {
@@ -39,7 +39,7 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
     if (Files.exists(file) && Files.size(file) <= snapshot.bytes()) {
       channel = FileIo.openForWriting(file);
       received = channel.size();
-      resumed = true;
+      needsCopy = true;
     } else {
       channel = FileIo.create(file);
     }
@@ -59,7 +59,12 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
               + (": received " + bytes.length + " bytes at offset " + received)
               + (", beyond the announced size of " + snapshot.bytes() + " bytes"));
     }
-    FileIo.write(channel, ByteBuffer.wrap(bytes), received);
+    try {
+      FileIo.writeInSteps(channel, ByteBuffer.wrap(bytes), received);
+    } catch (IOException e) {
+      needsCopy = true; // a later fsync would not report the failure again
+      throw e;
+    }
     received += bytes.length;
   }
 
@@ -67,11 +72,11 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
   public void verify() throws IOException {
     store.checkOpen();
     try {
-      if (resumed) {
+      if (needsCopy) {
         copy();
       }
       check();
-      if (!resumed) {
+      if (!needsCopy) {
         channel.force(true);
       }
       store.accept(snapshot);
@@ -110,7 +115,7 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
 
   private void discardAll() throws IOException {
     received = 0;
-    resumed = false;
+    needsCopy = false;
     channel.close();
     channel = FileIo.create(file);
   }

@@ -21,8 +21,6 @@ import java.util.Objects;
  * </ul>
  */
 final class SnapshotFileWriter extends SnapshotStore.Writer {
-  /** An fsync of the log can wait for all unsynced bytes of a snapshot, so these stay few. */
-  private static final int SYNC_BYTES = 4 << 20;
 
   private final FileSnapshots store;
   private final Path file;
@@ -77,10 +75,7 @@ final class SnapshotFileWriter extends SnapshotStore.Writer {
     chain = FileIo.checksum(chain, block.duplicate().position(SnapshotFormat.CRC));
     failed = true;
     try {
-      FileIo.write(channel, block.putInt(0, chain), size);
-      if (size % SYNC_BYTES < length && size >= SYNC_BYTES) {
-        channel.force(false);
-      }
+      FileIo.writeInSteps(channel, block.putInt(0, chain), size);
     } catch (IOException e) {
       failure = e;
       throw e;
