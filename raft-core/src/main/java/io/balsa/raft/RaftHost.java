@@ -82,10 +82,10 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
     this.transport = transport;
     electionTimeout = builder.electionTimeout;
     Environment machine = builder.environment;
-    tuning = Tuning.ofHost(machine.limits());
     Service service =
         new Service(builder.stateMachines, builder.configurer, builder.onOpen, builder.onDelete);
     groups = new GroupLifecycle<>(id, storage, service, machine, electionTimeout);
+    tuning = Tuning.ofHost(machine.limits(), groups.nodes()::size);
     link = new HostLink(id, transport, machine, electionTimeout, groups);
     environment =
         new HostEnvironment(machine, id.value(), transport, electionTimeout, link, this::check);
@@ -380,10 +380,12 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
     }
 
     /**
-     * Sets the log that stays for lagging followers; see {@link RaftNode.Builder#retainedLog}. Set
-     * it for each large state on disk. Each retained entry needs up to 60 bytes of heap.
+     * Sets the log that stays for lagging followers; see {@link RaftNode.Builder#retainedLog}. By
+     * default, a group with a state on disk retains 1 GiB divided by the number of groups, or less
+     * if the heap for small entries would exceed its share of 32 MiB. These limits do not apply to
+     * a value that you set: each retained entry needs up to 60 bytes of heap.
      *
-     * @param bytes not negative, default 0
+     * @param bytes not negative
      * @return this
      */
     public GroupSettings<M> retainedLog(long bytes) {

@@ -762,7 +762,8 @@ public final class RaftNode<M extends StateMachine>
      * Sets the growth of the log after which the node takes a snapshot (dissertation section
      * 5.1.3). A restart reads the log after the latest snapshot. If that snapshot is larger than
      * the threshold, its size counts instead. The node takes snapshots earlier if its disk is small
-     * or its commands are slow.
+     * or its commands are slow. Each snapshot also comes up to a quarter earlier at random, so that
+     * replicas take theirs at different times.
      *
      * @param bytes positive; default 256 MiB, and 4 MiB in a {@link RaftHost}
      * @return this
@@ -785,7 +786,7 @@ public final class RaftNode<M extends StateMachine>
      * quarter of the free disk space, and estimates the size of entries from before its start.
      *
      * @param bytes not negative; default 1 GiB for a {@linkplain StateMachine#appliedIndex state on
-     *     disk} outside of a {@link RaftHost}, otherwise 0
+     *     disk}, otherwise 0. The groups of a {@link RaftHost} share that default
      * @return this
      * @throws IllegalArgumentException if the number is negative
      */

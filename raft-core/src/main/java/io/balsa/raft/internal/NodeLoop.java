@@ -390,10 +390,17 @@ public final class NodeLoop {
   }
 
   /**
-   * Transfers the leadership if the state machine of this node does not respond or is far behind.
+   * Transfers the leadership if the state machine of this node does not respond or is far behind. A
+   * capture for a follower gets more time, because each successor would have to repeat it.
    */
   private void leaveLeadershipIfStuck() {
-    if (!(driver instanceof RunningDriver running) || !running.leads() || now < leaveLeadershipAt) {
+    if (!(driver instanceof RunningDriver running) || !running.leads()) {
+      return;
+    }
+    if (running.capturesForFollower(now)) {
+      leaveLeadershipAt = now + options.electionTicks(); // afterwards, it must catch up
+    }
+    if (now < leaveLeadershipAt) {
       return;
     }
     boolean isStuck = !health.canApply() || replicas.isCatchingUp(running);

@@ -250,6 +250,10 @@ final class RunningDriver extends Driver {
     return ticks >= (long) timeouts * raft.electionTicks();
   }
 
+  boolean capturesForFollower(long now) {
+    return snapshotScheduler.capturesForFollower(now);
+  }
+
   /** Returns whether nothing is in progress, as far as this node knows. */
   boolean isQuiet() {
     long last = raft.lastIndex();

@@ -96,6 +96,7 @@ public final class Applier {
 
   private long submittedIndex; // confined to the event loop
   private volatile boolean loopWaits;
+  private volatile boolean isCapturing;
 
   /** The last index that this process has applied or restored. */
   private volatile long doneIndex;
@@ -166,6 +167,11 @@ public final class Applier {
 
   public boolean isDiverged() {
     return suspension == NodeStatus.State.DIVERGED;
+  }
+
+  /** Returns whether the state machine captures its state now; thread-safe. */
+  public boolean isCapturing() {
+    return isCapturing;
   }
 
   /** Returns the size of the entries that wait for the state machine. */
@@ -292,7 +298,7 @@ public final class Applier {
   private void restoreFrom(SnapshotMetadata snapshot, InputStream image) {
     userCode.begin("restore", snapshot.index());
     try {
-      if (state.restore(snapshot, image)) {
+      if (state.restore(snapshot, userCode.watch(image))) {
         containedImage = snapshot.id();
       }
       doneIndex = snapshot.index();
@@ -317,6 +323,7 @@ public final class Applier {
       return;
     }
     replayNanos = 0;
+    isCapturing = true;
     userCode.begin("snapshot", appliedIndex());
     try {
       SnapshotWriter image = state.capture(withImage);
@@ -327,6 +334,7 @@ public final class Applier {
       loop.put(new LoopEvent.SnapshotFailed(log, e));
     } finally {
       userCode.end();
+      isCapturing = false;
     }
   }
 

@@ -1,6 +1,9 @@
 package io.balsa.raft.internal.monitor;
 
 import io.balsa.raft.internal.support.ThreadState;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -16,6 +19,9 @@ public final class UserCodeMonitor {
   private long index;
   private volatile String running;
   private volatile long finished;
+
+  /** Whether the running call has read from its stream since the last tick. */
+  private volatile boolean hasRead;
 
   /**
    * Confined to the event loop: the calls that had finished at the last tick, and the ticks since
@@ -61,6 +67,29 @@ public final class UserCodeMonitor {
     threadState.restore();
   }
 
+  /** Returns a stream for the running call, which is not blocked while it reads. */
+  public InputStream watch(InputStream stream) {
+    return new FilterInputStream(stream) {
+      @Override
+      public int read() throws IOException {
+        onRead();
+        return in.read();
+      }
+
+      @Override
+      public int read(byte[] bytes, int offset, int length) throws IOException {
+        onRead();
+        return in.read(bytes, offset, length);
+      }
+    };
+  }
+
+  private void onRead() {
+    if (!hasRead) { // avoids a volatile write for each byte
+      hasRead = true;
+    }
+  }
+
   /** Returns whether a call is running; thread-safe. */
   public boolean isBusy() {
     return running != null;
@@ -70,11 +99,12 @@ public final class UserCodeMonitor {
   public void tick(long ticks) {
     long now = finished;
     boolean isBlocked = now == finishedAtLastTick && (running != null || waits.getAsBoolean());
-    ticksBlocked = isBlocked ? ticksBlocked + ticks : 0;
+    ticksBlocked = isBlocked && !hasRead ? ticksBlocked + ticks : 0;
     finishedAtLastTick = now;
+    hasRead = false;
   }
 
-  /** Returns the number of ticks without the end of a call, although there is one to run. */
+  /** Returns the number of ticks without progress of a call, although there is one to run. */
   public long ticksBlocked() {
     return ticksBlocked;
   }

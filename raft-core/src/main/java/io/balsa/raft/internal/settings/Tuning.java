@@ -2,6 +2,7 @@ package io.balsa.raft.internal.settings;
 
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.session.RequestLimits;
+import java.util.function.IntSupplier;
 
 /**
  * The settings in which a single node differs from a group that shares its process with many.
@@ -15,8 +16,9 @@ import io.balsa.raft.internal.session.RequestLimits;
  * @param trimsCache whether entries leave the cache as soon as no follower needs them
  * @param spreadsLeaders see {@link io.balsa.raft.core.RaftOptions#spreadsLeaders}
  * @param sizeWindow see {@link io.balsa.raft.core.RaftOptions#sizeWindow}
- * @param retainedOnDisk the default of the retained log for a state on disk, in bytes. A host
- *     retains none, because each entry of a shared log needs memory
+ * @param retainedOnDisk the default of the retained log for a state on disk, in bytes for all
+ *     groups together
+ * @param groups returns the number of groups that share the storage; does not block
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
  */
 public record Tuning(
@@ -27,6 +29,7 @@ public record Tuning(
     boolean spreadsLeaders,
     int sizeWindow,
     long retainedOnDisk,
+    IntSupplier groups,
     RequestLimits sessionCommands) {
 
   public static Tuning ofNode(Limits limits) {
@@ -37,12 +40,26 @@ public record Tuning(
         false,
         false,
         1 << 16,
-        4 * limits.snapshotThresholdBytes(),
+        retainedOnDisk(limits),
+        () -> 1,
         RequestLimits.ofSessions(limits));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
-  public static Tuning ofHost(Limits limits) {
-    return new Tuning(true, true, true, true, true, 1 << 12, 0, RequestLimits.ofSessions(limits));
+  public static Tuning ofHost(Limits limits, IntSupplier groups) {
+    return new Tuning(
+        true,
+        true,
+        true,
+        true,
+        true,
+        1 << 12,
+        retainedOnDisk(limits),
+        groups,
+        RequestLimits.ofSessions(limits));
+  }
+
+  private static long retainedOnDisk(Limits limits) {
+    return 4 * limits.snapshotThresholdBytes();
   }
 }

@@ -12,6 +12,7 @@ import io.balsa.raft.internal.log.RetainedLog;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.settings.Tuning;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.internal.support.Throwables;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +44,8 @@ import java.util.random.RandomGenerator;
  *   <li>A snapshot is due when the log behind the latest one has {@code dueBytes}, and at least the
  *       size of the latest image. Therefore, a large state is not written for every small change
  *       (section 5.1.3), and a follower can load an image before the log is compacted again.
+ *   <li>Each such snapshot comes up to a quarter earlier, at random. Replicas have the same log,
+ *       and would otherwise all be slow at the same time.
  *   <li>For a state in memory, a snapshot is also due when a restart would need long to apply the
  *       log again.
  *   <li>A leader without a snapshot takes one for a new member, which needs the initial state.
@@ -71,6 +73,8 @@ public final class SnapshotScheduler {
 
   /** The retained log gets at most this part of the free space. */
   private static final int PART_OF_FREE_SPACE = 4;
+
+  private static final double MAX_JITTER = 0.25;
 
   private static final long MIN_GROWTH = 1 << 20;
 
@@ -103,7 +107,7 @@ public final class SnapshotScheduler {
   private final Applier applier;
   private final ReplicatedStateMachine state;
   private final long dueBytes;
-  private final long retainedBytes;
+
   private final RetainedLog retainedLog;
   private final RandomGenerator random;
   private final BackupSnapshots backups;
@@ -123,6 +127,9 @@ public final class SnapshotScheduler {
 
   /** The size of the latest snapshot; 0 for an image of a durable state that no follower needs. */
   private long imageBytes;
+
+  /** The part of the due size by which the next snapshot comes earlier. */
+  private double jitter;
 
   /** Whether a follower has asked for the next image. */
   private boolean followerWaits;
@@ -165,12 +172,15 @@ public final class SnapshotScheduler {
     backups = new BackupSnapshots(log, context.snapshots());
     NodeSettings settings = context.settings();
     dueBytes = settings.snapshotThresholdBytes();
-    retainedBytes =
-        Objects.requireNonNullElse(
-            settings.retainedBytes(), state.isOnDisk() ? settings.tuning().retainedOnDisk() : 0);
+
     retainedLog = new RetainedLog(index());
     random = settings.environment().random();
+    jitter = nextJitter();
     imageBytes = bytesOf(raft.snapshot());
+  }
+
+  private double nextJitter() {
+    return MAX_JITTER * random.nextDouble();
   }
 
   private static long bytesOf(SnapshotMetadata snapshot) {
@@ -351,7 +361,7 @@ public final class SnapshotScheduler {
       writtenBefore = present;
       grewAt = now;
       problem = problem.equals(STALLED) ? "" : problem;
-    } else if (now - grewAt >= (long) STALL * raft.electionTicks()) {
+    } else if (isStalled(now)) {
       report(STALLED, null);
     }
   }
@@ -381,13 +391,28 @@ public final class SnapshotScheduler {
             ? disk.freeBytes() / PART_OF_DISK + disk.logBytes() / PART_OF_DISK
             : Long.MAX_VALUE;
     boolean isNeeded = disk.needsSnapshot() && disk != usageBefore;
-    long enough = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
+    long limit = Math.min(Math.max(isNeeded ? 1 : dueBytes, image), room);
     long bytes = applier.bytesSinceSnapshot;
+    long replayLimit = Math.max(REPLAY_NANOS, image * REPLAY_NANOS_PER_BYTE);
     boolean isSlow =
         !state.isOnDisk()
             && (disk.freeBytes() < 0 || disk.freeBytes() > image)
-            && applier.replayNanos() >= Math.max(REPLAY_NANOS, image * REPLAY_NANOS_PER_BYTE);
-    return (bytes >= enough || isSlow) && (now >= servesUntil || bytes / URGENT_FACTOR >= enough);
+            && applier.replayNanos() >= withJitter(replayLimit);
+    return (bytes >= withJitter(limit) || isSlow)
+        && (now >= servesUntil || bytes / URGENT_FACTOR >= limit);
+  }
+
+  private long withJitter(long limit) {
+    return limit - (long) (limit * jitter);
+  }
+
+  /** Returns whether the state machine captures the state for a follower, and has not stalled. */
+  public boolean capturesForFollower(long now) {
+    return followerWaits && applier.isCapturing() && !isStalled(now);
+  }
+
+  private boolean isStalled(long now) {
+    return now - grewAt >= (long) STALL * raft.electionTicks();
   }
 
   public void onCaptured(LoopEvent.Captured event) {
@@ -437,15 +462,27 @@ public final class SnapshotScheduler {
 
   /** Returns the index after which the log stays, now that a snapshot has been taken. */
   public long retain(SnapshotMetadata taken) {
-    long free = context.disk().usage().freeBytes();
-    long bytes = free < 0 ? retainedBytes : Math.min(retainedBytes, free / PART_OF_FREE_SPACE);
-    return retainedLog.add(taken.index(), capturedBytes, bytes);
+    return retainedLog.add(taken.index(), capturedBytes, retainedBytes());
+  }
+
+  /** The groups of a host share the default equally. */
+  private long retainedBytes() {
+    StorageUsage disk = context.disk().usage();
+    long room = disk.freeBytes() < 0 ? Long.MAX_VALUE : disk.freeBytes() / PART_OF_FREE_SPACE;
+    Long configured = context.settings().retainedBytes();
+    if (configured != null) {
+      return Math.min(configured, room);
+    }
+    Tuning tuning = context.settings().tuning();
+    long share = Math.min(tuning.retainedOnDisk(), room) / Math.max(1, tuning.groups().getAsInt());
+    return state.isOnDisk() ? Math.min(share, disk.retainableBytes()) : 0;
   }
 
   public void onTaken(SnapshotMetadata snapshot) {
     capturing = false;
     problem = "";
     applier.bytesSinceSnapshot -= capturedBytes;
+    jitter = nextJitter();
     usageBefore = context.disk().usage();
     if (!removesImage || raft.followers().isEmpty()) { // the receiver may still need a leader's log
       imageBytes = capturesImage && !followerWaits ? 0 : snapshot.bytes();

@@ -53,6 +53,14 @@ public final class TestSettings {
     return of(null, stateMachine, null, limits);
   }
 
+  public static NodeSettings of(StateMachine stateMachine, Limits limits, RandomGenerator random) {
+    return of(
+        null,
+        stateMachine,
+        null,
+        new TestEnvironment(limits, IdleRunner::new, System::nanoTime, random));
+  }
+
   public static NodeSettings of(Storage storage) {
     return of(null, null, storage, Environment.system().limits());
   }
@@ -121,8 +129,13 @@ public final class TestSettings {
         environment);
   }
 
-  private record TestEnvironment(Limits limits, Supplier<Runner> runners, LongSupplier clock)
+  private record TestEnvironment(
+      Limits limits, Supplier<Runner> runners, LongSupplier clock, RandomGenerator random)
       implements Environment {
+    TestEnvironment(Limits limits, Supplier<Runner> runners, LongSupplier clock) {
+      this(limits, runners, clock, Environment.system().random());
+    }
+
     @Override
     public Runner runner(String name, long periodNanos) {
       return runners.get();
@@ -131,11 +144,6 @@ public final class TestSettings {
     @Override
     public long nanoTime() {
       return clock.getAsLong();
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return Environment.system().random();
     }
   }
 }

@@ -88,7 +88,8 @@ class SnapshotSchedulerTest {
   private final Mailbox<LoopEvent> loop = new Mailbox<>(new IdleRunner());
   private final Mailbox<DiskReader.Task> reader = new Mailbox<>(new IdleRunner());
   private final Mailbox<SnapshotWorker.Task> disk = new Mailbox<>(new IdleRunner());
-  private final NodeSettings settings = TestSettings.of(new Database(), limits());
+  private final NodeSettings settings =
+      TestSettings.of(new Database(), limits(), () -> 0); // no jitter
   private Applier applier = applier();
   private final EventRecorder events = TestSettings.events();
   private final DiskMonitor diskMonitor = TestSettings.disk(() -> 0);
@@ -260,7 +261,15 @@ class SnapshotSchedulerTest {
   void retainedLogYieldsToASmallDisk() throws IOException {
     assertThat(isCapturedAfter(DUE)).isTrue();
     assertThat(snapshotScheduler.retain(snapshot(2, 40, 50))).isLessThan(MARK.index());
-    inspect(new StorageUsage(4 * DUE, 100, 1, false));
+    inspect(new StorageUsage(4 * DUE, 100, 1, false, Long.MAX_VALUE));
+    assertThat(snapshotScheduler.retain(snapshot(3, 60, 50))).isEqualTo(40);
+  }
+
+  @Test
+  void retainedLogYieldsToTheMemoryOfTheStorage() throws IOException {
+    assertThat(isCapturedAfter(DUE)).isTrue();
+    snapshotScheduler.retain(snapshot(2, 40, 50));
+    inspect(new StorageUsage(-1, 100, 1, false, DUE));
     assertThat(snapshotScheduler.retain(snapshot(3, 60, 50))).isEqualTo(40);
   }
 
@@ -315,7 +324,7 @@ class SnapshotSchedulerTest {
 
   @Test
   void st04_logDoesNotFillSmallDisk() throws IOException {
-    inspect(new StorageUsage(700, 100, 1, false));
+    inspect(new StorageUsage(700, 100, 1, false, Long.MAX_VALUE));
     assertThat(isCapturedAfter(98)).isFalse();
     assertThat(isCapturedAfter(1)).isTrue();
   }
@@ -323,13 +332,13 @@ class SnapshotSchedulerTest {
   /** The log may need the space. */
   @Test
   void st04_snapshotDoesNotFillSmallDisk() throws IOException {
-    inspect(new StorageUsage(MARK.bytes(), 100, 1, false));
+    inspect(new StorageUsage(MARK.bytes(), 100, 1, false, Long.MAX_VALUE));
     assertThat(isCapturedAfter(DUE - 1)).isFalse();
   }
 
   @Test
   void snapshotThatTheStorageNeedsIsDueOnceTheLogIsAsLargeAsTheImage() throws IOException {
-    inspect(new StorageUsage(-1, 100, 1, true));
+    inspect(new StorageUsage(-1, 100, 1, true, Long.MAX_VALUE));
     assertThat(isCapturedAfter(MARK.bytes() - 1)).isFalse();
     assertThat(isCapturedAfter(1)).isTrue();
     snapshotScheduler.onTaken(snapshot(2, 40, 50));

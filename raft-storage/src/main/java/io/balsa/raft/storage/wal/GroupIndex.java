@@ -216,6 +216,11 @@ public final class GroupIndex {
     return runs.size() - countBefore(index + 1);
   }
 
+  /** Returns the size of the records in a number of runs that are like the present ones. */
+  long estimateBytes(int count) {
+    return count * (runs.isEmpty() ? SPAN : bytes / runs.size());
+  }
+
   /** Returns the size of the records. */
   long bytes() {
     return bytes;

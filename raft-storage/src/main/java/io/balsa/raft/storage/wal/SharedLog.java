@@ -54,7 +54,8 @@ public final class SharedLog implements HostLog {
 
   /**
    * The number of runs after the latest snapshots that all groups share, and the least share. With
-   * those after the snapshots before, they need about 64 MiB of memory.
+   * those after the snapshots before, they need about 64 MiB of memory. The retained log gets the
+   * same number.
    */
   private static final int MAX_RUNS = 1 << 19;
 
@@ -589,7 +590,11 @@ public final class SharedLog implements HostLog {
           int share = Math.max(MIN_RUNS, MAX_RUNS / Math.max(1, groups.all().size()));
           GroupIndex index = group.index();
           return new StorageUsage(
-              freeBytes, index.bytes(), appender.segments(), index.countAfter(snapshot) > share);
+              freeBytes,
+              index.bytes(),
+              appender.segments(),
+              index.countAfter(snapshot) > share,
+              index.estimateBytes(share));
         });
   }
 

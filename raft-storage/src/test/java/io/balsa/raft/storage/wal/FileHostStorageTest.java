@@ -111,6 +111,8 @@ class FileHostStorageTest {
         write(host, "g" + i, 0);
       }
       assertThat(quiet.usage().needsSnapshot()).isTrue();
+      assertThat(quiet.usage().retainableBytes())
+          .isBetween(quiet.usage().logBytes() / 2, quiet.usage().logBytes());
       Configuration members = Configuration.of(List.of(new Member(new NodeId("n1"), "n1:1")));
       try (SnapshotStore.Writer image =
           quiet.snapshots().create(new UUID(1, 1), new LogPosition(0, 1), 0, members)) {

@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,6 +52,7 @@ class DatabaseTest {
     boolean failsToWrite;
     boolean failsToClose;
     Runnable onCapture = () -> {};
+    Runnable onRestoreStep = () -> {};
     int captures;
     int closes;
     int restores;
@@ -107,6 +109,9 @@ class DatabaseTest {
       rows = in.readLong();
       committedRows = rows;
       index = in.readLong();
+      while (in.readNBytes(IMAGE_BYTES / 10).length > 0) {
+        onRestoreStep.run();
+      }
     }
   }
 
@@ -161,6 +166,70 @@ class DatabaseTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  // ---- slow and simultaneous snapshots
+
+  private void startThree(UnaryOperator<RaftNode.Builder<Database>> options) {
+    cluster = new TurnCluster(THREE);
+    THREE.forEach(id -> start(id, options));
+    cluster.makeLeader("n1");
+    write(1);
+    cluster.settle();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newMemberCostsOneSlowCaptureAndNoElection(boolean isInMemory) {
+    List.of("n1", "n2", "n3", "n4").forEach(id -> database(id).isInMemory = isInMemory);
+    startThree(builder -> builder);
+    THREE.forEach(id -> database(id).onCapture = () -> cluster.runFor(Duration.ofSeconds(5)));
+    long term = cluster.node("n1").status().term();
+    add("n4");
+    assertThat(rows("n4")).isEqualTo(1);
+    assertThat(THREE).map(id -> database(id).captures).containsExactly(1, 0, 0);
+    assertThat(cluster.node("n1").status().term()).isEqualTo(term);
+  }
+
+  @Test
+  void leaderLeavesIfItsCaptureForANewMemberHangs() {
+    startThree(builder -> builder);
+    database("n1").onCapture = () -> cluster.runFor(Duration.ofSeconds(35));
+    start("n4");
+    cluster.node("n1").changeConfiguration(c -> c.withVoter(member("n4")));
+    cluster.runUntil(() -> database("n1").captures > 0);
+    assertThat(cluster.leader()).isNotEqualTo("n1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, true"})
+  void restoreIsBlockedOnlyIfItStopsReading(int secondsPerRead, boolean isBlocked) {
+    List<NodeStatus.Condition> reported = new ArrayList<>();
+    database("n2").onRestoreStep =
+        () -> {
+          cluster.runFor(Duration.ofSeconds(secondsPerRead));
+          reported.addAll(cluster.health("n2").conditions());
+        };
+    start("n1");
+    write(1);
+    start("n2");
+    cluster.node("n1").changeConfiguration(c -> c.withLearner(member("n2")));
+    cluster.runUntil(() -> database("n2").restores > 0);
+    assertThat(reported.contains(NodeStatus.Condition.APPLY_BLOCKED)).isEqualTo(isBlocked);
+  }
+
+  @Test
+  void replicasTakeTheirSnapshotsAtDifferentTimes() {
+    List<Long> capturedRows = new ArrayList<>();
+    for (String id : THREE) {
+      database(id).isInMemory = true;
+      database(id).onCapture = () -> capturedRows.add(database(id).rows);
+    }
+    startThree(builder -> builder.snapshotThreshold(200 * ROW.length));
+    write(1000);
+    assertThat(capturedRows).hasSizeGreaterThanOrEqualTo(15);
+    long occasions = capturedRows.stream().map(rows -> rows / 5).distinct().count();
+    assertThat(occasions).isGreaterThan(capturedRows.size() * 2 / 3);
   }
 
   // ---- copies
