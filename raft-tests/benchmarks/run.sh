@@ -5,6 +5,9 @@
 #     [--captured 1024] [--received 1024] [--load 64]   (sizes in MiB)
 #   raft-tests/benchmarks/run.sh groups [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5] [--restart]
 #     [--timeout 1]
+#   raft-tests/benchmarks/run.sh soak [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 90] [--restart 600]
+#     [--interval 60] [--plot ABSOLUTE_PATH]
+#   raft-tests/benchmarks/run.sh reads [--outstanding 512,64,1] [--warmup 60] [--rounds 5] [--seconds 3]
 #   raft-tests/benchmarks/run.sh locks [--seconds 5] [--locks 100000] [--watches 10000]
 #   raft-tests/benchmarks/run.sh lock-failover
 #   raft-tests/benchmarks/run.sh jmh [arguments of JMH, for example: StepBenchmark -prof gc]
@@ -26,11 +29,13 @@ case "$benchmark" in
     heap=4g # the captured state, and benchmark replaces it
     ;;
   groups) main=io.balsa.raft.benchmarks.GroupsBenchmark ;;
+  soak) main=io.balsa.raft.benchmarks.SoakBenchmark ;;
+  reads) main=io.balsa.raft.benchmarks.ReadBenchmark ;;
   locks) main=io.balsa.raft.benchmarks.LockBenchmark ;;
   lock-failover) main=io.balsa.raft.benchmarks.LockFailoverBenchmark ;;
   jmh) main=org.openjdk.jmh.Main ;;
   *)
-    echo "unknown benchmark: $benchmark (cluster, locks, lock-failover, catch-up, groups or jmh)" >&2
+    echo "unknown benchmark: $benchmark (cluster, soak, reads, locks, lock-failover, catch-up, groups or jmh)" >&2
     exit 2
     ;;
 esac

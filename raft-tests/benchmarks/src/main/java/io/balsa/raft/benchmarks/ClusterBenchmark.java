@@ -122,7 +122,7 @@ public final class ClusterBenchmark {
     }
   }
 
-  private static String flag(List<String> flags, String name, String defaultValue) {
+  static String flag(List<String> flags, String name, String defaultValue) {
     int i = flags.indexOf(name);
     return i < 0 ? defaultValue : flags.get(i + 1);
   }

@@ -19,7 +19,8 @@ final class Keys {
 
   private final Path dir;
 
-  private Keys(Path dir) {
+  /** Uses the keys that {@link #create} has written. */
+  Keys(Path dir) {
     this.dir = dir;
   }
 

@@ -29,9 +29,17 @@ record Table(byte[][][] pages) {
     return new Table(pages);
   }
 
+  int size() {
+    return pages.length * PAGE;
+  }
+
+  byte[] get(int number) {
+    return pages[number / PAGE][number % PAGE];
+  }
+
   /** Replaces a value with one that starts with these bytes. Any number selects a value. */
   Table with(int number, byte[] beginning) {
-    int i = Integer.remainderUnsigned(number, pages.length * PAGE);
+    int i = Integer.remainderUnsigned(number, size());
     byte[][][] changed = pages.clone();
     changed[i / PAGE] = pages[i / PAGE].clone();
     changed[i / PAGE][i % PAGE] = Arrays.copyOf(beginning, VALUE);
