@@ -6,7 +6,7 @@
 #   raft-tests/benchmarks/run.sh groups [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5] [--restart]
 #     [--timeout 1]
 #   raft-tests/benchmarks/run.sh soak [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 90] [--restart 600]
-#     [--interval 60] [--plot ABSOLUTE_PATH]
+#     [--interval 60] [--payload 1024] [--plot ABSOLUTE_PATH]
 #   raft-tests/benchmarks/run.sh reads [--outstanding 512,64,1] [--warmup 60] [--rounds 5] [--seconds 3]
 #   raft-tests/benchmarks/run.sh locks [--seconds 5] [--locks 100000] [--watches 10000]
 #   raft-tests/benchmarks/run.sh lock-failover

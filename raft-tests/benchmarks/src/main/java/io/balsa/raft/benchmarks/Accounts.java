@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * them, so the total shows a lost or repeated command, whatever their order.
  */
 final class Accounts implements StateMachine {
-  private static final int COMMAND_BYTES = 256;
+
   private static final byte[] NOTHING = {};
 
   private Table table;
@@ -22,9 +22,9 @@ final class Accounts implements StateMachine {
     table = Table.filled(mebibytes);
   }
 
-  /** Returns a command. The amount also selects the account. */
-  static byte[] add(long amount) {
-    return ByteBuffer.allocate(COMMAND_BYTES).putLong(amount).array();
+  /** Returns a command of a size. The amount also selects the account. */
+  static byte[] add(long amount, int bytes) {
+    return ByteBuffer.allocate(bytes).putLong(amount).array();
   }
 
   @Override

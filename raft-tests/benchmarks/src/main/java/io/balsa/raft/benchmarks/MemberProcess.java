@@ -19,7 +19,11 @@ final class MemberProcess {
           "-Xmx1g",
           "-XX:+AlwaysPreTouch",
           "-XX:+UseG1GC",
-          "-XX:MaxGCPauseMillis=50",
+          // Keeps the pauses short and even, although each new value survives.
+          "-Xmn128m",
+          "-XX:MaxTenuringThreshold=1",
+          // Collects old garbage early, so that the heap after a GC is close to the live heap.
+          "-XX:-G1UseAdaptiveIHOP",
           "-XX:+ExitOnOutOfMemoryError",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
 

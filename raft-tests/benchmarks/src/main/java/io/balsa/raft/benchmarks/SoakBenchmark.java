@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
  *   <li>The run fails unless each replica has exactly the acknowledged commands.
  * </ul>
  *
- * <p>Arguments: {@code [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 90]
- * [--restart 600] [--interval 60] [--plot soak.svg]}. The state is in MiB, and the other times are
- * in seconds.
+ * <p>Arguments: {@code [--minutes 60] [--groups 1] [--state 256] [--payload 1024] [--rate N]
+ * [--warmup 90] [--restart 600] [--interval 60] [--plot soak.svg]}. The state is in MiB, and the
+ * other times are in seconds.
  */
 public final class SoakBenchmark {
   private static final int OUTSTANDING = 512;
@@ -79,16 +79,18 @@ public final class SoakBenchmark {
 
   private void run(ProcessCluster cluster) throws Exception {
     long initial = cluster.leader().ask(Request.TOTAL);
-    SoakLoad load = new SoakLoad(cluster.groups);
+    int payload = number("--payload", 1024);
+    SoakLoad load = new SoakLoad(cluster.groups, payload);
     long capacity = measureCapacity(load);
     int rate = number("--rate", capacity / 3);
     String setup =
         String.format(
             Locale.ROOT,
-            "%s, %d MiB of state, %,d writes/s",
+            "%s, %d MiB of state, %,d writes/s of %,d bytes",
             groups == 1 ? "One group" : groups + " groups",
             mebibytes,
-            rate);
+            rate,
+            payload);
     MemberProcess follower = cluster.follower();
     List<MemberProcess> others = cluster.members.stream().filter(m -> m != follower).toList();
     others.forEach(SoakSample.Resources::of); // forgets the warm-up

@@ -27,13 +27,15 @@ final class SoakLoad {
   final AtomicLong failed = new AtomicLong();
 
   private final List<RaftClient> groups;
+  private final int payload;
   private final SplittableRandom random = new SplittableRandom(1);
   private final AtomicLong pending = new AtomicLong();
   private CompletableFuture<Void> sender;
   private volatile boolean isStopped;
   private volatile long restartEnd = Long.MIN_VALUE;
 
-  SoakLoad(List<RaftClient> groups) {
+  SoakLoad(List<RaftClient> groups, int payload) {
+    this.payload = payload;
     this.groups = groups;
   }
 
@@ -42,7 +44,7 @@ final class SoakLoad {
     long amount = random.nextLong();
     return groups
         .get(random.nextInt(groups.size()))
-        .propose(Accounts.add(amount))
+        .propose(Accounts.add(amount, payload))
         .thenRun(
             () -> {
               total.add(amount);
