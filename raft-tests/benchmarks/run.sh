@@ -5,7 +5,7 @@
 #     [--captured 1024] [--received 1024] [--load 64]   (sizes in MiB)
 #   raft-tests/benchmarks/run.sh groups [--groups 1000] [--outstanding 8] [--warmup 40] [--rounds 5] [--seconds 5] [--restart]
 #     [--timeout 1]
-#   raft-tests/benchmarks/run.sh soak [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 90] [--restart 600]
+#   raft-tests/benchmarks/run.sh soak [--minutes 60] [--groups 1] [--state 256] [--rate N] [--warmup 180] [--restart 600]
 #     [--interval 60] [--payload 1024] [--plot ABSOLUTE_PATH]
 #   raft-tests/benchmarks/run.sh reads [--outstanding 512,64,1] [--warmup 60] [--rounds 5] [--seconds 3]
 #   raft-tests/benchmarks/run.sh locks [--seconds 5] [--locks 100000] [--watches 10000]

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * </ul>
  *
  * <p>Arguments: {@code [--minutes 60] [--groups 1] [--state 256] [--payload 1024] [--rate N]
- * [--warmup 90] [--restart 600] [--interval 60] [--plot soak.svg]}. The state is in MiB, and the
+ * [--warmup 180] [--restart 600] [--interval 60] [--plot soak.svg]}. The state is in MiB, and the
  * other times are in seconds.
  */
 public final class SoakBenchmark {
@@ -117,9 +117,9 @@ public final class SoakBenchmark {
     check(cluster, load, initial);
   }
 
-  /** Measures the last third of the warm-up. */
+  /** Measures the last third of the warm-up. TLS is slow until the JIT has compiled the cipher. */
   private long measureCapacity(SoakLoad load) {
-    int third = Math.max(1, number("--warmup", 90) / 3);
+    int third = Math.max(1, number("--warmup", 180) / 3);
     ClosedLoop.run(load::propose, OUTSTANDING, 2 * third);
     return ClosedLoop.run(load::propose, OUTSTANDING, third) / third;
   }
