@@ -8,7 +8,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -43,7 +42,7 @@ final class AeronClient implements EgressListener {
   }
 
   private void run() {
-    IdleStrategy idle = new BackoffIdleStrategy();
+    IdleStrategy idle = AeronClusterLibrary.idle();
     UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     while (!session.isClosed()) {
       int work = session.pollEgress();

@@ -23,6 +23,9 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 /**
  * Aeron Cluster with these settings:
@@ -31,6 +34,8 @@ import org.agrona.MutableDirectBuffer;
  *   <li>The archive syncs the log. By default, it leaves this to the operating system.
  *   <li>The driver and the archive of each member have one thread each. By default, they have six,
  *       which need a processor each.
+ *   <li>Tuning: idle threads sleep for 50 µs. By default, they back off to 1 ms at each step of a
+ *       command.
  * </ul>
  */
 public final class AeronClusterLibrary implements RaftLibrary {
@@ -135,7 +140,7 @@ public final class AeronClusterLibrary implements RaftLibrary {
   @Override
   public Member start(Setup setup, int index) throws IOException {
     Path directory = setup.directory(index);
-    String driver = "/dev/shm/aeron-comparison-" + setup.ports().get(index);
+    String driver = Setup.SHARED_MEMORY.resolve("aeron-" + setup.ports().get(index)).toString();
     String ipc = "aeron:ipc";
     AeronArchive.Context archive =
         new AeronArchive.Context()
@@ -148,7 +153,8 @@ public final class AeronClusterLibrary implements RaftLibrary {
                 .aeronDirectoryName(driver)
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
-                .threadingMode(ThreadingMode.SHARED),
+                .threadingMode(ThreadingMode.SHARED)
+                .sharedIdleStrategy(idle()),
             new Archive.Context()
                 .aeronDirectoryName(driver)
                 .archiveDir(directory.resolve("archive").toFile())
@@ -156,12 +162,14 @@ public final class AeronClusterLibrary implements RaftLibrary {
                 .replicationChannel(channel(Setup.HOST + ":0"))
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.SHARED)
+                .idleStrategySupplier(AeronClusterLibrary::idle)
                 .fileSyncLevel(SYNC_DATA)
                 .catalogFileSyncLevel(SYNC_DATA),
             new ConsensusModule.Context()
                 .aeronDirectoryName(driver)
                 .clusterDir(directory.resolve("cluster").toFile())
                 .clusterMemberId(index)
+                .idleStrategySupplier(AeronClusterLibrary::idle)
                 .clusterMembers(
                     IntStream.range(0, setup.ports().size())
                         .mapToObj(member -> member + "," + addresses(setup, member))
@@ -180,8 +188,13 @@ public final class AeronClusterLibrary implements RaftLibrary {
                 .aeronDirectoryName(driver)
                 .clusterDir(directory.resolve("cluster").toFile())
                 .archiveContext(archive.clone())
+                .idleStrategySupplier(AeronClusterLibrary::idle)
                 .clusteredService(service));
     return new AeronMember(service, driver, node, container);
+  }
+
+  static IdleStrategy idle() {
+    return RaftLibrary.isTuned() ? new SleepingIdleStrategy(50_000) : new BackoffIdleStrategy();
   }
 
   private static String addresses(Setup setup, int member) {

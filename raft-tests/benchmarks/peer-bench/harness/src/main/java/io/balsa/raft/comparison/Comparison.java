@@ -61,7 +61,8 @@ public final class Comparison {
     try {
       List<String> arguments = new ArrayList<>(List.of(args));
       boolean isPublished = arguments.remove("--publish");
-      new Comparison(Options.parse(arguments.toArray(String[]::new))).run(isPublished);
+      Options options = Options.parse(arguments.toArray(String[]::new));
+      new Comparison(isPublished ? options.withBothLayouts() : options).run(isPublished);
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "\n" + Options.USAGE);
       System.exit(2);
@@ -82,9 +83,11 @@ public final class Comparison {
       System.out.println("round " + round + ": " + String.join(", ", libraries));
       List<String> arguments = List.of(results.toString(), options.text("--members"));
       start(LimitProbe.class, List.of(), List.of(arguments));
-      for (String library : libraries) {
-        if (measure(library) != 0) {
-          System.out.println(library + " failed, see " + log);
+      for (int processes : options.processes()) {
+        for (String library : libraries) {
+          if (measure(library, processes > 1) != 0) {
+            System.out.println(library + " failed with --processes " + processes + ", see " + log);
+          }
         }
       }
       Collections.reverse(libraries);
@@ -133,11 +136,11 @@ public final class Comparison {
     Files.writeString(page, text.substring(0, begin) + results + text.substring(end));
   }
 
-  private int measure(String library) throws Exception {
+  private int measure(String library, boolean isSeparate) throws Exception {
     int members = options.number("--members");
     String ports = join(Setup.freePorts(members));
     List<Integer> all = IntStream.range(0, members).boxed().toList();
-    boolean isSeparate = options.number("--processes") > 1;
+
     List<List<String>> processes = new ArrayList<>();
     for (String indexes :
         isSeparate ? all.stream().map(String::valueOf).toList() : List.of(join(all))) {
@@ -201,8 +204,13 @@ public final class Comparison {
   }
 
   private static void deleteData() throws IOException {
-    if (Files.exists(DATA)) {
-      try (Stream<Path> files = Files.walk(DATA)) {
+    delete(DATA);
+    delete(Setup.SHARED_MEMORY);
+  }
+
+  private static void delete(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }

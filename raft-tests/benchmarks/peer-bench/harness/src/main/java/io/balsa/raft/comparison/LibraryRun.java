@@ -56,23 +56,27 @@ final class LibraryRun {
       measureIdle(groups, ports.size(), (System.nanoTime() - start) / 1e9);
     }
     int most = Collections.max(options.outstanding());
-    int warmup = options.number("--warmup");
+    boolean isSeparate = members.size() < ports.size();
+    boolean hasReads = cluster.hasQuorumReads() && !isSeparate;
+    int warmup = options.number("--warmup") * (isSeparate ? 2 : 1); // each process has its own JIT
     long commands = Load.run(() -> cluster.propose(command), most, warmup);
-    if (cluster.hasQuorumReads()) {
+    if (hasReads) {
       Load.run(cluster::read, most, warmup / 2);
     }
     commands +=
         measure(
-            "writes of %,d bytes".formatted(command.length),
+            "writes of %,d bytes in %s"
+                .formatted(
+                    command.length, isSeparate ? ports.size() + " processes" : "one process"),
             cluster,
             () -> cluster.propose(command));
     if (cluster.sum() != commands * command.length) {
       throw new IOException("not each command was executed exactly once");
     }
-    if (cluster.hasQuorumReads()) {
-      measure("quorum reads", cluster, cluster::read);
+    if (hasReads) {
+      measure("quorum reads in one process", cluster, cluster::read);
     }
-    int failovers = options.number("--failovers");
+    int failovers = isSeparate ? 0 : options.number("--failovers");
     if (failovers > 0) {
       cluster.kill(); // takes long with many groups
     }

@@ -13,7 +13,8 @@ record Options(Map<String, String> values) {
       """
       usage: run.sh [options]
         --libraries LIST    (default balsa,balsa+at-most-once,aeron-cluster,jgroups-raft,
-                            microraft,ratis,sofajraft)
+                            microraft,ratis,sofajraft). NAME+untuned omits the tuning of
+                            aeron-cluster, microraft, ratis or sofajraft
         --outstanding LIST  numbers of outstanding requests (default 1,64,512)
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
@@ -23,11 +24,12 @@ record Options(Map<String, String> values) {
         --sync-micros N     replaces each sync by a pause, as if each member had its own disk
         --groups N          groups with members on each port (default 1). Only the libraries balsa,
                             ratis and sofajraft support more than one. Also measures idle groups
-        --processes N       1 for all members (default), or the number of members. The resources
-                            in the tables are those of the leader's process
+        --processes LIST    1 for all members (default), the number of members, or both. Separate
+                            processes only write, and warm up twice as long. Their CPU time is that
+                            of all members, and the other resources are those of the leader
         --failovers N       leaders to kill in each round (default 0)
         --publish           also updates README.md, and the tables and the plot of
-                            docs/reference/performance.md
+                            docs/reference/performance.md. Sets --processes to both
       """;
 
   private static final String WITH_MANY_GROUPS = "balsa,balsa+at-most-once,ratis,sofajraft";
@@ -59,7 +61,26 @@ record Options(Map<String, String> values) {
     if (!values.get("--groups").equals("1") && !List.of(args).contains("--libraries")) {
       values.put("--libraries", WITH_MANY_GROUPS);
     }
-    return new Options(values);
+    Options options = new Options(values);
+    for (int processes : options.processes()) {
+      if (processes != 1
+          && (processes != options.number("--members") || options.number("--groups") > 1)) {
+        throw new IllegalArgumentException(
+            "--processes must be 1, or the number of members of a single group: " + processes);
+      }
+    }
+    return options;
+  }
+
+  /** Returns these options with one process for all members, and with one for each. */
+  Options withBothLayouts() {
+    List<String> arguments = arguments();
+    arguments.addAll(List.of("--processes", "1," + text("--members")));
+    return parse(arguments.toArray(String[]::new));
+  }
+
+  List<Integer> processes() {
+    return numbers(text("--processes"));
   }
 
   String text(String option) {

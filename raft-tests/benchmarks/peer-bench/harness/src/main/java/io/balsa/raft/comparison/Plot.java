@@ -7,15 +7,17 @@ import java.util.Locale;
 
 /**
  * Draws the latency against the throughput of each library, as an SVG image. Each point is the
- * median of all rounds with a number of outstanding requests. Both axes are logarithmic.
+ * median of all rounds with a number of outstanding requests. Both axes are logarithmic. The image
+ * has the width of a page of the site, so its labels keep their size.
  */
 final class Plot {
-  private static final int WIDTH = 420;
-  private static final int HEIGHT = 300;
-  private static final int LEFT = 62;
+  private static final int WIDTH = 380;
+  private static final int HEIGHT = 200;
+  private static final int LEFT = 80;
   private static final int TOP = 34;
-  private static final int PANEL = LEFT + WIDTH + 24;
-  private static final int LEGEND = TOP + HEIGHT + 62;
+  private static final int PANEL = TOP + HEIGHT + 50;
+  private static final int LEGEND = WIDTH + 30;
+  private static final int PAGE = 680;
   private static final String LATENCY = "p99.9 µs";
   private static final List<String> COLORS =
       List.of("#0b5fff", "#d1495b", "#2e933c", "#b8860b", "#7b2d8b", "#5a6570", "#00838f");
@@ -52,23 +54,22 @@ final class Plot {
 
   static String create(List<Sample> samples) {
     Plot plot = new Plot(samples);
-    List<String> loads = Report.distinct(plot.samples, Sample::load);
-    int width = PANEL * loads.size() + 8;
+    List<String> loads = Report.loads(plot.samples);
     plot.add(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
-            + " font-size=\"12\" fill=\"#222\">",
-        width, LEGEND + 14);
+            + " font-size=\"14\" fill=\"#222\">",
+        PAGE, PANEL * loads.size());
     plot.add("<title>Latency against throughput of Raft libraries</title>");
     plot.add("<rect width=\"100%%\" height=\"100%%\" fill=\"#fff\"/>");
     for (int i = 0; i < loads.size(); i++) {
-      plot.add("<g transform=\"translate(%d %d)\">", LEFT + PANEL * i, TOP);
+      plot.add("<g transform=\"translate(%d %d)\">", LEFT, TOP + PANEL * i);
       plot.addAxes(loads.get(i));
       for (String library : plot.libraries) {
         plot.addLine(loads.get(i), library);
       }
       plot.add("</g>");
     }
-    plot.addLegend(width);
+
     plot.add("</svg>");
     return plot.svg.toString();
   }
@@ -116,6 +117,10 @@ final class Plot {
   private void addLine(String load, String library) {
     List<Sample> line =
         samples.stream().filter(s -> s.load().equals(load) && s.subject().equals(library)).toList();
+    if (line.isEmpty()) {
+      return;
+    }
+    addLegend(library);
     StringBuilder path = new StringBuilder();
     for (int outstanding : Report.outstanding(line)) {
       double x = x(median(line, outstanding, "ops/s"));
@@ -142,12 +147,9 @@ final class Plot {
     return COLORS.get(libraries.indexOf(library) % COLORS.size());
   }
 
-  private void addLegend(int width) {
-    int step = (width - LEFT) / libraries.size();
-    for (String library : libraries) {
-      int x = LEFT + step * libraries.indexOf(library);
-      add("<circle cx=\"%d\" cy=\"%d\" r=\"5\" fill=\"%s\"/>", x, LEGEND - 4, color(library));
-      add("<text x=\"%d\" y=\"%d\">%s</text>", x + 10, LEGEND, library);
-    }
+  private void addLegend(String library) {
+    int y = 16 + 24 * libraries.indexOf(library);
+    add("<circle cx=\"%d\" cy=\"%d\" r=\"5\" fill=\"%s\"/>", LEGEND, y - 5, color(library));
+    add("<text x=\"%d\" y=\"%d\">%s</text>", LEGEND + 12, y, library);
   }
 }

@@ -13,9 +13,14 @@ public interface RaftLibrary {
   /** The system property with the text behind "+" in the name of the measured library. */
   String VARIANT_PROPERTY = "comparison.variant";
 
+  /** Returns false for the variant "untuned", which shows whether the tuning helps on a machine. */
+  static boolean isTuned() {
+    return !System.getProperty(VARIANT_PROPERTY, "").equals("untuned");
+  }
+
   /**
-   * Starts a member, which syncs each command to disk before it acknowledges the command. All
-   * members run in this process.
+   * Starts a member, which syncs each command to disk before it acknowledges the command. The other
+   * members may run in other processes.
    *
    * @param setup the same for all members
    * @param index the number of the member, from 0

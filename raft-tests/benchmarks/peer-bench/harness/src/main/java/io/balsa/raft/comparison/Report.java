@@ -3,8 +3,10 @@ package io.balsa.raft.comparison;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -15,9 +17,12 @@ import java.util.stream.Stream;
 /** Creates Markdown tables from the results. Each value is the median of all rounds. */
 final class Report {
   private static final String BALSA = "balsa";
-  private static final String AT_MOST_ONCE = "balsa+at-most-once";
+
   private static final String RATE = "ops/s";
   private static final String TAIL = "p99.9 µs";
+
+  /** Rounds vary so much that a lower ratio of two rates is a tie. */
+  private static final double LEAD = 1.5;
 
   /** Metrics that only the file with all results has. */
   private static final Set<String> DETAILS = Set.of("GC µs", "disk B", "fsyncs");
@@ -41,39 +46,57 @@ final class Report {
   /** Returns the sentence of the README that compares Balsa with the fastest other library. */
   static String summary(List<Sample> samples) {
     List<Sample> writes = samples.stream().filter(s -> s.load().startsWith("writes")).toList();
-    int most = writes.stream().mapToInt(Sample::outstanding).max().orElseThrow();
-    return """
-
-          Compared with the fastest of %d other Java Raft libraries, Balsa commits %s times as many
-          durable writes per second for one caller, and %s times as many with %d writes in flight
-          (%s times with `proposeAtMostOnce`, which skips the exactly-once session).
-        \s\s"""
+    List<String> loads = distinct(writes, Sample::load);
+    return "\n  Against the fastest of %d other Java Raft libraries, with all members on %d cores, Balsa's rate of durable writes is\n  %s.\n  "
         .formatted(
             distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
-            speedup(writes, BALSA, 1),
-            speedup(writes, BALSA, most),
-            most,
-            speedup(writes, AT_MOST_ONCE, most));
+            Runtime.getRuntime().availableProcessors(),
+            loads.stream()
+                .map(load -> verdicts(writes, load))
+                .collect(Collectors.joining(";\n  it is ")));
   }
 
-  private static String speedup(List<Sample> writes, String subject, int outstanding) {
-    List<Sample> row = writes.stream().filter(s -> s.outstanding() == outstanding).toList();
+  /**
+   * Returns, for example, "level with 1 (1.2×), and ahead with 64 (1.7×) in flight in one process".
+   */
+  private static String verdicts(List<Sample> writes, String load) {
+    Map<String, List<String>> verdicts = new LinkedHashMap<>();
+    for (int outstanding : outstanding(writes)) {
+      double ratio = speedup(writes, load, outstanding);
+      String verdict = ratio >= LEAD ? "ahead" : ratio > 1 / LEAD ? "level" : "behind";
+      // Rounds down, so that a tie never reads as a lead.
+      verdicts
+          .computeIfAbsent(verdict, none -> new ArrayList<>())
+          .add(outstanding + " (" + Math.floor(10 * ratio) / 10 + "×)");
+    }
+    return verdicts.entrySet().stream()
+            .map(e -> e.getKey() + " with " + String.join(" or ", e.getValue()))
+            .collect(Collectors.joining(" and "))
+        + " in flight"
+        + load.substring(load.indexOf(" in "));
+  }
+
+  private static double speedup(List<Sample> writes, String load, int outstanding) {
+    List<Sample> row =
+        writes.stream()
+            .filter(s -> s.load().equals(load) && s.outstanding() == outstanding)
+            .toList();
     double ratio =
         best(row, RATE, true)
-            .map(other -> medianOf(row, subject, RATE) / medianOf(row, other, RATE))
+            .map(other -> medianOf(row, BALSA, RATE) / medianOf(row, other, RATE))
             .orElse(Double.NaN);
     if (Double.isNaN(ratio)) {
       throw new IllegalArgumentException(
-          "--publish needs results of %s and of another library with --outstanding %d"
-              .formatted(subject, outstanding));
+          "--publish needs results of balsa and of another library: %s, %d in flight"
+              .formatted(load, outstanding));
     }
-    return format(ratio);
+    return ratio;
   }
 
   /** Returns the tables of the documentation: one for each load, with a row for each library. */
   static String compact(List<Sample> samples) {
     Report report = new Report(samples.stream().filter(s -> s.outstanding() > 0).toList());
-    distinct(report.samples, Sample::load).forEach(report::addCompactTable);
+    loads(report.samples).forEach(report::addCompactTable);
     return report.text
         + "Other programs used at most %.0f %% of the CPU (median of the rounds).\n\n"
             .formatted(report.highestMedian("others' CPU %"));
@@ -81,7 +104,7 @@ final class Report {
 
   private void addCompactTable(String load) {
     List<Sample> table = select(s -> s.load().equals(load));
-    List<String> header = new ArrayList<>(List.of(load + " per second (p99 in ms)"));
+    List<String> header = new ArrayList<>(List.of(load + ", per second (p99 in ms)"));
     outstanding(table).forEach(n -> header.add(n == 1 ? "one caller" : n + " in flight"));
     addHeader(header);
     for (String subject : distinct(table, Sample::subject)) {
@@ -109,6 +132,13 @@ final class Report {
 
   static <T> List<T> distinct(List<Sample> samples, Function<Sample, T> part) {
     return samples.stream().map(part).distinct().toList();
+  }
+
+  /** Returns the kinds of requests, writes first. */
+  static List<String> loads(List<Sample> samples) {
+    return distinct(samples, Sample::load).stream()
+        .sorted(Comparator.comparing(load -> !load.startsWith("writes")))
+        .toList();
   }
 
   static List<Integer> outstanding(List<Sample> samples) {

@@ -19,6 +19,9 @@ public record Setup(List<Integer> ports, Path directory, int groups) {
   /** The host of all members. */
   public static final String HOST = "127.0.0.1";
 
+  /** A directory in memory, which is deleted after each run of a library. */
+  public static final Path SHARED_MEMORY = Path.of("/dev/shm/raft-comparison");
+
   /** The election timeout of all libraries. */
   public static final int ELECTION_TIMEOUT_MILLIS = 1_000;
 

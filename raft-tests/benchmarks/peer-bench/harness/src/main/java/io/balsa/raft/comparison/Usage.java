@@ -1,6 +1,5 @@
 package io.balsa.raft.comparison;
 
-import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.ThreadMXBean;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,8 +7,10 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * The resources that this process and the machine have used so far. The figures of the machine are
  * 0 on systems other than Linux.
  *
+ * @param cpuNanos the CPU time of the processes of all members
  * @param contextSwitches how often a thread of this process has begun to wait
  * @param machineCpuNanos the CPU time of all processes
  * @param diskBytes the bytes written to the disk of this directory, by all processes
@@ -36,13 +38,17 @@ record Usage(
   private static final Path THREADS = Path.of("/proc/self/task");
   private static final String CHANGES = "voluntary_ctxt_switches:";
 
+  /** This process, and those that {@link Comparison} has started with it. */
+  private static final List<ProcessHandle> MEMBERS =
+      ProcessHandle.current().parent().orElseThrow().children().toList();
+
   /** The allocated bytes of each thread. Threads that have ended count, too. */
   private static final Map<Long, Long> HEAP_BYTES = new HashMap<>();
 
   private static final Map<Path, Long> THREAD_CHANGES = new HashMap<>();
 
   static Usage now() {
-    var os = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+
     long gcMillis =
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .mapToLong(GarbageCollectorMXBean::getCollectionTime)
@@ -51,13 +57,20 @@ record Usage(
     long[] disk = numbers(DISK);
     return new Usage(
         System.nanoTime(),
-        os.getProcessCpuTime(),
+        cpuNanosNow(),
         gcMillis * 1_000_000,
         heapBytesNow(),
         threadChangesNow(),
         (at(cpu, 0) + at(cpu, 1) + at(cpu, 2) + at(cpu, 5) + at(cpu, 6)) * 10_000_000,
         at(disk, 6) * 512,
         at(disk, 15));
+  }
+
+  private static long cpuNanosNow() {
+    return MEMBERS.stream()
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .mapToLong(Duration::toNanos)
+        .sum();
   }
 
   private static long heapBytesNow() {

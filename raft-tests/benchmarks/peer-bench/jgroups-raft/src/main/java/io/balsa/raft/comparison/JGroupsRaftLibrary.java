@@ -16,14 +16,14 @@ import org.jgroups.raft.StateMachine;
 import org.jgroups.util.Util;
 
 /**
- * jgroups-raft over TCP. Two settings differ from the defaults: it syncs its log, and it takes a
- * snapshot after 1 GB instead of 1 MB of commands.
+ * jgroups-raft over TCP. Three settings differ from the defaults: it syncs its log, it turns off
+ * Nagle's algorithm, and it takes a snapshot after 1 GB instead of 1 MB of commands.
  */
 public final class JGroupsRaftLibrary implements RaftLibrary {
   private static final String PROTOCOLS =
       """
       <config xmlns="urn:org:jgroups">
-        <TCP bind_addr="%1$s" bind_port="%2$d" port_range="0" diag.enabled="false"
+        <TCP bind_addr="%1$s" bind_port="%2$d" port_range="0" diag.enabled="false" tcp_nodelay="true"
           bundler.max_size="64K" thread_pool.min_threads="2" thread_pool.max_threads="100"/>
         <TCPPING initial_hosts="%3$s" port_range="0"/>
         <MERGE3 min_interval="10000" max_interval="30000"/>

@@ -16,7 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** MicroRaft with SQLite. It detects the failure of a leader after 2 s at the earliest. */
+/**
+ * MicroRaft with SQLite. It detects the failure of a leader after 2 s at the earliest.
+ *
+ * <p>Tuning: it takes a tenth of the snapshots, because each one deletes entries while writes wait.
+ */
 public final class MicroRaftLibrary implements RaftLibrary {
   private static final class Sum implements StateMachine {
     private long sum;
@@ -87,6 +91,7 @@ public final class MicroRaftLibrary implements RaftLibrary {
                     .setLeaderElectionTimeoutMillis(Setup.ELECTION_TIMEOUT_MILLIS)
                     .setLeaderHeartbeatPeriodSecs(1)
                     .setLeaderHeartbeatTimeoutSecs(2)
+                    .setCommitCountToTakeSnapshot(RaftLibrary.isTuned() ? 500_000 : 50_000)
                     .build())
             .setTransport(transport)
             .setStore(

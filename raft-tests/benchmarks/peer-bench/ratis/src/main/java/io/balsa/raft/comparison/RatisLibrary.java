@@ -31,9 +31,11 @@ import org.apache.ratis.util.TimeDuration;
  * Apache Ratis with Netty. Two settings differ from the defaults: reads are linearizable, and the
  * cache of responses keeps them for 10 s instead of 60 s, because all members share one heap.
  *
- * <p>Many groups have two more settings: their logs do not contain each commit index, as in Apache
- * Ozone, and the election timeout is five times as long, because leaders lose their leadership
- * under load otherwise.
+ * <p>Tuning: the log does not contain each commit index, as in Apache Ozone. An fsync covers up to
+ * 4,096 entries instead of 128, and the leader does not wait 1 ms between two messages.
+ *
+ * <p>With many groups, the election timeout is five times as long, because leaders lose their
+ * leadership under load otherwise.
  */
 public final class RatisLibrary implements RaftLibrary {
 
@@ -170,8 +172,10 @@ public final class RatisLibrary implements RaftLibrary {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.RetryCache.setExpiryTime(
         properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
-    if (setup.groups() > 1) {
+    if (RaftLibrary.isTuned()) {
       RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+      RaftServerConfigKeys.Log.setForceSyncNum(properties, 4096);
+      RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
     }
     RaftServer server =
         RaftServer.newBuilder()

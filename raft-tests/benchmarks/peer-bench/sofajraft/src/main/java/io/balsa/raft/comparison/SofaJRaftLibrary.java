@@ -35,6 +35,8 @@ import java.util.concurrent.TimeUnit;
  * vote. Many groups also have the settings that its authors recommend: shared timers, and an
  * executor with a queue. The default executor rejects tasks, which then block their groups (<a
  * href="https://github.com/sofastack/sofa-jraft/pull/1272">#1272</a>).
+ *
+ * <p>Tuning: batches have up to 512 requests instead of 32, and RocksDB collects no statistics.
  */
 public final class SofaJRaftLibrary implements RaftLibrary {
   private static final ThreadPoolExecutor EXECUTOR =
@@ -140,6 +142,10 @@ public final class SofaJRaftLibrary implements RaftLibrary {
     List<PeerId> peers = setup.ports().stream().map(port -> new PeerId(Setup.HOST, port)).toList();
     RaftOptions raftOptions = new RaftOptions();
     raftOptions.setSyncMeta(true);
+    if (RaftLibrary.isTuned()) {
+      raftOptions.setApplyBatch(512);
+      raftOptions.setOpenStatistics(false);
+    }
     Path directory = Files.createDirectories(setup.directory(index).resolve(group));
     Sum stateMachine = new Sum();
     NodeOptions options = new NodeOptions();
