@@ -2,6 +2,7 @@ package io.balsa.raft.internal.settings;
 
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.session.RequestLimits;
+import io.balsa.raft.internal.support.ByteBudget;
 import java.util.function.IntSupplier;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.IntSupplier;
  *     groups together
  * @param groups returns the number of groups that share the storage; does not block
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
+ * @param unsentResults limits the results that wait for a full send queue, in this process
  */
 public record Tuning(
     boolean canQuiesce,
@@ -30,7 +32,8 @@ public record Tuning(
     int sizeWindow,
     long retainedOnDisk,
     IntSupplier groups,
-    RequestLimits sessionCommands) {
+    RequestLimits sessionCommands,
+    ByteBudget unsentResults) {
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
@@ -42,7 +45,8 @@ public record Tuning(
         1 << 16,
         retainedOnDisk(limits),
         () -> 1,
-        RequestLimits.ofSessions(limits));
+        RequestLimits.ofSessions(limits),
+        new ByteBudget(limits.proposedBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
@@ -56,7 +60,8 @@ public record Tuning(
         1 << 12,
         retainedOnDisk(limits),
         groups,
-        RequestLimits.ofSessions(limits));
+        RequestLimits.ofSessions(limits),
+        new ByteBudget(limits.proposedBytes()));
   }
 
   private static long retainedOnDisk(Limits limits) {
