@@ -5,6 +5,7 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 
 /**
@@ -33,6 +34,7 @@ public interface Storage extends AutoCloseable {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   LogStore open(String group, Identity identity, Environment environment) throws IOException;
 
   /**

@@ -5,6 +5,7 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupStore;
@@ -93,6 +94,7 @@ public final class FileStorage implements Storage {
    * @throws IOException if the file system fails
    * @hidden
    */
+  @Unstable
   @Override
   public synchronized LogStore open(String name, Identity identity, Environment environment)
       throws IOException {

@@ -20,7 +20,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -174,7 +174,7 @@ public final class CoordinationState implements StateMachine, StateModule {
   private void moveTimer(CommandContext context, long expiryBefore) {
     long next = nextExpiry();
     if (next != expiryBefore && next != Long.MAX_VALUE) {
-      context.timers().schedule(TIMER, Instant.ofEpochMilli(next), EXPIRE);
+      context.timers().schedule(TIMER, Duration.ofMillis(next), EXPIRE);
     }
   }
 

@@ -7,7 +7,6 @@ import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -145,17 +144,10 @@ public final class LocalCoordination {
     T result;
     synchronized (this) {
       Set<String> changed = new HashSet<>();
-      Instant logTime = Instant.EPOCH.plus(time);
       result =
           command.apply(
               new CommandContextRecord(
-                  ++lastIndex,
-                  logTime,
-                  session,
-                  1,
-                  new StateTimers(),
-                  changed::add,
-                  problem -> {}));
+                  ++lastIndex, time, session, 1, new StateTimers(), changed::add, problem -> {}));
       waiting.removeIf(
           query -> {
             Runnable completion = changed.contains(query.topic) ? query.execute(state) : null;
@@ -183,8 +175,8 @@ public final class LocalCoordination {
   /** The state machine accepts a timer that fires too often, so old timers are not removed. */
   private final class StateTimers implements Timers {
     @Override
-    public void schedule(String name, Instant due, byte[] command) {
-      addTimer(Duration.between(Instant.EPOCH, due), () -> execute(0, command));
+    public void schedule(String name, Duration due, byte[] command) {
+      addTimer(due, () -> execute(0, command));
     }
 
     @Override

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ class TimersTest {
       String text = new String(command, UTF_8);
       String[] words = text.split(" ");
       if (words[0].equals("set")) {
-        Instant due = context.time().plusMillis(Long.parseLong(words[2]));
+        Duration due = context.logTime().plusMillis(Long.parseLong(words[2]));
         context.timers().schedule(words[1], due, (words[1] + " fired").getBytes(UTF_8));
       } else if (words[0].equals("cancel")) {
         context.timers().cancel(words[1]);
