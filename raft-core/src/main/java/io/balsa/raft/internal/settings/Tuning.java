@@ -3,6 +3,7 @@ package io.balsa.raft.internal.settings;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.session.RequestLimits;
 import io.balsa.raft.internal.support.ByteBudget;
+import java.util.function.IntSupplier;
 
 /**
  * The settings in which a single node differs from a group that shares its process with many.
@@ -16,8 +17,9 @@ import io.balsa.raft.internal.support.ByteBudget;
  * @param trimsCache whether entries leave the cache as soon as no follower needs them
  * @param spreadsLeaders see {@link io.balsa.raft.core.RaftOptions#spreadsLeaders}
  * @param sizeWindow see {@link io.balsa.raft.core.RaftOptions#sizeWindow}
- * @param retainedOnDisk the default of the retained log for a state on disk, in bytes. A host
- *     retains none, because each entry of a shared log needs memory
+ * @param retainedOnDisk the default of the retained log for a state on disk, in bytes for all
+ *     groups together
+ * @param groups returns the number of groups that share the storage; does not block
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
  * @param unsentResults limits the results that wait for a full send queue, in this process
  */
@@ -29,6 +31,7 @@ public record Tuning(
     boolean spreadsLeaders,
     int sizeWindow,
     long retainedOnDisk,
+    IntSupplier groups,
     RequestLimits sessionCommands,
     ByteBudget unsentResults) {
 
@@ -40,13 +43,14 @@ public record Tuning(
         false,
         false,
         1 << 16,
-        4 * limits.snapshotThresholdBytes(),
+        retainedOnDisk(limits),
+        () -> 1,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
-  public static Tuning ofHost(Limits limits) {
+  public static Tuning ofHost(Limits limits, IntSupplier groups) {
     return new Tuning(
         true,
         true,
@@ -54,8 +58,13 @@ public record Tuning(
         true,
         true,
         1 << 12,
-        0,
+        retainedOnDisk(limits),
+        groups,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()));
+  }
+
+  private static long retainedOnDisk(Limits limits) {
+    return 4 * limits.snapshotThresholdBytes();
   }
 }
