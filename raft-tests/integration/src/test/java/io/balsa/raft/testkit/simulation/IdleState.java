@@ -33,6 +33,8 @@ final class IdleState {
       Set.of(
           // expired turns without a chunk, until the next download
           "DownloadTurns.turns",
+          // abandoned uploads, until the next one
+          "UploadLimiter.uploads",
           // members and their known state
           "ConfigurationHistory.items",
           "EarlierAcknowledgements.latest",
