@@ -278,7 +278,8 @@ class ReplicasTest {
   void closedReplicaHandsOverItsLocksAndTheLeadership() throws Exception {
     NodeId leader = node(REPLICAS.get("n1")).status().leader();
     ConfigurableApplicationContext closing = REPLICAS.remove(leader.value());
-    closing.getBean(Coordination.class).lock("printer").acquire();
+    Grant held = closing.getBean(Coordination.class).lock("printer").acquire();
+    held.onLost(held::close);
     ApplicationAvailability availability = closing.getBean(ApplicationAvailability.class);
     assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
     closing.close();

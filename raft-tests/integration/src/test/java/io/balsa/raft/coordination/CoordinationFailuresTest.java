@@ -201,7 +201,8 @@ class CoordinationFailuresTest {
   @Test
   void locksAreFreeAtOnceAfterAnOrderlyStop() throws Exception {
     Coordination ann = process(one, LONG);
-    ann.lock("a").acquire();
+    Grant grant = ann.lock("a").acquire();
+    grant.onLost(grant::close);
     ann.close();
     nodes.get(one).close();
     assertThat(process(other, LONG).lock("a").tryAcquire()).isNotNull();

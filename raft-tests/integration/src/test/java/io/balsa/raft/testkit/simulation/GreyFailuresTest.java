@@ -219,13 +219,13 @@ class GreyFailuresTest {
     }
   }
 
-  /** A cluster without random faults. */
+  /** A cluster without random faults, in which each result fits into a message. */
   static RunParameters parameters(int nodes, int snapshotThresholdBytes) {
     return new RunParameters(
         nodes,
         ELECTION_TIMEOUT,
         new Limits(
-            1 << 20, 5_000, 1 << 20, 1_000, 8, 1 << 11, snapshotThresholdBytes, 1 << 20, 20_000),
+            1 << 20, 5_000, 1 << 20, 1_000, 8, 1 << 13, snapshotThresholdBytes, 1 << 20, 20_000),
         0,
         2,
         50 * RunParameters.MILLI,

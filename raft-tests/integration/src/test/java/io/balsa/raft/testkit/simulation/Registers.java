@@ -32,7 +32,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   /** Commands of this size or more have a much larger result. */
   private static final int HUGE = 600;
 
-  private static final ThreadLocal<CommandOrder> ORDER = ThreadLocal.withInitial(CommandOrder::new);
+  private final ThreadLocal<CommandOrder> order = ThreadLocal.withInitial(CommandOrder::new);
 
   private final boolean inSessions;
 
@@ -81,10 +81,15 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   /** The registers of one node. */
   static final class Machine implements StateMachine {
     private final Map<Integer, Long> registers = new TreeMap<>();
+    private final ThreadLocal<CommandOrder> order;
+
+    private Machine(ThreadLocal<CommandOrder> order) {
+      this.order = order;
+    }
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
-      ORDER.get().applied(context.index(), command);
+      order.get().applied(context.index(), command);
       ByteBuffer in = ByteBuffer.wrap(command);
       Kind kind = Kind.values()[in.get()];
       int key = in.getInt();
@@ -150,7 +155,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
   @Override
   public Machine stateMachine() {
-    return new Machine();
+    return new Machine(order);
   }
 
   @Override
@@ -193,15 +198,15 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   }
 
   /** Proposes the command behind up to two others, which change no value, without waiting. */
-  private static CompletableFuture<byte[]> pipeline(
+  private CompletableFuture<byte[]> pipeline(
       Object caller, Function<byte[], CompletableFuture<byte[]>> target, Request request) {
     for (int i = 0; i < request.number % 3; i++) {
       byte[] filler =
           new Request(Kind.READ, request.key, request.number, i, request.call).command();
-      ORDER.get().proposed(caller, filler);
+      order.get().proposed(caller, filler);
       target.apply(filler);
     }
-    ORDER.get().proposed(caller, request.command());
+    order.get().proposed(caller, request.command());
     return target.apply(request.command());
   }
 
@@ -260,7 +265,7 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
   @Override
   public Long initial() {
     sessions.remove();
-    ORDER.remove();
+    order.remove();
     return 0L;
   }
 
