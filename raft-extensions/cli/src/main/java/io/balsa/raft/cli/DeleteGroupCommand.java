@@ -64,6 +64,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
         throw new NotExecutedException(
             "the command would delete both clusters. " + group.clusters().problem());
       }
+      boolean isNameInUse = group.replicas().size() < all.replicas().size();
       // Without replicas, the command still frees the name on hosts that the group has left.
       confirmation.require(
           group.replicas().isEmpty()
@@ -74,7 +75,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
           name);
       Set<String> spared = new HashSet<>();
       all.replicas().forEach(replica -> spared.add(replica.address()));
-      if (all.clusters().areSeveral()) { // former hosts protect the name of the other cluster
+      if (isNameInUse) { // former hosts protect the name of the other cluster
         view.hosts().stream()
             .filter(HostView::responds)
             .map(HostView::address)
@@ -93,10 +94,9 @@ final class DeleteGroupCommand implements Callable<Integer> {
               new NotExecutedException(member.address() + " is not in --nodes"));
         }
       }
-      report(
-          group.replicas().isEmpty()
-              ? "found no replica of %s to delete; the name is free on [%s]"
-              : "deleted group %s on %s");
+      String noReplica =
+          "found no replica of %s to delete" + (isNameInUse ? "" : "; the name is free on [%s]");
+      report(group.replicas().isEmpty() ? noReplica : "deleted group %s on %s");
       return absent.isEmpty() ? ExitCode.OK : ExitCode.NO;
     }
   }

@@ -7,6 +7,7 @@ import static io.balsa.raft.cli.output.ExitCode.OK;
 import static io.balsa.raft.cli.output.ExitCode.USAGE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -16,6 +17,7 @@ import io.balsa.raft.model.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -284,6 +286,17 @@ class HostsTest {
     hosts.refused.clear();
     hosts.create("orders", "h1", "h3");
     assertHasData("h3", "orders");
+  }
+
+  @Test
+  void deletionOfAClusterThatIsGoneKeepsTheTracesOfTheOtherOne() throws IOException {
+    hosts.start("h4");
+    hosts.awaitBalsa(OK, "groups move orders h1 " + hosts.member("h4"));
+    awaitDeletion("h1", "orders");
+    assertThat(hosts.balsa(OK, "groups delete orders --yes --cluster " + new UUID(1, 1)))
+        .doesNotContain("free");
+    assertThatThrownBy(() -> hosts.create("orders", "h1"))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
