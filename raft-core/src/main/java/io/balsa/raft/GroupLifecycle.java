@@ -15,6 +15,7 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.LogLimiter;
 import io.balsa.raft.internal.value.GroupSummaryRecord;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.spi.HostStorage;
@@ -32,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -188,6 +190,12 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     checkOpen();
     completeDeletion(group);
     RaftNode<M> node = runningOrStored(group);
+    if (node != null
+        && isCreator(group, node)
+        && !addresses(first).equals(addresses(node.status().configuration()))) {
+      abandon(group, node, "the creation begins again with the members " + first.members());
+      node = nodes.get(group);
+    }
     if (node == null && departures.movedCluster(group) != null) {
       throw new IllegalStateException(
           ("group %s has moved away from host %s, so a new one with this name would split its"
@@ -195,6 +203,10 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
               .formatted(group, id));
     }
     return node == null ? start(group, first, NO_CLUSTER) : node;
+  }
+
+  private static Map<NodeId, String> addresses(Configuration configuration) {
+    return configuration.members().stream().collect(Collectors.toMap(Member::id, Member::address));
   }
 
   private @Nullable RaftNode<M> runningOrStored(String group) throws IOException {
@@ -295,17 +307,25 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
 
   /** Removes a node if it belongs to an unfinished creation, and not to the founded cluster. */
   private void giveWay(String group, RaftNode<M> node, UUID founded) throws IOException {
-    if (!isOtherCreation(group, node, founded)) {
-      return;
+    if (isFounding(group, node) && !founded.equals(clusterOf(group, node))) {
+      abandon(
+          group,
+          node,
+          "the creation gives way, because the group exists as cluster "
+              + founded
+              + " (if it was deleted, `balsa groups delete` frees the name)");
     }
-    String reason = "the creation gives way, because the group exists as cluster " + founded;
+  }
+
+  /** Removes the node of an unfinished creation. The creator keeps its state. */
+  private void abandon(String group, RaftNode<M> node, String reason) throws IOException {
     node.endLoop(reason + ". Ask the host for the group again");
     node.close();
-    if (!isOtherCreation(group, node, founded)) { // the creation has just been completed
+    if (!isFounding(group, node)) { // the creation has just been completed
       openStored(group);
       return;
     }
-    log(Level.WARN, group, reason + ". If it was deleted, `balsa groups delete` frees the name");
+    log(Level.WARN, group, reason);
     if (isCreator(group, node)) {
       remove(group, new Departure(group, clusterOf(group, node), Kind.ABANDONED), Extent.LOG);
     } else {
@@ -325,13 +345,11 @@ final class GroupLifecycle<M extends StateMachine> implements HostLink.Owner {
     return cluster == null ? node.status().configuration().clusterId() : cluster;
   }
 
-  private boolean isOtherCreation(String group, RaftNode<M> node, UUID founded) {
+  private boolean isFounding(String group, RaftNode<M> node) {
     HostedGroup invitation = invitation(group, node);
-    boolean isFounding =
-        invitation == null
-            ? node.status().configuration().isFounding()
-            : invitation.standing() == Standing.FOUNDING_MEMBER;
-    return isFounding && !founded.equals(clusterOf(group, node));
+    return invitation == null
+        ? node.status().configuration().isFounding()
+        : invitation.standing() == Standing.FOUNDING_MEMBER;
   }
 
   private boolean isCreator(String group, RaftNode<M> node) {

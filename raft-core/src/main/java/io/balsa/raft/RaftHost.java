@@ -134,6 +134,9 @@ public final class RaftHost<M extends StateMachine> implements AutoCloseable {
    * creation gives way. The returned node then closes, and executes no command: its futures fail
    * with a {@link ClosedException}. Ask {@link #group} for the node of the existing group.
    *
+   * <p>A call with other members replaces an unfinished creation of this host, for example to
+   * correct an address. It does not change a group that all members have joined.
+   *
    * <p>The call starts a second cluster only if no listed member has data or a trace of the first.
    *
    * @param name 1 to 64 letters, digits, '.', '_' or '-'. The name of a deleted group gives a new

@@ -98,7 +98,7 @@ final class Reconfiguration {
       return "the requested configuration has a role that the leader does not know: upgrade the"
           + " leader";
     } else if (raft.configuration().isFounding()) {
-      return "the group is being created: start all its members first";
+      return "the group is being created: start all its members, or repeat createGroup with others";
     } else if (!leader.hasCommittedInTerm()) {
       return "the leader has not committed an entry of its term yet";
     } else if (!isIdle()) {

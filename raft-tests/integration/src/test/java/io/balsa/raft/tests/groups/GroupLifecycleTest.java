@@ -351,6 +351,53 @@ class GroupLifecycleTest {
   // ---- repeated creations
 
   @Test
+  void correctedMembersReplaceAnUnfinishedCreationAndKeepTheStateOfTheCreator() throws IOException {
+    start(1, 2, 3);
+    hosts.get(1).createGroup(G, members(1, 2, 9));
+    runFor(5);
+    stop(1);
+    start(1);
+    RaftNode<Counter> waiting = node(1);
+    assertThat(hosts.get(1).createGroup(G, members(9, 2, 1))).isSameAs(waiting);
+
+    result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
+    assertThatThrownBy(waiting.ready()::join).hasCauseInstanceOf(ClosedException.class);
+    assertRunsOn(1, 2, 3);
+    assertThat(deletions).containsExactly("g on h2");
+  }
+
+  @Test
+  void correctedAddressReplacesAnUnfinishedCreation() throws IOException {
+    start(1);
+    hosts.get(1).createGroup(G, "h1=h1:1", "h2=typo:1");
+    runFor(5);
+    hosts.get(1).createGroup(G, members(1, 2));
+    start(2);
+    result(node(1).ready());
+    assertThat(node(1).status().configuration().voters())
+        .map(Member::address)
+        .containsExactly("h1:1", "h2:1");
+  }
+
+  @Test
+  void otherMembersReplaceNeitherAJoinerNorAFoundedGroup() throws IOException {
+    start(1, 2);
+    hosts.get(1).createGroup(G, members(1, 2, 3));
+    runFor(5);
+    RaftNode<Counter> joiner = node(2);
+    assertThat(hosts.get(2).createGroup(G, members(2))).isSameAs(joiner);
+
+    start(3);
+    result(node(1).propose(TestCluster.bytes(42)));
+    hosts.get(1).createGroup(G, members(1));
+    stop(1);
+    start(1);
+    hosts.get(1).createGroup(G, members(1));
+    runFor(5);
+    assertRunsOn(1, 2, 3);
+  }
+
+  @Test
   void creatorThatWasReplacedSplitsNoGroupAfterTheNextRepair() throws IOException {
     startWithGroup();
     loseDisk(1);
