@@ -80,7 +80,6 @@
             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             <org.slf4j.simpleLogger.defaultLogLevel>error</org.slf4j.simpleLogger.defaultLogLevel>
             <org.slf4j.simpleLogger.log.io.balsa.raft.transport.netty.NettyTransport>info</org.slf4j.simpleLogger.log.io.balsa.raft.transport.netty.NettyTransport>
-            <org.slf4j.simpleLogger.log.io.balsa.raft.transport.netty.NettyTransport>warn</org.slf4j.simpleLogger.log.io.balsa.raft.transport.netty.NettyTransport>
           </systemPropertyVariables>
         </configuration>
       </plugin>
