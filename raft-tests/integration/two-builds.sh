@@ -12,18 +12,18 @@ commit="$(git rev-parse --verify --short "${1:?the argument is a commit or tag}^
 work="$PWD/target/two-builds"
 other="$work/$commit"
 
-compile() { # DIRECTORY MODULE PHASE
+compile() { # DIRECTORY MODULE
   (cd "$1" && mvn -q -Dspotless.check.skip=true -pl "$2" -am \
-    "$3" dependency:build-classpath -Dmdep.outputFile=target/classpath) >&2
+    test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath) >&2
 }
 
 if [ ! -e "$other/raft-examples/target/classpath" ]; then
   rm -rf "$other"
   mkdir -p "$other"
   git archive "$commit" | tar -x -C "$other"
-  compile "$other" raft-examples compile
+  compile "$other" raft-examples
 fi
-compile . raft-tests/integration test-compile
+compile . raft-tests/integration
 classes="raft-examples/target/classes"
 data="$work/cluster-$$"
 mkdir "$data"
