@@ -78,7 +78,7 @@ final class IdleState {
           "RetainedLog.snapshots",
           "RaftLog.termStarts",
           // the actions for the end of open sessions
-          "ClientSession.notices",
+          "EndNotifier.notices",
           // the history of the node
           "EventRecorder.events",
           "EventRecorder.latest",
@@ -87,7 +87,6 @@ final class IdleState {
           "StalenessTracker.points",
           // replicated sessions; those of ended clients expire with the next session request
           "ClientSessions.sessions", // of propose
-          "ClientSession.ended",
           "SessionTable.results",
           "LargeCommands.commands",
           "SessionTable.sessions",
