@@ -87,8 +87,9 @@ class LostMajorityTest {
     nodes.get(id).changeConfiguration(c -> c.withVoter(member)).get(2, TimeUnit.MINUTES);
   }
 
-  private void awaitLeader(String id) {
+  private void awaitLeader(String id) throws Exception {
     Await.until(id + " leads", () -> nodes.get(id).status().role() == Role.LEADER);
+    nodes.get(id).ready().get(2, TimeUnit.MINUTES); // it has committed an entry of its term
   }
 
   /** All nodes have all acknowledged commands. Then only n1 and an older copy of n2 are left. */
