@@ -35,7 +35,7 @@ import org.agrona.concurrent.SleepingIdleStrategy;
  *   <li>The driver and the archive of each member have one thread each. By default, they have six,
  *       which need a processor each.
  *   <li>Tuning: idle threads sleep for 50 µs. By default, they back off to 1 ms at each step of a
- *       command.
+ *       command. The default is faster with many commands in flight, so a run measures both.
  * </ul>
  */
 public final class AeronClusterLibrary implements RaftLibrary {

@@ -12,9 +12,9 @@ record Options(Map<String, String> values) {
   static final String USAGE =
       """
       usage: run.sh [options]
-        --libraries LIST    (default balsa,balsa+at-most-once,aeron-cluster,jgroups-raft,
-                            microraft,ratis,sofajraft). NAME+untuned omits the tuning of
-                            aeron-cluster, microraft, ratis or sofajraft
+        --libraries LIST    (default balsa,balsa+at-most-once,aeron-cluster,aeron-cluster+untuned,
+                            jgroups-raft,microraft,ratis,sofajraft). NAME+untuned omits the tuning
+                            of aeron-cluster, ratis or sofajraft
         --outstanding LIST  numbers of outstanding requests (default 1,64,512)
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
@@ -38,7 +38,8 @@ record Options(Map<String, String> values) {
       Map.ofEntries(
           Map.entry(
               "--libraries",
-              "balsa,balsa+at-most-once,aeron-cluster,jgroups-raft,microraft,ratis,sofajraft"),
+              "balsa,balsa+at-most-once,aeron-cluster,aeron-cluster+untuned,"
+                  + "jgroups-raft,microraft,ratis,sofajraft"),
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--payload", "256"),
           Map.entry("--members", "3"),

@@ -20,7 +20,8 @@ final class Plot {
   private static final int PAGE = 680;
   private static final String LATENCY = "p99.9 µs";
   private static final List<String> COLORS =
-      List.of("#0b5fff", "#d1495b", "#2e933c", "#b8860b", "#7b2d8b", "#5a6570", "#00838f");
+      List.of(
+          "#0b5fff", "#d1495b", "#f28cb1", "#2e933c", "#b8860b", "#7b2d8b", "#5a6570", "#00838f");
 
   private final StringBuilder svg = new StringBuilder();
   private final List<Sample> samples;

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /**
  * MicroRaft with SQLite. It detects the failure of a leader after 2 s at the earliest.
  *
- * <p>Tuning: it takes a tenth of the snapshots, because each one deletes entries while writes wait.
+ * <p>It takes snapshots at the default interval. With a tenth of them, it lost its leader.
  */
 public final class MicroRaftLibrary implements RaftLibrary {
   private static final class Sum implements StateMachine {
@@ -91,7 +91,6 @@ public final class MicroRaftLibrary implements RaftLibrary {
                     .setLeaderElectionTimeoutMillis(Setup.ELECTION_TIMEOUT_MILLIS)
                     .setLeaderHeartbeatPeriodSecs(1)
                     .setLeaderHeartbeatTimeoutSecs(2)
-                    .setCommitCountToTakeSnapshot(RaftLibrary.isTuned() ? 500_000 : 50_000)
                     .build())
             .setTransport(transport)
             .setStore(
