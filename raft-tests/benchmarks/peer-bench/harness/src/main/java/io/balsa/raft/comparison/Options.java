@@ -12,14 +12,14 @@ record Options(Map<String, String> values) {
   static final String USAGE =
       """
       usage: run.sh [options]
-        --libraries LIST    (default balsa,balsa+at-most-once,aeron-cluster,aeron-cluster+untuned,
+        --libraries LIST    (default balsa,aeron-cluster,aeron-cluster+untuned,
                             jgroups-raft,microraft,ratis,sofajraft). NAME+untuned omits the tuning
-                            of aeron-cluster, ratis or sofajraft
+                            of aeron-cluster, ratis or sofajraft. balsa+at-most-once has no session
         --outstanding LIST  numbers of outstanding requests (default 1,64,512)
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
         --rounds N          runs of each library (default 3)
-        --seconds N         measured time for each line of the tables (default 2)
+        --seconds N         measured time for each line of the tables (default 3)
         --warmup N          time before the first measurement of a process (default 30)
         --sync-micros N     replaces each sync by a pause, as if each member had its own disk
         --groups N          groups with members on each port (default 1). Only the libraries balsa,
@@ -32,19 +32,18 @@ record Options(Map<String, String> values) {
                             docs/reference/performance.md. Sets --processes to both
       """;
 
-  private static final String WITH_MANY_GROUPS = "balsa,balsa+at-most-once,ratis,sofajraft";
+  private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
 
   private static final Map<String, String> DEFAULTS =
       Map.ofEntries(
           Map.entry(
               "--libraries",
-              "balsa,balsa+at-most-once,aeron-cluster,aeron-cluster+untuned,"
-                  + "jgroups-raft,microraft,ratis,sofajraft"),
+              "balsa,aeron-cluster,aeron-cluster+untuned,jgroups-raft,microraft,ratis,sofajraft"),
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--payload", "256"),
           Map.entry("--members", "3"),
           Map.entry("--rounds", "3"),
-          Map.entry("--seconds", "2"),
+          Map.entry("--seconds", "3"),
           Map.entry("--warmup", "30"),
           Map.entry("--sync-micros", "0"),
           Map.entry("--groups", "1"),

@@ -57,7 +57,8 @@ final class Report {
   }
 
   /**
-   * Returns, for example, "level with 1 (1.2×), and ahead with 64 (1.7×) in flight in one process".
+   * Returns, for example, "level with 1 (1.2×) and ahead with 64 (1.7×) writes in flight in one
+   * process".
    */
   private static String verdicts(List<Sample> writes, String load) {
     Map<String, List<String>> verdicts = new LinkedHashMap<>();
@@ -72,7 +73,7 @@ final class Report {
     return verdicts.entrySet().stream()
             .map(e -> e.getKey() + " with " + String.join(" or ", e.getValue()))
             .collect(Collectors.joining(" and "))
-        + " in flight"
+        + " writes in flight"
         + load.substring(load.indexOf(" in "));
   }
 

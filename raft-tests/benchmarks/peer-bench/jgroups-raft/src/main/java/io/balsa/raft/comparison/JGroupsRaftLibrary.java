@@ -17,7 +17,7 @@ import org.jgroups.util.Util;
 
 /**
  * jgroups-raft over TCP. Three settings differ from the defaults: it syncs its log, it turns off
- * Nagle's algorithm, and it takes a snapshot after 1 GB instead of 1 MB of commands.
+ * Nagle's algorithm, and it takes no snapshot during a run, instead of one for each MB of commands.
  */
 public final class JGroupsRaftLibrary implements RaftLibrary {
   private static final String PROTOCOLS =
@@ -39,7 +39,7 @@ public final class JGroupsRaftLibrary implements RaftLibrary {
         <MFC max_credits="2M" min_threshold="0.4"/>
         <FRAG4 frag_size="60K"/>
         <raft.ELECTION/>
-        <raft.RAFT members="%6$s" raft_id="n%7$d" max_log_size="1000000000"/>
+        <raft.RAFT members="%6$s" raft_id="n%7$d" max_log_size="1000000000000"/>
       </config>
       """;
 
