@@ -1,5 +1,6 @@
 package io.balsa.raft.comparison;
 
+import java.text.NumberFormat;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -92,13 +93,15 @@ final class Plot {
   }
 
   private void addAxes(String load) {
+    NumberFormat compact =
+        NumberFormat.getCompactNumberInstance(Locale.US, NumberFormat.Style.SHORT);
     add("<text x=\"0\" y=\"-14\" font-weight=\"bold\">latency (p99.9) of %s</text>", load);
     for (double decade = rates[0]; decade <= rates[1]; decade++) {
       double rate = Math.pow(10, decade);
       add("<path d=\"M%.0f 0V%d\" stroke=\"#ddd\"/>", x(rate), HEIGHT);
       add(
-          "<text x=\"%.0f\" y=\"%d\" text-anchor=\"middle\">%,.0f</text>",
-          x(rate), HEIGHT + 17, rate);
+          "<text x=\"%.0f\" y=\"%d\" text-anchor=\"middle\">%s</text>",
+          x(rate), HEIGHT + 17, compact.format(rate));
     }
     for (double decade = latencies[0]; decade <= latencies[1]; decade++) {
       double latency = Math.pow(10, decade);
