@@ -29,6 +29,12 @@ class NodeEventsTest {
     Await.until("event " + kind + " with: " + text, () -> has(node, kind, text));
   }
 
+  private static void awaitReadyFollowers(TestCluster cluster) {
+    Await.until(
+        "all nodes know the leader",
+        () -> cluster.followers().stream().allMatch(id -> cluster.node(id).status().ready().ok()));
+  }
+
   /** The follower campaigns in vain, because the other nodes hear the leader. */
   @Test
   void explainsOneWayLink() throws Exception {
@@ -36,10 +42,7 @@ class NodeEventsTest {
       String leader = cluster.leader();
       String cutOff = cluster.followers().get(0);
       String other = cluster.followers().get(1);
-      Await.until(
-          "all nodes know the leader",
-          () ->
-              cluster.followers().stream().allMatch(id -> cluster.node(id).status().ready().ok()));
+      awaitReadyFollowers(cluster);
       cluster.network.cutOneWay(leader, cutOff);
       awaitEvent(cluster.node(cutOff), Kind.ROLE, "heard no leader for an election timeout");
       awaitEvent(cluster.node(cutOff), Kind.LEADER, "lost the leader, node " + leader);
@@ -62,6 +65,7 @@ class NodeEventsTest {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       String former = cluster.leader();
       List<String> rest = cluster.followers();
+      awaitReadyFollowers(cluster);
       rest.forEach(id -> cluster.network.cut(former, id));
       RaftNode<?> next = cluster.node(cluster.leaderAmong(rest.toArray(String[]::new)));
       awaitEvent(next, Kind.CONNECTION, "lost a connection to node " + former);
@@ -84,6 +88,7 @@ class NodeEventsTest {
       String first = cluster.leader();
       assertThat(cluster.node(first).metrics().leaderChanges().start()).isEqualTo(1);
       List<String> rest = cluster.followers();
+      awaitReadyFollowers(cluster);
       rest.forEach(id -> cluster.network.cutOneWay(first, id));
       String second = cluster.leaderAmong(rest.toArray(String[]::new));
       assertThat(cluster.node(second).metrics().leaderChanges().silence()).isEqualTo(1);
