@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The advice of a leader with two followers. */
-class StopAdvisorTest {
+class StopAdvisorTest implements StopAdvisor.Replicas {
   private static final NodeId N2 = new NodeId("n2");
   private static final NodeId N3 = new NodeId("n3");
   private static final int TIMEOUT = RaftOptions.defaults().electionTicks();
@@ -29,7 +29,29 @@ class StopAdvisorTest {
   private Set<NodeId> diverged = Set.of();
   private Map<NodeId, String> defects = Map.of();
   private long matchOfThird = 1;
+  private Set<NodeId> lagging = Set.of();
+  private Set<NodeId> unreported = Set.of();
   private long now;
+
+  @Override
+  public Set<NodeId> diverged() {
+    return diverged;
+  }
+
+  @Override
+  public String defect(NodeId member) {
+    return defects.get(member);
+  }
+
+  @Override
+  public boolean isReady(NodeId member) {
+    return !lags(member) && !unreported.contains(member);
+  }
+
+  @Override
+  public boolean lags(NodeId member) {
+    return lagging.contains(member);
+  }
 
   /** Lets time pass, in which n2 responds, and n3 if it is up. */
   private NodeStatus.Check adviceAfter(int ticks, boolean isThirdUp) {
@@ -41,7 +63,7 @@ class StopAdvisorTest {
         accept(N3, matchOfThird);
       }
       raft.takeEffects();
-      advisor.tick(raft, diverged, defects::get, now);
+      advisor.tick(raft, this, now);
     }
     return advisor.advice();
   }
@@ -100,6 +122,22 @@ class StopAdvisorTest {
   }
 
   @Test
+  void laggingVoterReplacesOnlyAVoterThatLagsToo() {
+    lagging = Set.of(N3);
+    assertUnsafe(adviceAfter(2 * TIMEOUT, true), "n3");
+
+    lagging = Set.of(raft.self(), N3);
+    assertThat(adviceAfter(TIMEOUT, true).ok()).isTrue();
+    assertUnsafe(adviceAfter(2 * TIMEOUT, false), "n3");
+  }
+
+  @Test
+  void voterWithoutAReportNeitherCountsNorIsDispensable() {
+    unreported = Set.of(raft.self(), N3);
+    assertUnsafe(adviceAfter(2 * TIMEOUT, true), "n3");
+  }
+
+  @Test
   void noNodeCanStopAfterOneHasDiverged() {
     adviceAfter(2 * TIMEOUT, true);
     diverged = Set.of(N3);
@@ -109,7 +147,7 @@ class StopAdvisorTest {
   @Test
   void newLeaderDoesNotKnowTheOthersYet() {
     assertThat(adviceAfter(2 * TIMEOUT, true).ok()).isTrue();
-    advisor.tick(ReadinessTest.follower(), diverged, id -> null, ++now);
+    advisor.tick(ReadinessTest.follower(), this, ++now);
     assertUnsafe(adviceAfter(TIMEOUT / 2, true), "not known to be up to date yet");
     assertThat(adviceAfter(TIMEOUT, true).ok()).isTrue();
   }
@@ -118,9 +156,9 @@ class StopAdvisorTest {
   void adviceExpiresWithoutNewAdvice() {
     Raft follower = ReadinessTest.follower();
     advisor.onAdvice(new Packet.StopAdvice(true, "safe"), 0);
-    advisor.tick(follower, diverged, id -> null, TIMEOUT);
+    advisor.tick(follower, this, TIMEOUT);
     assertThat(advisor.advice().ok()).isTrue();
-    advisor.tick(follower, diverged, id -> null, 3L * TIMEOUT);
+    advisor.tick(follower, this, 3L * TIMEOUT);
     assertUnsafe(advisor.advice(), "not heard from a leader");
   }
 }
