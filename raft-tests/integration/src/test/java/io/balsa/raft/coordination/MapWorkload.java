@@ -85,9 +85,10 @@ public final class MapWorkload
       checkTwins("the listener of " + name, watched);
     }
 
-    /** Returns whether the process still runs. An outdated node restarts after the faults. */
+    /** After the faults, an outdated node still restarts, and a node can still find corruption. */
     private boolean runs() {
-      return survivesFaults && node.status().health().state() != NodeStatus.State.CLOSED;
+      NodeStatus.State state = node.status().health().state();
+      return survivesFaults && state != NodeStatus.State.CLOSED && state != NodeStatus.State.FAILED;
     }
 
     /** Returns whether the process and the cluster know the same. */
