@@ -15,6 +15,7 @@ import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,9 @@ public final class HostLink implements Transport.Receiver {
   /** The ticks without a heartbeat after which a process counts as disconnected. */
   private static final int SILENT_TICKS = 2 * TICKS;
 
+  /** The time for which a host can repeat an absence. Quiescent nodes wake much more often. */
+  private static final long ABSENCE_NANOS = Duration.ofHours(1).toNanos();
+
   /** The maximum number of identities in a packet. */
   private static final int MAX_IDENTITIES = 256;
 
@@ -73,6 +77,9 @@ public final class HostLink implements Transport.Receiver {
   /** The sender and the receiver of the packets on a channel. */
   private record Channel(ProcessId from, String group, Link.Receiver to) {}
 
+  /** The report of a closed node, and its time. */
+  private record Absence(HostedGroup report, long at) {}
+
   private final NodeId self;
   private final Environment environment;
 
@@ -88,6 +95,9 @@ public final class HostLink implements Transport.Receiver {
   final DownloadTurns downloads = new DownloadTurns();
 
   private final Map<Long, Channel> channels = new ConcurrentHashMap<>();
+
+  /** By the closed channels. They outlive the connections, because a delayed identity can, too. */
+  private final Map<Long, Absence> absences = new HashMap<>();
 
   /** The links until their nodes are closed. A failed node still tells clients its reason. */
   private final Map<String, SharedLink> groups = new ConcurrentSkipListMap<>();
@@ -144,6 +154,7 @@ public final class HostLink implements Transport.Receiver {
   /** Called at each tick of a host. During a pause of this process, no other becomes silent. */
   public void tick(long now) {
     synchronized (this) {
+      absences.values().removeIf(absence -> now - absence.at >= ABSENCE_NANOS);
       processes.forEach(
           (id, process) -> {
             process.needsPacket = true;
@@ -225,18 +236,16 @@ public final class HostLink implements Transport.Receiver {
   /** Opens the channels between a node of this process and a node of another one. */
   void addChannel(SharedLink group, RemoteNode remote, UUID own) {
     UUID other = remote.presented.incarnation();
-    if (remote.inbound == 0) {
-      remote.inbound = channel(other, own);
-      remote.lastInbound = remote.inbound;
-      channels.put(remote.inbound, new Channel(remote.process, group.group, group.receiver));
-      remote.route = new RemoteNode.Route(remote.process, channel(own, other));
-    }
+    remote.inbound = channel(other, own);
+    remote.lastInbound = remote.inbound;
+    channels.put(remote.inbound, new Channel(remote.process, group.group, group.receiver));
+    remote.route = new RemoteNode.Route(remote.process, channel(own, other));
   }
 
   /** Closes the channels of a node that ends, and tells the other node. */
   void reportAbsence(RemoteNode remote, HostedGroup absence) {
     if (remote.lastInbound != 0) {
-      processesOf(remote.id).values().forEach(p -> p.absences.put(remote.lastInbound, absence));
+      absences.put(remote.lastInbound, new Absence(absence, nanoTime()));
     }
     removeChannel(remote);
     present(remote.id, absence);
@@ -348,11 +357,15 @@ public final class HostLink implements Transport.Receiver {
 
   /** A process that still sends to a closed node has missed its report. */
   private synchronized void repeatAbsence(ProcessId to, long channel) {
-    RemoteProcess process = processes.get(to);
-    HostedGroup absence = process == null ? null : process.absences.get(channel);
-    SharedLink successor = absence == null ? null : groups.get(absence.name());
-    if (absence != null && (successor == null || successor.closedBecause != null)) {
-      present(to, absence);
+    Absence absence = absences.get(channel);
+    if (absence == null) {
+      return;
+    }
+    SharedLink successor = groups.get(absence.report.name());
+    if (successor == null || successor.closedBecause != null) {
+      present(to, absence.report);
+    } else {
+      successor.onPacketForPredecessor(to);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.internal.link;
 
 import io.balsa.raft.internal.protocol.Packet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -9,9 +8,6 @@ import java.util.Map;
 final class RemoteProcess {
   /** The latest identity of each group that the transport has not taken yet. */
   final Map<String, Packet.HostedGroup> unsent = new LinkedHashMap<>();
-
-  /** The reports of the nodes that were closed, by the channels on which they received. */
-  final Map<Long, Packet.HostedGroup> absences = new HashMap<>();
 
   /** Whether the process gets a packet even without an identity. */
   boolean needsPacket = true;

@@ -311,6 +311,22 @@ class SharedLinkTest {
     assertThat(exchange(a, restarted)).isTrue();
   }
 
+  @Test
+  void cm15_reportsANodeThatPresentedItselfWhileThisOneCountedAsADuplicate() {
+    Node dead = memberBesideA();
+    dead.isCongested = true;
+    Node c = new Node("c", 3).knows(dead.pinned());
+    Node restarted = new Node("b", 2).knows(a.pinned(), c.any());
+    connect(a, restarted);
+    connect(c, restarted);
+    assertThat(restarted.identified).doesNotContain(c.incarnation);
+
+    disconnect(a, dead);
+
+    assertThat(exchange(c, restarted)).isTrue();
+    assertThat(restarted.identified).contains(c.incarnation);
+  }
+
   // ---- losses
 
   /** Otherwise, requests that were forwarded to the other node would wait until their deadline. */
@@ -367,6 +383,38 @@ class SharedLinkTest {
     assertThat(b.reaches(a)).isFalse();
 
     assertThat(b.lost).containsExactly(a.id());
+  }
+
+  /** Otherwise, a leader would never invite this host again. */
+  @Test
+  void closedNodeIsReportedAgainIfItsIdentityArrivesAfterAReconnection() {
+    Node b = memberBesideA();
+    Packet.HostedGroup late = b.link.remotes.get(a.id()).presented;
+    a.link.close("test");
+    disconnect(a, b);
+    connect(a, b);
+    b.host.received(a.process, 0, new Packet.HostedGroups(List.of(late), false));
+
+    assertThat(b.reaches(a)).isFalse();
+
+    assertThat(b.link.isOpen(a.id())).isFalse();
+  }
+
+  @Test
+  void successorPresentsItselfIfALateIdentityOfTheClosedNodeHasDisplacedIt() {
+    Node b = memberBesideA().knows(a.any());
+    Packet.HostedGroup late = b.link.remotes.get(a.id()).presented;
+    a.link.close("test");
+    Identity next = new Identity(CLUSTER, a.id(), new UUID(0, 9));
+    a.host.join("g", next, null, true, null, a).setPeers(List.of(b.pinned()));
+    runFor(2);
+    isLost = packet -> true;
+    b.host.received(a.process, 0, new Packet.HostedGroups(List.of(late), false));
+    isLost = packet -> false;
+
+    assertThat(b.reaches(a)).isFalse();
+
+    assertThat(b.reaches(a)).isTrue();
   }
 
   @Test

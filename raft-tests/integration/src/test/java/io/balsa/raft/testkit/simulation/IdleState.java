@@ -105,7 +105,7 @@ final class IdleState {
           "GroupLogs.groups",
           "GroupLogs.names",
           "FileHostStorage.open",
-          "RemoteProcess.absences",
+          "HostLink.absences",
           "RecordLog.groups",
           "RecordLog.numbers",
           "Journal.records",
