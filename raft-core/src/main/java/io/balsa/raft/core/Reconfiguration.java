@@ -24,7 +24,10 @@ import java.util.UUID;
  *   <li>New voters count only after they have caught up, in rounds (section 4.2.1). Each round
  *       covers the entries committed at its start. The change proceeds after a round that is short
  *       enough.
- *   <li>If a new voter cannot catch up, the leader appends C again and the change fails.
+ *   <li>If all voters have incarnations, a new voter needs one, too. Otherwise, it could vote with
+ *       an empty log after the loss of its disk.
+ *   <li>If a new voter cannot catch up, or its incarnation stays unknown, the leader appends C
+ *       again and the change fails.
  *   <li>Each request gets one result: when {@code C_new} or C is committed, or when this node stops
  *       leading before.
  *   <li>A member with a new incarnation has lost its disk. It becomes a learner under that
@@ -219,7 +222,7 @@ final class Reconfiguration {
 
   private void finishCatchUp() {
     Configuration next = raft.configuration().next();
-    if (newVoters.keySet().stream().allMatch(this::hasCaughtUp)
+    if (newVoters.keySet().stream().allMatch(id -> hasCaughtUp(id) && !lacksIncarnation(id))
         && next.hasQuorum(this::isReady)
         && !needsAnotherRound()) {
       newVoters.clear();
@@ -244,6 +247,13 @@ final class Reconfiguration {
   /** Returns whether a node has the entries that the current round requires (section 4.2.1). */
   private boolean hasCaughtUp(NodeId id) {
     return leader.isActive(id) && leader.matchOf(id) >= requiredIndex;
+  }
+
+  private boolean lacksIncarnation(NodeId newVoter) {
+    Configuration prepared = raft.configuration();
+    return !raft.knownIncarnations.containsKey(newVoter)
+        && prepared.next().member(newVoter).incarnation() == null
+        && prepared.voters().stream().allMatch(voter -> voter.incarnation() != null);
   }
 
   /** Returns whether a voter counts for the next quorum. New voters have their own time limit. */
@@ -279,7 +289,8 @@ final class Reconfiguration {
     NewVoter newVoter = newVoters.get(id);
     long match = leader.matchOf(id);
     boolean isGettingSnapshot = leader.needsSnapshot(id) && leader.isActive(id);
-    if (match > newVoter.matchIndex || hasCaughtUp(id) || isGettingSnapshot) {
+    boolean isReplicating = match > newVoter.matchIndex || hasCaughtUp(id) || isGettingSnapshot;
+    if (isReplicating && !lacksIncarnation(id)) {
       newVoter.since = leader.now();
       newVoter.matchIndex = match;
     }

@@ -64,6 +64,32 @@ class LostDiskTest {
   }
 
   @Test
+  void cm15_promotionWaitsForTheIncarnationOfTheLearner() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    long change = cluster.change("n1", configuration("n1", "n2", "n3", "n8"));
+    cluster.rounds(3 * ET);
+    assertThat(cluster.raft("n1").configuration().isPrepared()).isTrue();
+
+    cluster.meet("n1", "n8", 1);
+    cluster.rounds(ET);
+    assertThat(cluster.succeeded()).contains(change);
+    assertThat(number(cluster, "n8")).isEqualTo(1);
+  }
+
+  @Test
+  void cm15_promotionWithoutAnIncarnationIsAbortedAlthoughTheLearnerKeepsUp() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    Configuration before = cluster.raft("n1").configuration();
+    long change = cluster.change("n1", configuration("n1", "n2", "n3", "n8"));
+    for (int i = 0; i < 11; i++) {
+      cluster.propose("n1", "a");
+      cluster.rounds(ET);
+    }
+    assertThat(cluster.refused()).singleElement().matches(failed -> failed.id() == change);
+    assertThat(cluster.raft("n1").configuration()).isEqualTo(before);
+  }
+
+  @Test
   void cm15_rejoiningNodeDoesNotCount() {
     Cluster cluster = cluster("n1", "n2", "n3");
     cluster.crash("n3").wipe("n3", ELSEWHERE).meet("n1", "n3", 2);
