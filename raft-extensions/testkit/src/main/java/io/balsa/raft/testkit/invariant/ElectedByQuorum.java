@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.invariant;
 
 import io.balsa.raft.core.Decision;
 import io.balsa.raft.core.Message;
+import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.HashMap;
@@ -14,7 +15,8 @@ import java.util.TreeMap;
  * "A candidate wins an election if it receives votes from a majority of the servers in the full
  * cluster for the same term." (dissertation section 3.4)
  *
- * <p>The votes that were sent count, not those that the candidate claims to have received.
+ * <p>The votes that were sent count, not those that the candidate claims to have received. The
+ * first leader after a bootstrap needs all votes.
  */
 final class ElectedByQuorum implements Invariant {
   /** Earlier elections are over. */
@@ -49,7 +51,10 @@ final class ElectedByQuorum implements Invariant {
   private void check(Observation.Decided o, long term) {
     Set<NodeId> voters = votes(term, o.node());
     voters.add(o.node());
-    if (!Quorums.isQuorum(o.after().configuration(), voters::contains)) {
+    Configuration members = o.after().configuration();
+    boolean isFirstLeader = o.after().configurationIndex() == 1 && o.after().last().index() == 2;
+    if (!Quorums.isQuorum(members, voters::contains)
+        || isFirstLeader && !members.voters().stream().allMatch(m -> voters.contains(m.id()))) {
       throw new Violated(
           "Elected By Quorum",
           o.node() + " leads in term " + term + " with the votes of " + voters + " only");

@@ -2,10 +2,13 @@ package io.balsa.raft.tests.support;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.RaftObserver;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.invariant.SafeChanges;
+import io.balsa.raft.testkit.invariant.Violated;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,6 +32,26 @@ public final class TurnCluster implements AutoCloseable {
   private final List<String> founders;
   private final Map<String, Path> directories = new HashMap<>();
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
+  private Violated violation;
+
+  /** Checks each configuration. A node would only log the error, so the test gets it later. */
+  private final class CheckedEnvironment extends ForwardingEnvironment {
+    CheckedEnvironment() {
+      super(turns);
+    }
+
+    @Override
+    public RaftObserver observer(String group) {
+      RaftObserver check = new SafeChanges();
+      return (decision, view) -> {
+        try {
+          check.decided(decision, view);
+        } catch (Violated e) {
+          violation = e;
+        }
+      };
+    }
+  }
 
   public TurnCluster(List<String> founders) {
     this.founders = founders;
@@ -55,7 +78,7 @@ public final class TurnCluster implements AutoCloseable {
     Path directory = directories.computeIfAbsent(id, none -> TestStorage.newDisk());
     try {
       builder.storage(TestStorage.open(directory.resolve(id), SEGMENT_BYTES));
-      builder.transport(network.transport()).environment(turns);
+      builder.transport(network.transport()).environment(new CheckedEnvironment());
       RaftNode<M> node = options.apply(builder).start();
       nodes.put(id, node);
       return node;
@@ -117,7 +140,10 @@ public final class TurnCluster implements AutoCloseable {
   }
 
   public void runUntil(BooleanSupplier condition) {
-    turns.runUntil(condition);
+    turns.runUntil(() -> violation != null || condition.getAsBoolean());
+    if (violation != null) {
+      throw violation;
+    }
   }
 
   /** Runs for so long that the nodes have compared all commands, or have given up. */
