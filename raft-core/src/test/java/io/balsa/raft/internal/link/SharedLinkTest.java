@@ -321,6 +321,7 @@ class SharedLinkTest {
     connect(c, restarted);
     assertThat(restarted.identified).doesNotContain(c.incarnation);
 
+    runFor(2);
     disconnect(a, dead);
 
     assertThat(exchange(c, restarted)).isTrue();
