@@ -85,6 +85,25 @@ class RequestCodecTest {
     assertThat(machine.length).isZero();
   }
 
+  private static Throwable failureInCallback(CompletableFuture<byte[]> response) {
+    return CODEC.send(StringValue.of(""), bytes -> response).handle((result, e) -> e).join();
+  }
+
+  @Test
+  void callbackGetsTheExceptionItself() {
+    CommandRejectedException rejection = new CommandRejectedException("taken");
+    assertThat(failureInCallback(CompletableFuture.failedFuture(rejection))).isSameAs(rejection);
+    assertThat(failureInCallback(CompletableFuture.completedFuture(new byte[] {0, -1})))
+        .isInstanceOf(ResponseLostException.class);
+  }
+
+  @Test
+  void cancellationReachesTheTarget() {
+    CompletableFuture<byte[]> waitingQuery = new CompletableFuture<>();
+    CODEC.send(StringValue.of(""), bytes -> waitingQuery).cancel(false);
+    assertThat(waitingQuery).isCancelled();
+  }
+
   @Test
   void resultWithoutEncodingIsLost() {
     Length machine =
