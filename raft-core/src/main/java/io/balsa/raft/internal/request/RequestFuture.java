@@ -84,9 +84,8 @@ public class RequestFuture<T> extends ServiceFuture<T> {
   }
 
   private RaftException expiry() {
-    if (mayBeExecuted) {
-      return new OutcomeUnknownException(
-          "the request had no result within its timeout, but may still be executed");
+    if (mayBeExecuted) { // only the cause, because the refusals of other requests quote it
+      return new OutcomeUnknownException("the request had no result within its timeout");
     }
     if (hasResult()) {
       return new NotExecutedException(
