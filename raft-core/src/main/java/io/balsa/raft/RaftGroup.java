@@ -41,10 +41,11 @@ public interface RaftGroup {
    *
    * <p>The commands of this node or client run in the order of their calls, also across failovers.
    * A failed command does not stop later ones; with an unknown outcome, it runs before them or
-   * never. A large command delays later ones. Reads and callbacks have no such order.
+   * never. A command above 512 KiB delays later ones. Reads and callbacks have no such order.
    *
    * <p>Under overload, a command is {@linkplain NotExecutedException#isOverload refused}: at once
    * if the memory for requests is full, or after half of its timeout behind earlier commands.
+   * Cancelling the future does not withdraw the command.
    *
    * <p>All calls share an implicit session, which opens on demand and closes when it is idle. Use
    * {@link #openSession} for state that must end with this process.

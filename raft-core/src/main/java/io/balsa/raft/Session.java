@@ -31,8 +31,10 @@ public interface Session extends AutoCloseable {
    * @param command 0 to {@link RaftNode#maxCommandBytes()} bytes; copied
    * @return the response of the state machine. The future fails with:
    *     <ul>
-   *       <li>{@link NotExecutedException}: the node is overloaded, or found no leader within the
-   *           timeout. Proposing again is safe.
+   *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
+   *       <li>Another {@link NotExecutedException}: the node is overloaded, or found no leader
+   *           within the timeout. Proposing again is safe, but the command then runs after later
+   *           ones.
    *       <li>{@link OutcomeUnknownException}: no result within the timeout. The command may have
    *           been executed once, or may be executed later.
    *       <li>{@link SessionLostException}: the session expired. Open another session.
