@@ -54,7 +54,7 @@ class CongestionControlTest {
     for (double timeout : List.of(2.0, 10.0)) {
       for (Outage outage : Outage.values()) {
         for (int perRoundTrip : List.of(30, 500)) {
-          for (double shorter : List.of(0.001, timeout / 100, timeout / 8.5)) {
+          for (double shorter : List.of(0.001, timeout / 100, 0.115 * timeout)) {
             changes.add(Arguments.of(timeout, shorter, timeout / 4, perRoundTrip, outage));
             changes.add(Arguments.of(timeout, timeout / 4, shorter, perRoundTrip, outage));
           }
