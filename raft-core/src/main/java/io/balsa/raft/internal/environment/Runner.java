@@ -1,5 +1,7 @@
 package io.balsa.raft.internal.environment;
 
+import java.util.concurrent.CompletableFuture;
+
 /**
  * Calls a poll method periodically, and after each call of {@link #wake}. Two calls of the poll
  * method never overlap.
@@ -53,6 +55,16 @@ public interface Runner {
    * the runner was not started, this call has no effect.
    */
   void stop();
+
+  /**
+   * Returns a future for the end of the last poll, which can outlast {@link #stop}. Only the
+   * runners of the groups of a host need to report it.
+   *
+   * @return by default, a future that never completes
+   */
+  default CompletableFuture<Void> ended() {
+    return new CompletableFuture<>();
+  }
 
   /**
    * Lets threads that wait for this processor run first. Called by a poll whose work grows

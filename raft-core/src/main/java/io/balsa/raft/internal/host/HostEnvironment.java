@@ -11,6 +11,7 @@ import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 /**
@@ -211,10 +212,16 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     return machine.observer(group);
   }
 
-  /** Runs a task on a thread of its own, and waits at most some seconds for its end. */
+  /** Runs a task once on a thread of its own, and waits at most some seconds for its end. */
   public void attempt(Runnable task) {
     Runner runner = machine.runner("balsa-close", 0);
-    runner.start(task);
+    AtomicBoolean isDue = new AtomicBoolean(true); // the stop can cause a second poll
+    runner.start(
+        () -> {
+          if (isDue.getAndSet(false)) {
+            task.run();
+          }
+        });
     runner.stop();
   }
 

@@ -195,7 +195,8 @@ final class OtherGroup {
           if (restored.containsAll(existing)) {
             copies.add(host.id());
           }
-        });
+        },
+        cluster::fail);
   }
 
   void onHostStarted(SimulatedHost<?> host) {
@@ -320,7 +321,12 @@ final class OtherGroup {
       if (first.isFounding() && creations.putIfAbsent(first.clusterId(), host.id()) == null) {
         interruptSometimes();
       }
-    } catch (IllegalStateException moved) {
+    } catch (IllegalStateException refusal) {
+      if (refusal.getCause() instanceof IOException failure) {
+        throw failure;
+      } else if (refusal.getCause() != null) {
+        throw refusal;
+      }
       cluster.note(host.id(), "refused to create " + name + " again");
     }
     isCreationDue = false;

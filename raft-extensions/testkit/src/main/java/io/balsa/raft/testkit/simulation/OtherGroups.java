@@ -29,31 +29,40 @@ import java.util.stream.Collectors;
  *       deleted: see {@link OtherGroup}.
  *   <li>A leader quiesces only when each connected follower has all entries, because it repeats
  *       none.
+ *   <li>A host closes each state machine once, after its last call, and before {@code onDelete} or
+ *       the next one.
  *   <li>After the faults, each group executes a request soon, and its replicas become equal.
  *   <li>A query that waits for a change that never comes ends after its timeout.
  * </ul>
  */
 final class OtherGroups {
   /** A set of numbers, each added at most once. */
-  static final class NumberSet implements StateMachine {
+  static final class NumberSet implements StateMachine, AutoCloseable {
     private final Consumer<Set<Long>> onRestored;
+    private final Consumer<AssertionError> onViolation;
     TreeSet<Long> numbers;
+    boolean isClosed;
 
-    NumberSet(Set<Long> existing, Consumer<Set<Long>> onRestored) {
+    NumberSet(
+        Set<Long> existing, Consumer<Set<Long>> onRestored, Consumer<AssertionError> onViolation) {
+      this.onViolation = onViolation;
       this.onRestored = onRestored;
       numbers = new TreeSet<>(existing);
     }
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
+      checkOpen();
       numbers.add(ByteBuffer.wrap(command).getLong());
       return new byte[0];
     }
 
     @Override
     public SnapshotWriter snapshot() {
+      checkOpen();
       TreeSet<Long> image = new TreeSet<>(numbers);
       return out -> {
+        checkOpen();
         DataOutputStream data = new DataOutputStream(out);
         data.writeInt(image.size());
         for (long number : image) {
@@ -64,12 +73,25 @@ final class OtherGroups {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
+      checkOpen();
       DataInputStream data = new DataInputStream(snapshot);
       numbers = new TreeSet<>();
       for (int left = data.readInt(); left > 0; left--) {
         numbers.add(data.readLong());
       }
       onRestored.accept(numbers);
+    }
+
+    @Override
+    public void close() {
+      checkOpen();
+      isClosed = true;
+    }
+
+    private void checkOpen() {
+      if (isClosed) {
+        onViolation.accept(new AssertionError("a host calls a state machine that it has closed"));
+      }
     }
   }
 

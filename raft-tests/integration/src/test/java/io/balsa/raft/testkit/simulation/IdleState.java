@@ -57,6 +57,7 @@ final class IdleState {
           "HostLink.groups",
           "HostLink.addresses",
           "GroupLifecycle.nodes",
+          "OpenStateMachines.byGroup",
           "SharedLink.own",
           "HostLink.processes",
           "SharedLink.peers",
