@@ -60,7 +60,7 @@ public final class ShardedStore implements AutoCloseable {
             .start());
   }
 
-  /** Each shard has a fixed creator. The hosts take turns, so that the leaders spread. */
+  /** Runs once, not at each start. The hosts take turns, so that the leaders spread. */
   private void createShards() throws IOException {
     List<CompletableFuture<Void>> ready = new ArrayList<>();
     for (int shard = 0; shard < SHARDS; shard++) {

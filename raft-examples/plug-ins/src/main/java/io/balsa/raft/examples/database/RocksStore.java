@@ -264,7 +264,10 @@ public final class RocksStore implements StateMachine, Closeable {
     }
   }
 
-  /** Waits for running queries, and closes the database. Close the node first. */
+  /**
+   * Waits for running queries, and closes the database. Close a single node first; a host calls
+   * this method itself.
+   */
   @Override
   public void close() {
     lock.writeLock().lock();
