@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.balsa.raft.CommandRejectedException;
@@ -37,7 +38,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -356,6 +361,186 @@ class JsonCodecTest {
   void truncatedSnapshotIsAnIoException() {
     assertThatThrownBy(
             () -> json.readSnapshot(new ByteArrayInputStream(new byte[] {'{'}), Image.class))
+        .isInstanceOf(IOException.class);
+  }
+
+  private <T> T restore(Record state, Class<T> type) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    json.writeSnapshot(state, out);
+    return json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type);
+  }
+
+  @Test
+  void restoreFailsAtAnUnknownFieldWithAValue() {
+    record Before(Object limit, String id) {}
+    record After(String id, Object limit) {}
+    record Renamed(String id, long credit) {}
+    record Removed(String id) {}
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Lenient(String id, long credit) {}
+    for (Object value : List.of(5000, 0.1, true, "0", List.of(0), Map.of("a", 0))) {
+      for (Record state : List.of(new Before(value, "a"), new After("a", value))) {
+        for (Class<?> type : List.of(Renamed.class, Removed.class, Lenient.class, Clear.class)) {
+          assertThatThrownBy(() -> restore(state, type), "%s as %s", state, type)
+              .isInstanceOf(IOException.class)
+              .hasMessageContainingAll("@JsonProperty", type.getName());
+        }
+      }
+    }
+  }
+
+  @Test
+  void restoreIgnoresEmptyFieldsOfALaterRelease() throws IOException {
+    record Later(Object first, String seat, int price, Object last) {}
+    for (Object empty :
+        Arrays.asList(null, 0, 0.0, new BigDecimal("0.00"), false, "", List.of(), Map.of())) {
+      assertThat(restore(new Later(empty, "A1", 2, empty), Reserve.class))
+          .isEqualTo(new Reserve("A1", 2));
+    }
+  }
+
+  @Test
+  void fieldCanBeRenamedOrDroppedOnPurpose() throws IOException {
+    record Renamed(String seat, @JsonProperty("price") int cents) {}
+    @JsonIgnoreProperties("price")
+    record Dropped(String seat) {}
+    Reserve first = new Reserve("A1", 2);
+    assertThat(restore(first, Renamed.class)).isEqualTo(new Renamed("A1", 2));
+    assertThat(restore(new Renamed("A1", 2), Reserve.class)).isEqualTo(first);
+    assertThat(restore(first, Dropped.class)).isEqualTo(new Dropped("A1"));
+  }
+
+  static final class Square {
+    @JsonProperty final int side;
+
+    Square(@JsonProperty("side") int side) {
+      this.side = side;
+    }
+
+    public int getArea() {
+      return side * side;
+    }
+  }
+
+  @Test
+  void restoreAcceptsComputedFields() throws IOException {
+    record Cube(Square face) {
+      @JsonProperty
+      int volume() {
+        return face.getArea() * face.side;
+      }
+    }
+    assertThat(restore(new Cube(new Square(2)), Cube.class).volume()).isEqualTo(8);
+  }
+
+  sealed interface Status {}
+
+  /** The class that Kotlin compiles an object without {@code data} to. */
+  static final class Closed implements Status {
+    static final Closed INSTANCE = new Closed();
+  }
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static final class Unmapped {
+    boolean isActive;
+  }
+
+  sealed interface Setting {}
+
+  sealed interface Labeled<L> {}
+
+  sealed interface Maybe<T> {}
+
+  record Value<T>(T value) implements Setting, Labeled<String>, Maybe<T> {}
+
+  @Test
+  void refusesTypesThatDoNotComeBack() {
+    record Erased(Setting setting) {}
+    record Unbound(Labeled<String> labeled) {}
+    record Sorted(SortedSet<Reserve> offers) {}
+    record Queued(PriorityQueue<Box<Long>> offers) {}
+    record SortedKeys(TreeMap<Currency, Long> prices) {}
+    assertThat(
+            List.of(
+                Status.class,
+                Unmapped.class,
+                Erased.class,
+                Unbound.class,
+                Sorted.class,
+                Queued.class,
+                SortedKeys.class))
+        .allSatisfy(
+            type ->
+                assertThatIllegalArgumentException()
+                    .isThrownBy(() -> JsonCodec.of(type, Void.class, json)));
+    record Fine(Maybe<BigDecimal> price, SortedSet<String> names) {}
+    assertArrives(
+        Fine.class, new Fine(new Value<>(new BigDecimal("10.50")), new TreeSet<>(Set.of("a"))));
+  }
+
+  @com.fasterxml.jackson.databind.annotation.JsonNaming
+  interface Named2 {}
+
+  @tools.jackson.databind.annotation.JsonNaming
+  interface Named3 {}
+
+  @Test
+  void refusesAnnotationsOfTheOtherJackson() {
+    record Pay2(@com.fasterxml.jackson.databind.annotation.JsonDeserialize Flag flag) {}
+    record Pay3(@tools.jackson.databind.annotation.JsonDeserialize Flag flag) {}
+    record Order2(long totalCents) implements Named2 {}
+    record Order3(long totalCents) implements Named3 {}
+    @com.fasterxml.jackson.databind.annotation.JsonSerialize
+    enum Size2 {}
+    @tools.jackson.databind.annotation.JsonSerialize
+    enum Size3 {}
+    final class Deep2 {
+      @JsonProperty List<? extends Pay2[]> payments;
+    }
+    final class Deep3 {
+      @JsonProperty List<? extends Pay3[]> payments;
+    }
+    List<Class<?>> two = List.of(Pay2.class, Order2.class, Size2.class, Deep2.class);
+    List<Class<?>> three = List.of(Pay3.class, Order3.class, Size3.class, Deep3.class);
+    boolean isTwo = json == Jackson2.INSTANCE;
+    (isTwo ? two : three).forEach(type -> JsonCodec.of(type, type, json));
+    for (Class<?> type : isTwo ? three : two) {
+      assertThatIllegalArgumentException()
+          .as(type.getName())
+          .isThrownBy(() -> JsonCodec.of(type, type, json))
+          .withMessageContainingAll("@com.fasterxml.jackson", "@tools.jackson");
+    }
+    assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.snapshot(new Order2(1250)));
+  }
+
+  @Test
+  void acceptsAnnotationsOfBothJacksons() {
+    @com.fasterxml.jackson.databind.annotation.JsonNaming(
+        com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    @tools.jackson.databind.annotation.JsonNaming(
+        tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    record Order(long totalCents) {}
+    assertArrives(Order.class, new Order(1250));
+  }
+
+  record Chain(Chain next) {
+    static Chain of(int length) {
+      return length == 0 ? null : new Chain(of(length - 1));
+    }
+  }
+
+  @Test
+  void limitsAreTheSameInBothVersions() throws IOException {
+    assertThat(json.read('"' + "x".repeat(21_000_000) + '"', String.class).length())
+        .isEqualTo(21_000_000);
+    assertThat(json.read("9".repeat(1000), BigDecimal.class)).isPositive();
+    assertThatThrownBy(() -> json.read("9".repeat(1001), BigDecimal.class));
+    String deepest = json.write(Chain.of(250));
+    assertThat(json.read(deepest, Chain.class)).isNotNull();
+    assertThatThrownBy(() -> json.read("{\"next\":" + deepest + "}", Chain.class));
+    assertThatThrownBy(() -> json.write(Chain.of(260)));
+    assertThat(restore(Chain.of(500), Chain.class)).isNotNull();
+    assertThatThrownBy(() -> json.writeSnapshot(Chain.of(510), new ByteArrayOutputStream()))
         .isInstanceOf(IOException.class);
   }
 }

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +64,7 @@ class JsonUpgradeTest {
 
     @Override
     public SnapshotWriter snapshot() {
-      return JsonCodec.snapshot(new Image(Map.copyOf(bookings)));
+      return JsonCodec.snapshot(new Image(new TreeMap<>(bookings)));
     }
 
     @Override
@@ -107,7 +108,7 @@ class JsonUpgradeTest {
 
     @Override
     public SnapshotWriter snapshot() {
-      return JsonCodec.snapshot(new Image(Map.copyOf(bookings)));
+      return JsonCodec.snapshot(new Image(new TreeMap<>(bookings)));
     }
 
     @Override
@@ -160,6 +161,67 @@ class JsonUpgradeTest {
           .hasSize(14)
           .containsEntry("n22", new Seats.Booking("bob", null))
           .containsEntry("n32", new Seats.Booking("bob", 30));
+    }
+  }
+
+  /** The second release as the guide describes it, with the version and a new map in its state. */
+  static class CountingSeats extends FirstSeats {
+    record Image(Map<String, Booking> bookings, int version, Map<String, Integer> attempts) {}
+
+    int version;
+    Map<String, Integer> attempts = new TreeMap<>();
+
+    @Override
+    public Booking execute(CommandContext context, Reserve command) {
+      Booking booking = super.execute(context, command);
+      if (context.version() >= 2) {
+        version = context.version();
+        attempts.merge(command.user, 1, Integer::sum);
+      }
+      return booking;
+    }
+
+    @Override
+    public long digest() {
+      return version >= 2 ? 31 * super.digest() + attempts.hashCode() : super.digest();
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      return JsonCodec.snapshot(
+          new Image(new TreeMap<>(bookings), version, new TreeMap<>(attempts)));
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      Image image = JsonCodec.restore(snapshot, Image.class);
+      bookings = new TreeMap<>(image.bookings);
+      version = image.version;
+      attempts = new TreeMap<>(Objects.requireNonNullElse(image.attempts, Map.of()));
+    }
+  }
+
+  @Test
+  void allNodesRollBackUntilTheActivation() {
+    THREE.forEach(id -> cluster.start(id, new FirstSeats()));
+    cluster.settle();
+    cluster.result(cluster.node("n1").holdVersion());
+    rollOut("A", CountingSeats::new, 2);
+    rollOut("B", FirstSeats::new, 1);
+    rollOut("C", CountingSeats::new, 2);
+    cluster.result(cluster.node("n1").activateVersion(2));
+    rollOut("D", CountingSeats::new, 2);
+    CountingSeats seats = cluster.result(cluster.<CountingSeats>node("n3").read(state -> state));
+    assertThat(seats.bookings).hasSize(24);
+    assertThat(seats.attempts).isEqualTo(Map.of("ann", 3, "bob", 3));
+  }
+
+  /** Each node restores a snapshot of its previous release. */
+  private void rollOut(String row, Supplier<FirstSeats> release, int version) {
+    for (String id : THREE) {
+      cluster.result(cluster.node(id).snapshot());
+      cluster.start(id, release.get(), builder -> builder.version(version));
+      reserveTwo(row + id);
     }
   }
 }

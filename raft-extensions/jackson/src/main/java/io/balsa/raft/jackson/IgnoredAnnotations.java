@@ -1,0 +1,108 @@
+package io.balsa.raft.jackson;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the annotations that only the other version of Jackson reads. The versions share {@code
+ * jackson-annotations}, but each has its own {@code @JsonDeserialize} or {@code @JsonNaming}.
+ */
+final class IgnoredAnnotations {
+  private final Set<Class<?>> checked = new HashSet<>();
+  private final Json json;
+
+  private IgnoredAnnotations(Json json) {
+    this.json = json;
+  }
+
+  /**
+   * Throws an {@link IllegalArgumentException} if a type or a part of it has such an annotation.
+   */
+  static void check(Class<?> declared, Json json) {
+    new IgnoredAnnotations(json).checkTypes(declared);
+  }
+
+  private void checkTypes(Type... types) {
+    for (Type type : types) {
+      if (type instanceof WildcardType wildcard) {
+        checkTypes(wildcard.getUpperBounds());
+      } else if (type instanceof GenericArrayType array) {
+        checkTypes(array.getGenericComponentType());
+      } else if (type instanceof ParameterizedType generic) {
+        checkTypes(generic.getRawType());
+        checkTypes(generic.getActualTypeArguments());
+      } else if (type instanceof Class<?> array && array.isArray()) {
+        checkTypes(array.getComponentType());
+      } else if (type instanceof Class<?> plain && !isOfJdk(plain) && checked.add(plain)) {
+        checkClass(plain);
+      }
+    }
+  }
+
+  private void checkClass(Class<?> type) {
+    checkWithSupertypes(type);
+    if (type.isEnum() || hasOwnEncoding(type)) {
+      return;
+    }
+    if (type.isSealed()) {
+      checkTypes(type.getPermittedSubclasses());
+    }
+    for (JsonSubTypes subtypes : type.getAnnotationsByType(JsonSubTypes.class)) {
+      Stream.of(subtypes.value()).forEach(subtype -> checkTypes(subtype.value()));
+    }
+    SupportedTypes.fields(type)
+        .filter(field -> !field.isAnnotationPresent(JsonIgnore.class) && !hasOwnEncoding(field))
+        .forEach(field -> checkTypes(field.getGenericType()));
+  }
+
+  private void checkWithSupertypes(Class<?> type) {
+    SupportedTypes.elements(type).forEach(element -> checkElement(element, type));
+    Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+        .filter(supertype -> !isOfJdk(supertype))
+        .forEach(this::checkWithSupertypes);
+  }
+
+  private void checkElement(AnnotatedElement element, Class<?> owner) {
+    List<String> names = annotations(element).toList();
+    for (String name : names) {
+      String own = json.annotationPackage() + name.substring(name.lastIndexOf('.'));
+      if (!names.contains(own)) {
+        throw new IllegalArgumentException(
+            "JsonCodec's version of Jackson ignores @%s in %s: put @%s beside it, or in its place"
+                .formatted(name, owner.getName(), own));
+      }
+    }
+  }
+
+  /** An own serializer is the way out for a class whose annotations the service cannot change. */
+  private static boolean hasOwnEncoding(AnnotatedElement element) {
+    return annotations(element).anyMatch(name -> name.endsWith(".JsonSerialize"));
+  }
+
+  /** Returns the names of the annotations that belong to one version, also those in a bundle. */
+  private static Stream<String> annotations(AnnotatedElement element) {
+    return Stream.of(element.getAnnotations())
+        .map(Annotation::annotationType)
+        .flatMap(
+            type ->
+                type.isAnnotationPresent(JacksonAnnotationsInside.class)
+                    ? annotations(type)
+                    : Stream.of(type.getName()))
+        .filter(name -> name.contains(".jackson.databind.annotation."));
+  }
+
+  private static boolean isOfJdk(Class<?> type) {
+    return type.getPackageName().startsWith("java.");
+  }
+}
