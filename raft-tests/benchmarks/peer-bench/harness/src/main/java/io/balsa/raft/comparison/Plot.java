@@ -1,10 +1,12 @@
 package io.balsa.raft.comparison;
 
 import java.text.NumberFormat;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /**
  * Draws the latency against the throughput of each library, as an SVG image. Each point is the
@@ -19,6 +21,7 @@ final class Plot {
   private static final int PANEL = TOP + HEIGHT + 50;
   private static final int LEGEND = WIDTH + 30;
   private static final int PAGE = 680;
+  private static final double MARGIN = 1.3;
   private static final String LATENCY = "p99.9 µs";
   private static final List<String> COLORS =
       List.of(
@@ -27,8 +30,22 @@ final class Plot {
   private final StringBuilder svg = new StringBuilder();
   private final List<Sample> samples;
   private final List<String> libraries;
-  private final double[] rates;
-  private final double[] latencies;
+  private Axis rates;
+  private Axis latencies;
+
+  /** A logarithmic axis. */
+  private record Axis(double from, double to) {
+    double position(double value) {
+      return Math.log(value / from) / Math.log(to / from);
+    }
+
+    double[] ticks() {
+      return DoubleStream.iterate(1, decade -> decade <= to, decade -> 10 * decade)
+          .flatMap(decade -> DoubleStream.of(decade, 3 * decade))
+          .filter(tick -> tick >= from && tick <= to)
+          .toArray();
+    }
+  }
 
   private Plot(List<Sample> samples) {
     this.samples = samples.stream().filter(s -> s.outstanding() > 0).toList();
@@ -38,20 +55,19 @@ final class Plot {
                 Comparator.comparing((String name) -> !name.equals("balsa"))
                     .thenComparing(name -> name))
             .toList();
-    rates = decades("ops/s");
-    latencies = decades(LATENCY);
   }
 
-  /** Returns the powers of ten around all medians of a metric. */
-  private double[] decades(String metric) {
-    double[] values =
+  /** Returns an axis around the medians of one load. */
+  private Axis axis(String load, String metric) {
+    DoubleSummaryStatistics medians =
         samples.stream()
-            .filter(s -> s.metric().equals(metric))
-            .mapToDouble(Sample::value)
-            .toArray();
-    double lowest = Arrays.stream(values).min().orElse(1);
-    double highest = Arrays.stream(values).max().orElse(10);
-    return new double[] {Math.floor(Math.log10(lowest)), Math.ceil(Math.log10(highest))};
+            .filter(s -> s.load().equals(load) && s.metric().equals(metric))
+            .collect(Collectors.groupingBy(s -> List.of(s.subject(), s.outstanding())))
+            .values()
+            .stream()
+            .mapToDouble(Report::median)
+            .summaryStatistics();
+    return new Axis(medians.getMin() / MARGIN, medians.getMax() * MARGIN);
   }
 
   static String create(List<Sample> samples) {
@@ -80,31 +96,27 @@ final class Plot {
     svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }
 
-  private static double position(double value, double[] decades) {
-    return (Math.log10(value) - decades[0]) / (decades[1] - decades[0]);
-  }
-
   private double x(double rate) {
-    return WIDTH * position(rate, rates);
+    return WIDTH * rates.position(rate);
   }
 
   private double y(double latency) {
-    return HEIGHT * (1 - position(latency, latencies));
+    return HEIGHT * (1 - latencies.position(latency));
   }
 
   private void addAxes(String load) {
+    rates = axis(load, "ops/s");
+    latencies = axis(load, LATENCY);
     NumberFormat compact =
         NumberFormat.getCompactNumberInstance(Locale.US, NumberFormat.Style.SHORT);
     add("<text x=\"0\" y=\"-14\" font-weight=\"bold\">latency (p99.9) of %s</text>", load);
-    for (double decade = rates[0]; decade <= rates[1]; decade++) {
-      double rate = Math.pow(10, decade);
+    for (double rate : rates.ticks()) {
       add("<path d=\"M%.0f 0V%d\" stroke=\"#ddd\"/>", x(rate), HEIGHT);
       add(
           "<text x=\"%.0f\" y=\"%d\" text-anchor=\"middle\">%s</text>",
           x(rate), HEIGHT + 17, compact.format(rate));
     }
-    for (double decade = latencies[0]; decade <= latencies[1]; decade++) {
-      double latency = Math.pow(10, decade);
+    for (double latency : latencies.ticks()) {
       add("<path d=\"M0 %.0fH%d\" stroke=\"#ddd\"/>", y(latency), WIDTH);
       add(
           "<text x=\"-6\" y=\"%.0f\" text-anchor=\"end\">%s ms</text>",

@@ -105,7 +105,9 @@ final class Report {
 
   private void addCompactTable(String load) {
     List<Sample> table = select(s -> s.load().equals(load));
-    List<String> header = new ArrayList<>(List.of(load + ", per second (p99 in ms)"));
+    text.append(Character.toUpperCase(load.charAt(0))).append(load.substring(1));
+    text.append(", per second (p99 in ms):\n\n");
+    List<String> header = new ArrayList<>(List.of("library"));
     outstanding(table).forEach(n -> header.add(n == 1 ? "one caller" : n + " in flight"));
     addHeader(header);
     for (String subject : distinct(table, Sample::subject)) {
