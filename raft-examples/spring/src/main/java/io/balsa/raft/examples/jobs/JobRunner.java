@@ -53,15 +53,15 @@ class JobRunner {
     }
   }
 
-  private void run(String name, Grant grant) throws InterruptedException {
-    Job job = Jobs.QUERIES.send(new Jobs.ListAll(), group::read).join().jobs().get(name);
+  private void run(String name, Grant grant) throws Exception {
+    Job job = Jobs.QUERIES.send(new Jobs.ListAll(), group::read).get().jobs().get(name);
     if (job == null || !job.isDue()) {
       return; // another replica has just completed this run
     }
     LOG.info("{}: starting the run of {}", name, job.next());
     Thread.sleep(1_000); // the work; it can send grant.token() to a database, as a fencing token
     Jobs.Replace completion = new Jobs.Replace(name, job, job.afterRun(process));
-    if (Jobs.COMMANDS.send(completion, group::propose).join()) {
+    if (Jobs.COMMANDS.send(completion, group::propose).get()) {
       LOG.info("{}: completed the run of {}", name, job.next());
     } else { // after a long pause of this process, or a change of the job
       LOG.warn("{}: the run of {} does not count, because the job has changed", name, job.next());

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +62,7 @@ class PresenceTest {
   void countsUsers() {
     // docs/guides/state-machines.md begins
     int number = Presence.CODEC.send(new Active("ann"), node::propose).join();
-    Set<String> users = node.read(presence -> Set.copyOf(presence.users)).join();
+    Set<String> users = node.read(presence -> new TreeSet<>(presence.users)).join();
     // docs/guides/state-machines.md ends
     assertThat(number).isEqualTo(1);
     assertThat(users).containsExactly("ann");

@@ -1,0 +1,107 @@
+package io.balsa.raft.examples.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.LeaderTask;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.TypedStateMachine;
+import io.balsa.raft.jackson.JsonCodec;
+import io.balsa.raft.testkit.MemoryCluster;
+import io.balsa.raft.testkit.internal.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class OutboxTest {
+  sealed interface Command {}
+
+  record Mail(long id) implements Command {}
+
+  record Sent(long id) implements Command {}
+
+  static class Shop implements TypedStateMachine<Command, Boolean> {
+    record Image(List<Mail> outbox) {}
+
+    static final RequestCodec<Command, Boolean> CODEC = JsonCodec.of(Command.class, Boolean.class);
+
+    Queue<Mail> outbox = new ArrayDeque<>();
+
+    @Override
+    public RequestCodec<Command, Boolean> codec() {
+      return CODEC;
+    }
+
+    @Override
+    public Boolean execute(CommandContext context, Command command) {
+      context.changed("outbox");
+      return command instanceof Sent sent
+          ? outbox.removeIf(mail -> mail.id == sent.id)
+          : outbox.add((Mail) command);
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      return JsonCodec.snapshot(new Image(List.copyOf(outbox)));
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      outbox = new ArrayDeque<>(JsonCodec.restore(snapshot, Image.class).outbox);
+    }
+  }
+
+  // docs/guides/listeners.md begins
+  void sendMails(RaftNode<Shop> node, Consumer<Mail> mailer) throws Exception {
+    RaftNode<Shop> waiting = node.withTimeout(Duration.ofDays(7)); // then the task restarts
+    while (true) {
+      Mail mail = waiting.readWhen("outbox", shop -> shop.outbox.peek()).get();
+      mailer.accept(mail);
+      Shop.CODEC.send(new Sent(mail.id()), node::propose).get(); // removes it from the outbox
+    }
+  }
+
+  // docs/guides/listeners.md ends
+
+  @Test
+  void formerLeaderSendsNoMail() {
+    Set<Long> runningTerms = ConcurrentHashMap.newKeySet();
+    List<Mail> sent = new CopyOnWriteArrayList<>();
+    try (var cluster = MemoryCluster.start(Shop::new)) {
+      for (RaftNode<Shop> node : cluster.nodes()) {
+        node.addListener(
+            new LeaderTask(
+                term -> {
+                  runningTerms.add(term);
+                  try {
+                    sendMails(node, sent::add);
+                  } finally {
+                    runningTerms.remove(term);
+                  }
+                }));
+      }
+      RaftNode<Shop> node = cluster.leader();
+      send(node, new Mail(1));
+      long term = node.status().term();
+      node.transferLeadership().join();
+      Await.until("the former leader's task ends", () -> !runningTerms.contains(term));
+      send(node, new Mail(2));
+      assertThat(sent).containsOnly(new Mail(1), new Mail(2));
+    }
+  }
+
+  private static void send(RaftNode<Shop> node, Mail mail) {
+    Shop.CODEC.send(mail, node::propose).join();
+    node.readWhen("outbox", shop -> shop.outbox.isEmpty() ? true : null).join();
+  }
+}

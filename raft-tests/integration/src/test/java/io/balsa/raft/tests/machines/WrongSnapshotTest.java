@@ -1,0 +1,97 @@
+package io.balsa.raft.tests.machines;
+
+import static io.balsa.raft.status.NodeStatus.State.DIVERGED;
+import static io.balsa.raft.status.NodeStatus.State.OK;
+import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.CommandContext;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.tests.support.TurnCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Follows the runbook "Wrong snapshots" after a shallow copy in {@code snapshot()}. */
+class WrongSnapshotTest {
+  @AutoClose private final TurnCluster cluster = new TurnCluster(THREE);
+
+  /** The nodes share one thread here, so the test says which commands overtake a writer. */
+  private int depositsDuringSnapshot;
+
+  private static class Account implements StateMachine {
+    int balance;
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      balance++;
+      return null;
+    }
+
+    @Override
+    public long digest() {
+      return balance;
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      int copy = balance;
+      return out -> out.write(copy);
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      balance = snapshot.read();
+    }
+  }
+
+  private class ShallowAccount extends Account {
+    @Override
+    public SnapshotWriter snapshot() {
+      return out -> out.write(balance + depositsDuringSnapshot);
+    }
+  }
+
+  private void depositTen() {
+    for (int i = 0; i < 10; i++) {
+      cluster.result(cluster.node("n2").propose(new byte[1]));
+    }
+    cluster.settle();
+  }
+
+  private void restart(String id, Account release) {
+    cluster.start(id, release);
+    cluster.settle();
+  }
+
+  @Test
+  void runbookKeepsTheRightState() {
+    THREE.forEach(id -> cluster.start(id, new ShallowAccount()));
+    depositTen();
+    depositsDuringSnapshot = 10;
+    THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    depositTen();
+    restart("n1", new ShallowAccount());
+    assertThat(cluster.states()).containsExactly(DIVERGED, OK, OK);
+    assertThat(cluster.health("n1").problem())
+        .containsSubsequence("running", "snapshot()", "runbooks.md", "without digest()");
+
+    depositsDuringSnapshot = 0; // the writes have stopped
+    List.of("n2", "n3").forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    cluster.loseDirectory("n1");
+    restart("n1", new ShallowAccount());
+    for (String id : THREE) {
+      cluster.runUntil(() -> cluster.node(id).status().safeToStop().ok());
+      restart(id, new Account());
+    }
+
+    assertThat(cluster.states()).containsOnly(OK);
+    for (String id : THREE) {
+      int balance = cluster.result(cluster.<Account>node(id).read(account -> account.balance));
+      assertThat(balance).isEqualTo(20);
+    }
+  }
+}
