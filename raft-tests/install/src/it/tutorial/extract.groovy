@@ -1,5 +1,7 @@
 // Writes the files of the tutorial to release-1, and the same files with its diffs to release-2.
 // A code block belongs to the file that the text has named last.
+import java.nio.file.Files
+
 def page = new File(root, 'docs/start/tutorial.md').getText('UTF-8')
 
 def isFree = { port ->
@@ -30,11 +32,16 @@ page.eachMatch(/(?s)`(pom\.xml|src\/\S+\.java)`|```(\w+)\n(.*?)```/) { all, name
   }
 }
 
-['release-1': first, 'release-2': second].each { release, files ->
+def renamed = first.collectEntries { name, code -> [name, code.replace('entries', 'values')] }
+def recordings = new File(basedir, 'recordings')
+recordings.mkdirs()
+
+['release-1': first, renamed: renamed, 'release-2': second].each { release, files ->
   files.each { name, code ->
     def target = new File(basedir, "$release/$name")
     target.parentFile.mkdirs()
     target.setText(code, 'UTF-8')
   }
+  Files.createSymbolicLink(new File(basedir, "$release/src/test/recordings").toPath(), recordings.toPath())
 }
 true

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine and its timers, which a node keeps in the same snapshot. For {@link
@@ -51,6 +52,28 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
+  /** A result, or the reason of a rejection. As in a cluster, all rejections are equal. */
+  record Response(byte[] command, boolean isRejected, byte[] content) {
+    static Response of(byte[] command, byte @Nullable [] result) {
+      return new Response(command, false, result == null ? new byte[0] : result.clone());
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Response && toString().equals(other.toString());
+    }
+
+    @Override
+    public int hashCode() {
+      return toString().hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return text(isRejected ? REJECTED : content);
+    }
+  }
+
   record Timer(String name, Duration time, ByteBuffer command) {
     @Override
     public String toString() {
@@ -58,7 +81,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  record Capture(SnapshotWriter writer, Map<String, Timer> timers) {
+  record Capture(SnapshotWriter writer, List<Timer> timers) {
     /** Writes and closes the writer once, as a node does. */
     Snapshot write() throws IOException {
       ByteArrayOutputStream image = new ByteArrayOutputStream();
@@ -69,26 +92,35 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
   }
 
-  record Snapshot(byte[] image, Map<String, Timer> timers) {}
+  record Snapshot(byte[] image, List<Timer> timers) {}
 
   static final byte[] REJECTED = {};
+  private static final Timers NO_TIMERS = CommandContext.of(1).timers();
 
   final M machine;
-  private Map<String, Timer> timers = new TreeMap<>();
+  private final Map<String, Timer> timers = new TreeMap<>();
   private Duration now = Duration.ZERO;
 
   ContractReplica(M machine) {
     this.machine = machine;
   }
 
+  static CommandContext context(long index, Duration time, long session, int version) {
+    return new CommandContextRecord(
+        index, time, session, version, NO_TIMERS, topic -> {}, problem -> {});
+  }
+
+  static CommandContext withTimers(CommandContext of, Timers timers) {
+    return new CommandContextRecord(
+        of.index(), of.logTime(), of.session(), of.version(), timers, topic -> {}, problem -> {});
+  }
+
   /** Returns the responses to the executed commands. */
-  List<String> apply(Entry entry) {
+  List<Response> apply(Entry entry) {
     long index = entry.context().index();
     now = entry.context().logTime();
-    CommandContext context =
-        new CommandContextRecord(
-            index, now, entry.context().session(), 1, this, topic -> {}, text -> {});
-    List<String> responses = new ArrayList<>();
+    CommandContext context = withTimers(entry.context(), this);
+    List<Response> responses = new ArrayList<>();
     if (entry instanceof Command command) {
       responses.add(execute(context, command.command));
     } else if (entry instanceof EndOfSession end) {
@@ -107,8 +139,12 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     return responses;
   }
 
-  private String execute(CommandContext context, byte[] command) {
-    return text(call(machine, context, command.clone()));
+  private Response execute(CommandContext context, byte[] command) {
+    try {
+      return Response.of(command, machine.apply(context, command.clone()));
+    } catch (CommandRejectedException e) {
+      return new Response(command, true, String.valueOf(e.getMessage()).getBytes(UTF_8));
+    }
   }
 
   /** Returns the response to a command, or {@link #REJECTED}. */
@@ -166,13 +202,14 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   Capture capture() {
-    return new Capture(machine.snapshot(), Map.copyOf(timers));
+    return new Capture(machine.snapshot(), timers());
   }
 
   /** Restores a snapshot. Returns this replica. */
   ContractReplica<M> restore(Snapshot snapshot) throws IOException {
     machine.restore(new ByteArrayInputStream(snapshot.image));
-    timers = new TreeMap<>(snapshot.timers);
+    timers.clear();
+    snapshot.timers.forEach(timer -> timers.put(timer.name, timer));
     return this;
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit;
 
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** A rule of {@link StateMachineContract}, which reports its violation in a few lines. */
@@ -13,7 +14,15 @@ enum ContractRule {
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   REJECTION("a rejected command must change nothing"),
   APPLIED_INDEX(
-      "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first");
+      "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first"),
+  OLD_COMMANDS(
+      "a release must execute old commands as before: keep stored names (of a field or enum constant with @JsonProperty), and put new checks and results behind context.version()"),
+  OLD_DIGESTS(
+      "old commands must lead to the same digest() as before: keep stored names with @JsonProperty, put a new formula or effect behind context.version(), and use no hashCode of an enum"),
+  OLD_SNAPSHOTS(
+      "a release must restore old snapshots: keep stored names with @JsonProperty, let constructors accept all old values, and expect null in a new field"),
+  OLD_STATES(
+      "old commands and old snapshots must lead to the same state: keep stored names with @JsonProperty, put a new effect behind context.version(), and expect null in a new field");
 
   /** The characters that a report shows on each side of the first difference. */
   private static final int CONTEXT = 60;
@@ -42,6 +51,18 @@ enum ContractRule {
                 subject.formatted(arguments),
                 excerpt(first, difference),
                 excerpt(second, difference)));
+  }
+
+  /** Returns the result of an action, and reports its exception as a violation. */
+  <T> T call(Callable<T> action, String subject, Object... arguments) {
+    try {
+      return action.call();
+    } catch (Exception e) {
+      throw new AssertionError(
+          "%s%n  first difference: %s%n  threw: %s"
+              .formatted(text, subject.formatted(arguments), e),
+          e);
+    }
   }
 
   private static String describe(@Nullable Object value) {

@@ -1,0 +1,57 @@
+package io.balsa.raft.testkit;
+
+import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.RequestCodec;
+import io.balsa.raft.ResponseLostException;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.TypedStateMachine;
+import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.testkit.ContractReplica.Response;
+import io.balsa.raft.testkit.ContractReplica.Timer;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Passes bytes through the present codec of a typed state machine, so that a new field without a
+ * value is no difference. Bytes that the codec cannot decode stay as they are, for the comparison.
+ */
+final class Reencoder {
+  private Reencoder() {}
+
+  static List<Timer> timers(StateMachine machine, List<Timer> timers) {
+    return machine instanceof TypedStateMachine<?, ?> typed
+        ? timers.stream().map(timer -> reencode(typed.codec(), timer)).toList()
+        : timers;
+  }
+
+  static List<Response> responses(StateMachine machine, List<Response> responses) {
+    return machine instanceof TypedStateMachine<?, ?> typed
+        ? responses.stream().map(r -> r.isRejected() ? r : reencode(typed.codec(), r)).toList()
+        : responses;
+  }
+
+  private static <C> Timer reencode(RequestCodec<C, ?> codec, Timer timer) {
+    AtomicReference<C> decoded = new AtomicReference<>();
+    try {
+      codec.execute(
+          timer.command().array(),
+          command -> {
+            decoded.set(command);
+            return null;
+          });
+    } catch (CommandRejectedException | UnknownCommandException e) {
+      return timer;
+    }
+    return new Timer(timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(decoded.get())));
+  }
+
+  private static <R> Response reencode(RequestCodec<?, R> codec, Response response) {
+    try {
+      R result = codec.decodeResult(response.content());
+      return Response.of(response.command(), codec.execute(response.command(), any -> result));
+    } catch (CommandRejectedException | UnknownCommandException | ResponseLostException e) {
+      return response;
+    }
+  }
+}
