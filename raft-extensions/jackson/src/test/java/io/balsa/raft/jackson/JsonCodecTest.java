@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.UnknownCommandException;
@@ -431,6 +434,25 @@ class JsonCodecTest {
       }
     }
     assertThat(restore(new Cube(new Square(2)), Cube.class).volume()).isEqualTo(8);
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
+  sealed interface Shape {}
+
+  record Circle(int radius) implements Shape {}
+
+  @Test
+  void restoreKnowsTheFieldsThatAnnotationsWrite() throws IOException {
+    record Flat(String id, @JsonUnwrapped Reserve reserve) {}
+    record Shapes(Shape any, Circle circle, Command sealed) {}
+    record Extensible(String id, @JsonAnyGetter @JsonAnySetter Map<String, String> others) {}
+    for (Record state :
+        List.of(
+            new Shapes(new Circle(1), new Circle(2), new Reserve("A1", 2)),
+            new Flat("a", new Reserve("A1", 2)),
+            new Extensible("a", Map.of("b", "c")))) {
+      assertThat(restore(state, state.getClass())).isEqualTo(state);
+    }
   }
 
   sealed interface Status {}
