@@ -450,9 +450,7 @@ final class OtherGroup {
       (number % 2 == 0 ? node.propose(command) : node.proposeAtMostOnce(command))
           .thenRun(
               () -> {
-                if (node.status().configuration().isFounding()) {
-                  cluster.fail(new AssertionError(name + " serves a request during its creation"));
-                } else if (number >= firstNumber) {
+                if (number >= firstNumber) {
                   checkIsLatest(node.status().configuration().clusterId());
                   acknowledged.add(number);
                 }

@@ -43,6 +43,9 @@ final class OtherGroups {
     TreeSet<Long> numbers;
     boolean isClosed;
 
+    /** Whether the configuration of its node is founding. The status would show that too late. */
+    boolean isFounding;
+
     NumberSet(
         Set<Long> existing, Consumer<Set<Long>> onRestored, Consumer<AssertionError> onViolation) {
       this.onViolation = onViolation;
@@ -53,6 +56,9 @@ final class OtherGroups {
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
       checkOpen();
+      if (isFounding) {
+        onViolation.accept(new AssertionError("a group executes a command during its creation"));
+      }
       numbers.add(ByteBuffer.wrap(command).getLong());
       return new byte[0];
     }
