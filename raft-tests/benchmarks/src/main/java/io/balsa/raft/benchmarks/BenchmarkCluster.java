@@ -8,13 +8,12 @@ import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.examples.demo.FreePorts;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,9 +110,7 @@ final class BenchmarkCluster implements AutoCloseable {
   }
 
   static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+    return FreePorts.find(1).get(0);
   }
 
   private void findLeader() {

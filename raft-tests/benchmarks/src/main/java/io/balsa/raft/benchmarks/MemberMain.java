@@ -27,6 +27,8 @@ public final class MemberMain {
     READY,
     /** The number of groups that this member leads. */
     LEADERSHIPS,
+    /** Transfers the leadership of each group to this member. */
+    LEAD,
     /** The total of all accounts in the replicas of this member. */
     TOTAL,
     /** The number of local reads. The reads in flight and the seconds follow. */
@@ -104,6 +106,7 @@ public final class MemberMain {
       case READY -> awaitReady();
       case LEADERSHIPS ->
           nodes.stream().filter(node -> node.status().role() == Role.LEADER).count();
+      case LEAD -> lead();
       case TOTAL ->
           nodes.stream()
               .mapToLong(
@@ -120,6 +123,15 @@ public final class MemberMain {
       case THREADS -> probe.threads();
       case FILE_DESCRIPTORS -> probe.fileDescriptors();
     };
+  }
+
+  private long lead() {
+    for (RaftNode<Accounts> node : nodes) {
+      if (node.status().role() != Role.LEADER) {
+        node.transferLeadership(node.status().id().value()).join();
+      }
+    }
+    return nodes.size();
   }
 
   private long awaitReady() throws Exception {
