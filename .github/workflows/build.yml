@@ -23,7 +23,9 @@ jobs:
           java-version: ${{ matrix.java }}
           cache: maven
       - run: sudo apt-get -qq update && sudo apt-get -qq install -y strace
+      - run: sudo sysctl kernel.yama.ptrace_scope=0 # lets strace attach to a node
       - run: mvn -B -ntp verify -Pfull
+      - run: raft-tests/integration/mutants.sh --check
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

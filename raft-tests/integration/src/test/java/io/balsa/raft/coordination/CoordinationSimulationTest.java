@@ -1,18 +1,27 @@
 package io.balsa.raft.coordination;
 
-import io.balsa.raft.storage.FileStorage;
-import io.balsa.raft.testkit.simulation.Simulation;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.testkit.simulation.Campaign;
 import org.junit.jupiter.api.Test;
 
 /** Processes use locks and a map, while nodes, disks and the network fail. */
 class CoordinationSimulationTest {
   @Test
-  void validGrantsExcludeEachOtherUnderFaults() {
-    Simulation.of(new LockWorkload(), FileStorage::open).run(Integer.getInteger("balsa.seeds", 3));
+  void validGrantsExcludeEachOtherUnderFaults() throws InterruptedException {
+    simulate("locks");
   }
 
   @Test
-  void mapIsLinearizableUnderFaults() {
-    Simulation.of(new MapWorkload(), FileStorage::open).run(Integer.getInteger("balsa.seeds", 3));
+  void mapIsLinearizableUnderFaults() throws InterruptedException {
+    simulate("map");
+  }
+
+  private static void simulate(String workload) throws InterruptedException {
+    assertThat(
+            Campaign.passes(
+                "--workload", workload, "--seeds", System.getProperty("balsa.seeds", "3")))
+        .as("all seeds pass; the reports are in target/surefire-reports")
+        .isTrue();
   }
 }

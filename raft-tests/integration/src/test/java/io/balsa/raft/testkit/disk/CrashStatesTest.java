@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Crashes the durable log at every operation on its files. It must open again with all acknowledged
  * data and without unwritten data. Opening it twice must give the same log.
  */
-@Tag("slow")
 class CrashStatesTest {
   private static final boolean EXHAUSTIVE = Boolean.getBoolean("balsa.exhaustive");
   private static final int MOST = EXHAUSTIVE ? 600 : 16;
@@ -142,6 +141,7 @@ class CrashStatesTest {
     workload.save(1);
   }
 
+  @Tag("slow")
   @Test
   void st01_crashDuringCreationOfDirectory() throws IOException {
     crashEverywhere(
@@ -153,6 +153,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void st05_crashWhileSegmentsAreFilled() throws IOException {
     crashEverywhere(
@@ -176,6 +177,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void st01_crashDuringLongBatch() throws IOException {
     crashEverywhere(
@@ -193,6 +195,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void st05_crashDuringOverwrite() throws IOException {
     crashEverywhere(
@@ -215,6 +218,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void el01_crashDuringSaveOfTermAndVote() throws IOException {
     crashEverywhere(
@@ -236,6 +240,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void st05_crashDuringCloseAndOpen() throws IOException {
     crashEverywhere(
@@ -266,6 +271,7 @@ class CrashStatesTest {
     workload.append(21, 2, 40);
   }
 
+  @Tag("slow")
   @Test
   void sn03_crashDuringPublicationOfSnapshot() throws IOException {
     crashEverywhere(
@@ -280,6 +286,7 @@ class CrashStatesTest {
   }
 
   /** Overwritten entries must not return, even from a corrupt segment. */
+  @Tag("slow")
   @Test
   void sn10_crashDuringReplacementByEqualPosition() throws IOException {
     crashEverywhere(
@@ -294,6 +301,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void sn02_crashDuringCompaction() throws IOException {
     crashEverywhere(
@@ -318,6 +326,7 @@ class CrashStatesTest {
   }
 
   /** The whole log waits for the compaction, which can remove hundreds of segments. */
+  @Tag("slow")
   @Test
   void compactionForcesDirectoryOnce() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
@@ -349,16 +358,19 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void sn02_crashDuringInstallationBeyondLog() throws IOException {
     crashWhileReceiving(2, 40, 3000);
   }
 
+  @Tag("slow")
   @Test
   void sn02_crashDuringInstallationOfOtherTerm() throws IOException {
     crashWhileReceiving(1, 15, 500);
   }
 
+  @Tag("slow")
   @Test
   void sn01_crashDuringInstallationWithinLog() throws IOException {
     crashWhileReceiving(2, 15, 500);
@@ -381,6 +393,7 @@ class CrashStatesTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void st06_crashAfterDeathOfProcess() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(3));
@@ -406,6 +419,7 @@ class CrashStatesTest {
     return given != 0 ? LongStream.of(given) : LongStream.rangeClosed(1, EXHAUSTIVE ? 100 : 3);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "-Dbalsa.seed={0}")
   @MethodSource("seeds")
   void st05_crashDuringRandomRun(long seed) throws IOException {

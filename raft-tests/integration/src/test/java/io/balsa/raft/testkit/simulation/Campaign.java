@@ -101,11 +101,15 @@ public final class Campaign {
 
   /** Exits with code 1 if a seed has failed. */
   public static void main(String[] args) throws InterruptedException {
-    System.exit(new Campaign(Arguments.parse(args)).run() ? 0 : 1);
+    System.exit(passes(args) ? 0 : 1);
   }
 
-  /** Returns whether all seeds have passed. */
-  boolean run() throws InterruptedException {
+  /** Runs a campaign with these options, and returns whether all seeds have passed. */
+  public static boolean passes(String... options) throws InterruptedException {
+    return new Campaign(Arguments.parse(options)).run();
+  }
+
+  private boolean run() throws InterruptedException {
     long start = System.nanoTime();
     Thread[] workers = new Thread[arguments.threads];
     for (int i = 0; i < workers.length; i++) {

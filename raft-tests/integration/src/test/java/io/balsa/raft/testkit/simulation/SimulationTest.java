@@ -16,7 +16,7 @@ class SimulationTest {
   @Test
   void clustersRecoverFromAllFaults() throws InterruptedException {
     String seeds = System.getProperty("balsa.seeds", "20");
-    assertThat(new Campaign(Campaign.Arguments.parse(new String[] {"--seeds", seeds})).run())
+    assertThat(Campaign.passes("--seeds", seeds))
         .as(
             "all seeds pass; the reports are in target/surefire-reports/*.SimulationTest-output.txt")
         .isTrue();
