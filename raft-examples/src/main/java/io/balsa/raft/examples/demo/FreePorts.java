@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 public final class FreePorts {
   private static final int MIN = 10_000;
-  private static final int MAX = 32_000;
+  private static final int MAX = 30_000;
   private static final int BLOCK = 20;
   private static final int ATTEMPTS = 1_000;
 

@@ -6,12 +6,11 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.transport.netty.FreePort;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -66,22 +65,12 @@ final class LocalCluster implements AutoCloseable {
     this.directory = directory;
     this.domain = domain;
     for (int i = 1; i <= 4; i++) {
-      addresses.put("n" + i, "127.0.0.1:" + freePort());
+      addresses.put("n" + i, "127.0.0.1:" + FreePort.find());
     }
     for (int i = 1; i <= 3; i++) {
       start("n" + i);
     }
-    nodes.get("n1").ready().join();
-  }
-
-  private int freePort() throws IOException {
-    while (true) {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        if (!addresses.containsValue("127.0.0.1:" + socket.getLocalPort())) {
-          return socket.getLocalPort();
-        }
-      }
-    }
+    nodes.values().forEach(node -> node.ready().join());
   }
 
   String address(String id) {

@@ -9,9 +9,8 @@ import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.transport.netty.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -237,15 +236,9 @@ class ReplicasTest {
   }
 
   static String freeAddresses(String... ids) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
     List<String> addresses = new ArrayList<>();
     for (String id : ids) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
-      addresses.add(id + "=localhost:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      addresses.add(id + "=localhost:" + FreePort.find());
     }
     return String.join(",", addresses);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.Network;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,12 @@ import org.junit.jupiter.api.Test;
  * of the machines and links below the network.
  */
 public abstract class NetworkContract {
+  /** Outgoing connections get higher ports, so they take none of these before its use. */
+  private static final int FIRST_PORT = 32_000;
+
+  private static final int PORTS = 768;
+  private static final AtomicInteger NEXT_PORT = new AtomicInteger(new Random().nextInt(PORTS));
+
   /** A transport sends this many of the largest frames without an acknowledgement. */
   private static final int WINDOW = (4 << 20) / Network.MAX_FRAME_BYTES;
 
@@ -71,8 +79,15 @@ public abstract class NetworkContract {
    * @throws IOException if no address is free
    */
   protected String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return "127.0.0.1:" + socket.getLocalPort();
+    for (int attempt = 1; ; attempt++) {
+      int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS;
+      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+        return "127.0.0.1:" + socket.getLocalPort();
+      } catch (BindException taken) {
+        if (attempt == PORTS) {
+          throw taken;
+        }
+      }
     }
   }
 

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.awaitility.Durations.TWO_MINUTES;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.transport.netty.FreePort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,10 +30,7 @@ class ReplicatedServiceTest {
   static class OnlyLocks {}
 
   private static String twoMembers() throws IOException {
-    try (ServerSocket one = new ServerSocket(0);
-        ServerSocket two = new ServerSocket(0)) {
-      return "n1=localhost:%d,n2=localhost:%d".formatted(one.getLocalPort(), two.getLocalPort());
-    }
+    return "n1=localhost:%d,n2=localhost:%d".formatted(FreePort.find(), FreePort.find());
   }
 
   @Test

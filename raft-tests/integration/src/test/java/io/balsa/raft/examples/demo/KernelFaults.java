@@ -54,10 +54,26 @@ final class KernelFaults {
     };
   }
 
+  /** Ubuntu lets a user trace a child, but not attach to another process. */
   static void assumeSyncsCanFail() throws IOException, InterruptedException {
-    assumeTrue(
-        works("strace", "-o", "/dev/null", "-e", "inject=fsync:error=EIO", "true"),
-        "requires strace with permission to trace");
+    assumeTrue(works("strace", "-V"), "requires strace");
+    Process sibling =
+        new ProcessBuilder("yes").redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+    try {
+      // The injected signal ends the sibling, and so strace.
+      assumeTrue(
+          works(
+              "strace",
+              "-o",
+              "/dev/null",
+              "-e",
+              "inject=all:error=EIO:signal=KILL",
+              "-p",
+              "" + sibling.pid()),
+          "requires that strace may attach: sysctl kernel.yama.ptrace_scope=0");
+    } finally {
+      sibling.destroyForcibly();
+    }
   }
 
   private static boolean works(String... command) throws InterruptedException {
