@@ -6,11 +6,12 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -74,12 +75,15 @@ final class IgnoredAnnotations {
   }
 
   private void checkElement(AnnotatedElement element, Class<?> owner) {
-    List<String> names = annotations(element).toList();
-    for (String name : names) {
+    for (Annotation annotation : annotations(element).toList()) {
+      String name = nameOf(annotation);
       String own = json.annotationPackage() + name.substring(name.lastIndexOf('.'));
-      if (!names.contains(own)) {
+      if (annotations(element)
+          .noneMatch(
+              twin ->
+                  nameOf(twin).equals(own) && (hasArguments(twin) || !hasArguments(annotation)))) {
         throw new IllegalArgumentException(
-            "JsonCodec's version of Jackson ignores @%s in %s: put @%s beside it, or in its place"
+            "JsonCodec's version of Jackson ignores @%s in %s: put @%s beside it, or in its place. Give it the same arguments, and port the classes that they name"
                 .formatted(name, owner.getName(), own));
       }
     }
@@ -87,19 +91,35 @@ final class IgnoredAnnotations {
 
   /** An own serializer is the way out for a class whose annotations the service cannot change. */
   private static boolean hasOwnEncoding(AnnotatedElement element) {
-    return annotations(element).anyMatch(name -> name.endsWith(".JsonSerialize"));
+    return annotations(element).anyMatch(a -> nameOf(a).endsWith(".JsonSerialize"));
   }
 
-  /** Returns the names of the annotations that belong to one version, also those in a bundle. */
-  private static Stream<String> annotations(AnnotatedElement element) {
+  /** Returns the annotations that belong to one version, also those in a bundle. */
+  private static Stream<Annotation> annotations(AnnotatedElement element) {
     return Stream.of(element.getAnnotations())
-        .map(Annotation::annotationType)
         .flatMap(
-            type ->
-                type.isAnnotationPresent(JacksonAnnotationsInside.class)
-                    ? annotations(type)
-                    : Stream.of(type.getName()))
-        .filter(name -> name.contains(".jackson.databind.annotation."));
+            a ->
+                a.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
+                    ? annotations(a.annotationType())
+                    : Stream.of(a))
+        .filter(a -> nameOf(a).contains(".jackson.databind.annotation."));
+  }
+
+  private static String nameOf(Annotation annotation) {
+    return annotation.annotationType().getName();
+  }
+
+  private static boolean hasArguments(Annotation annotation) {
+    try {
+      for (Method argument : annotation.annotationType().getDeclaredMethods()) {
+        if (!Objects.deepEquals(argument.invoke(annotation), argument.getDefaultValue())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot read " + annotation, e);
+    }
   }
 
   private static boolean isOfJdk(Class<?> type) {

@@ -545,6 +545,15 @@ class JsonCodecTest {
     assertArrives(Order.class, new Order(1250));
   }
 
+  @Test
+  void refusesAPortedAnnotationWithoutItsArguments() {
+    @com.fasterxml.jackson.databind.annotation.JsonNaming(
+        com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy.class)
+    @tools.jackson.databind.annotation.JsonNaming
+    record Order(long totalCents) {}
+    assertThatIllegalArgumentException().isThrownBy(() -> JsonCodec.of(Order.class, Void.class));
+  }
+
   record Chain(Chain next) {
     static Chain of(int length) {
       return length == 0 ? null : new Chain(of(length - 1));

@@ -82,6 +82,9 @@ final class LogReplay<M extends StateMachine> {
       Entry entry = new Command(context, contract.command(random, version));
       Effect effect = runs.get(0).apply(entry);
       runs.stream().skip(1).forEach(run -> run.expect(entry, effect));
+      if (i == NEW_COMMANDS) {
+        runs.forEach(run -> run.expectStateOf(runs.get(0), entry));
+      }
     }
   }
 

@@ -300,6 +300,24 @@ class ReplayTest {
   }
 
   @Test
+  void coversTheEffectOfALateTimer() throws Exception {
+    Release late = FIRST.edit("plusSeconds(30)", "plusDays(30)");
+    Path file = record(late, "1");
+    assertFails(late.edit("orders.remove(expire.id())", "orders.clear()"), file.toString());
+  }
+
+  @Test
+  void valuesOutliveTheirVersion() throws Exception {
+    Release second = SECOND.edit("buy.remark()", "context.version() < 2 ? null : buy.remark()");
+    Path file = record(second, "2");
+    assertFails(
+        SECOND
+            .add("// test", "protected int oldestVersion() { return 2; }")
+            .edit("long owner) {", "long owner) { Order { Objects.requireNonNull(note); }"),
+        file.toString());
+  }
+
+  @Test
   void replaysAStateOnDisk() throws Exception {
     Release onDisk =
         FIRST
