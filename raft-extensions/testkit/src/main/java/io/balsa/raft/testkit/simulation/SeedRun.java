@@ -167,6 +167,9 @@ final class SeedRun<M extends StateMachine> {
     Set<String> leaks = new TreeSet<>(leaks());
     long timeout = cluster.parameters().electionTimeout().toNanos();
     long end = cluster.timeline().now() + 70 * timeout; // health remembers a slow disk for 60
+    if (cluster.otherGroups().count() > 0) {
+      end += MINUTE * 5 / 4; // a quiescent node looks at a disk problem each minute, by its clock
+    }
     while (!leaks.isEmpty() && cluster.timeline().now() < end && cluster.failure() == null) {
       cluster.advance(RunParameters.SECOND / 10);
       leaks.retainAll(leaks());
