@@ -3,10 +3,9 @@ package io.balsa.raft.comparison;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -20,9 +19,6 @@ final class Report {
 
   private static final String RATE = "ops/s";
   private static final String TAIL = "p99.9 µs";
-
-  /** Rounds vary so much that a lower ratio of two rates is a tie. */
-  private static final double LEAD = 1.5;
 
   /** Metrics that only the file with all results has. */
   private static final Set<String> DETAILS = Set.of("GC µs", "disk B", "fsyncs");
@@ -46,35 +42,19 @@ final class Report {
   /** Returns the sentence of the README that compares Balsa with the fastest other library. */
   static String summary(List<Sample> samples) {
     List<Sample> writes = samples.stream().filter(s -> s.load().startsWith("writes")).toList();
-    List<String> loads = distinct(writes, Sample::load);
-    return "\n  Against the fastest of %d other Java Raft libraries, with all members on %d cores, Balsa's rate of durable writes is\n  %s.\n  "
-        .formatted(
-            distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
-            Runtime.getRuntime().availableProcessors(),
-            loads.stream()
-                .map(load -> verdicts(writes, load))
-                .collect(Collectors.joining(";\n  it is ")));
-  }
-
-  /**
-   * Returns, for example, "level with 1 (1.2×) and ahead with 64 (1.7×) writes in flight in one
-   * process".
-   */
-  private static String verdicts(List<Sample> writes, String load) {
-    Map<String, List<String>> verdicts = new LinkedHashMap<>();
-    for (int outstanding : outstanding(writes)) {
-      double ratio = speedup(writes, load, outstanding);
-      String verdict = ratio >= LEAD ? "ahead" : ratio > 1 / LEAD ? "level" : "behind";
-      // Rounds down, so that a tie never reads as a lead.
-      verdicts
-          .computeIfAbsent(verdict, none -> new ArrayList<>())
-          .add(outstanding + " (" + Math.floor(10 * ratio) / 10 + "×)");
+    DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
+    for (String load : loads(writes)) {
+      for (int outstanding : outstanding(writes)) {
+        // Rounds down, so that a tie never reads as a lead.
+        ratios.accept(Math.floor(10 * speedup(writes, load, outstanding)) / 10);
+      }
     }
-    return verdicts.entrySet().stream()
-            .map(e -> e.getKey() + " with " + String.join(" or ", e.getValue()))
-            .collect(Collectors.joining(" and "))
-        + " writes in flight"
-        + load.substring(load.indexOf(" in "));
+    return "\n  Durable writes run at %s to %s times the rate of the fastest of %d other Java Raft libraries, on %d cores.\n  "
+        .formatted(
+            ratios.getMin(),
+            ratios.getMax(),
+            distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
+            Runtime.getRuntime().availableProcessors());
   }
 
   private static double speedup(List<Sample> writes, String load, int outstanding) {
