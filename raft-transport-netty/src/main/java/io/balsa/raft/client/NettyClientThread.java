@@ -36,14 +36,21 @@ final class NettyClientThread implements ClientThread {
   private final CallbackExecutor callbacks;
   private final Map<String, HostConnection> connections = new HashMap<>();
 
+  /** Starts the thread of a client without TLS. */
+  NettyClientThread() {
+    this(Security.none());
+  }
+
   /**
-   * Starts the thread.
+   * Starts the thread of a client with TLS.
    *
-   * @param tls the keys, or null for a client without TLS
    * @throws IOException if the keys cannot be loaded
    */
-  NettyClientThread(@Nullable Tls tls) throws IOException {
-    Security security = tls == null ? Security.none() : Security.tlsOfClient(tls, LOG);
+  NettyClientThread(Tls tls) throws IOException {
+    this(Security.tlsOfClient(tls, LOG));
+  }
+
+  private NettyClientThread(Security security) {
     reactor = new Reactor("client", TransportLimits.DEFAULT);
     Network network = new NettyNetwork(reactor, security, InetAddress::getAllByName, null);
     context =

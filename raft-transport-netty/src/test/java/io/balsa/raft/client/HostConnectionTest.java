@@ -29,7 +29,7 @@ class HostConnectionTest {
 
   @Test
   void keepsLeaderThatSendsALargeResponseSlowly() throws Exception {
-    NettyClientThread thread = new NettyClientThread(null);
+    NettyClientThread thread = new NettyClientThread();
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Member self = new Member(new NodeId("n1"), "127.0.0.1:" + server.getLocalPort());
       HostConnection.Connector connector = thread.connector(Hello.CLIENT, "g");

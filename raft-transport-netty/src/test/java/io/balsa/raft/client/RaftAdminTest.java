@@ -66,7 +66,7 @@ class RaftAdminTest {
 
   @Test
   void cl05_errorOnAThreadForCallbacksEndsTheClientAndItsRequests() throws Exception {
-    NettyClientThread thread = new NettyClientThread(null);
+    NettyClientThread thread = new NettyClientThread();
     AdminConnection connection =
         new AdminConnection("127.0.0.1:1", thread, thread.connector(Hello.ADMIN, "g"));
     CountDownLatch end = new CountDownLatch(1);

@@ -102,13 +102,7 @@ final class InteractiveCluster {
     return ClusterPage.open(
         cluster.nodes().stream().map(node -> node.config().raftAddress()).toList(),
         GROUP,
-        (node, group) -> {
-          try {
-            return RaftAdmin.connectInsecure(node, group);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
+        RaftAdmin::connectInsecure,
         0);
   }
 

@@ -42,14 +42,6 @@ class ClusterPageTest {
     cluster.close();
   }
 
-  private static RaftAdmin connect(String address, String group) {
-    try {
-      return RaftAdmin.connectInsecure(address, group);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private static String get(ClusterPage page, String path) throws Exception {
     HttpRequest request = HttpRequest.newBuilder(URI.create(page.address() + path)).build();
     return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
@@ -74,7 +66,7 @@ class ClusterPageTest {
   @Test
   void showsStoppedNodeWithItsLastFacts() throws Exception {
     try (ClusterPage page =
-        ClusterPage.open(List.of(cluster.address("n1")), null, ClusterPageTest::connect, 0)) {
+        ClusterPage.open(List.of(cluster.address("n1")), null, RaftAdmin::connectInsecure, 0)) {
       await(page, data -> data.has("members") && member(data, 3).has("term"));
       cluster.stop("n3");
       JsonObject data = await(page, d -> !member(d, 3).get("silence").isJsonNull());
@@ -97,7 +89,7 @@ class ClusterPageTest {
         new ClusterWatch(
             "default",
             List.of(cluster.address("n2")),
-            address -> connect(address, "default"),
+            address -> RaftAdmin.connectInsecure(address, "default"),
             System::nanoTime)) {
       while (starts(watch, "n2") == 0) {
         watch.refresh();
@@ -129,7 +121,7 @@ class ClusterPageTest {
         host.createGroup(group, "h1=" + address);
       }
       List<String> nodes = List.of("127.0.0.1:1", address); // the first host does not run
-      try (ClusterPage page = ClusterPage.open(nodes, null, ClusterPageTest::connect, 0)) {
+      try (ClusterPage page = ClusterPage.open(nodes, null, RaftAdmin::connectInsecure, 0)) {
         JsonObject overview = await(page, data -> true);
         assertThat(overview.getAsJsonArray("hosts")).hasSize(2);
         assertThat(overview.getAsJsonArray("groups"))
@@ -137,7 +129,7 @@ class ClusterPageTest {
             .containsExactly("books", "cars");
         assertThat(get(page, "/cluster/cars")).contains("\"group\":\"cars\"");
       }
-      try (ClusterPage page = ClusterPage.open(nodes, "books", ClusterPageTest::connect, 0)) {
+      try (ClusterPage page = ClusterPage.open(nodes, "books", RaftAdmin::connectInsecure, 0)) {
         assertThat(get(page, "/cluster/")).contains("\"group\":\"books\"");
       }
     }
@@ -160,7 +152,7 @@ class ClusterPageTest {
         new ClusterWatch(
             "default",
             List.of(cluster.address("n1")),
-            address -> connect(address, "default"),
+            address -> RaftAdmin.connectInsecure(address, "default"),
             time::get)) {
       while (watch.members().isEmpty()) {
         watch.refresh();

@@ -169,7 +169,7 @@ public final class ServedCluster implements AutoCloseable {
     return nodes.get(i);
   }
 
-  public RaftAdmin admin() throws IOException {
+  public RaftAdmin admin() {
     return RaftAdmin.connectInsecure(addresses.get(0), "default");
   }
 
