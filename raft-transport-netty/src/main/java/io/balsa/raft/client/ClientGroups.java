@@ -42,7 +42,7 @@ record ClientGroups(
    * expire, because their locks may still be in use.
    */
   void close() {
-    thread.call(() -> groups.values().forEach(group -> group.sessions().closeSharedInCluster()));
+    thread.call(() -> groups.values().forEach(group -> group.sessions().closeImplicitInCluster()));
     ClosedException why = new ClosedException("the client is closed", null);
     thread.call(() -> groups.values().forEach(group -> group.end(why)));
     thread.close();

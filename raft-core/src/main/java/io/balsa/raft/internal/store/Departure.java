@@ -3,8 +3,8 @@ package io.balsa.raft.internal.store;
 import java.util.UUID;
 
 /**
- * The trace of a group that a host no longer stores. It keeps the group from coming back by
- * mistake.
+ * The trace or tombstone of a group that a host no longer stores. It keeps the group from coming
+ * back by mistake.
  *
  * @param group the name of the group
  * @param clusterId the id of its cluster; all bits are 0 if the host did not know it
@@ -13,7 +13,7 @@ import java.util.UUID;
 public record Departure(String group, UUID clusterId, Kind kind) {
   /** The order of the constants is part of the file format. */
   public enum Kind {
-    /** Only this replica has left, so the cluster may run elsewhere. */
+    /** A trace: only this replica has left, so the cluster may run elsewhere. */
     MOVED,
     /** The tombstone of a cluster that was deleted. */
     DELETED,

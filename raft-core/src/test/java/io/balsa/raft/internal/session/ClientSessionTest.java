@@ -76,7 +76,7 @@ class ClientSessionTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void idleSharedSessionSendsNoKeepAliveAndOpensAgain(boolean hasTicks) {
+  void idleImplicitSessionSendsNoKeepAliveAndOpensAgain(boolean hasTicks) {
     propose(Fault.NONE);
     assertThat(sessions.needsTicks()).isFalse();
     for (int second = 0; second < 30; second++) {

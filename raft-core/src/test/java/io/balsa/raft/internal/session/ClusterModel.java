@@ -52,7 +52,7 @@ final class ClusterModel implements ClientSessions.Access {
   /** The longest time that a request has waited for the state machine. A read waits as long. */
   double longestWait;
 
-  /** A process closes its shared session when the cluster may have ended it. */
+  /** A process closes its implicit session when the cluster may have ended it. */
   int endedSessions;
 
   private final double commandTime;

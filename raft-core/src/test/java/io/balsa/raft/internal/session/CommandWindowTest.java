@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shared session in front of a real table. The test decides the fate of each request. */
+/** The implicit session in front of a real table. The test decides the fate of each request. */
 class CommandWindowTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int PART = 16;
@@ -153,7 +153,7 @@ class CommandWindowTest {
   }
 
   @Test
-  void newSharedSessionWaitsForTheCommandsOfTheOldOne() {
+  void newImplicitSessionWaitsForTheCommandsOfTheOldOne() {
     open();
     propose(4, Duration.ofMinutes(5));
     Sent delayed = network.remove();
@@ -168,7 +168,7 @@ class CommandWindowTest {
   }
 
   @Test
-  void newSharedSessionEndsTheOldOne() {
+  void newImplicitSessionEndsTheOldOne() {
     open();
     propose(1);
     Sent delayed = network.remove();

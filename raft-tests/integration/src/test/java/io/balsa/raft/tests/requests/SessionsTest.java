@@ -56,7 +56,7 @@ class SessionsTest {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       String follower = cluster.followers().get(0);
       Session session = open(cluster.node(follower));
-      // Opens the shared session. If the leader stops during that, commands are not executed.
+      // Opens the implicit session. If the leader stops during that, commands are not executed.
       await(addOne(cluster.node(follower)::propose, 1));
       List<CompletableFuture<byte[]>> responses = addOne(session, 100);
       responses.addAll(addOne(cluster.node(follower)::propose, 99));
