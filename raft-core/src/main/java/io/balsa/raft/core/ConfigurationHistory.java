@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configurations of a log, derived from its entries and the snapshot.
@@ -32,7 +33,9 @@ final class ConfigurationHistory {
   /** The configuration of the last item, which each message needs. */
   private Configuration current;
 
-  ConfigurationHistory(Configuration initial, SnapshotMetadata snapshot, RecoveredLog log) {
+  ConfigurationHistory(
+      Configuration initial, @Nullable SnapshotMetadata snapshot, RecoveredLog log) {
+    current = initial;
     if (snapshot == null) {
       add(0, initial);
     } else {
@@ -59,7 +62,7 @@ final class ConfigurationHistory {
    * configuration in force, and of each earlier one whose successor may be uncommitted. In figure
    * 4.6 of section 4.2.2 the only node that has {@code C_new} is not a member of it.
    */
-  boolean mayNeedVoteOf(NodeId id, UUID incarnation, long commitIndex) {
+  boolean mayNeedVoteOf(NodeId id, @Nullable UUID incarnation, long commitIndex) {
     return possible(commitIndex).anyMatch(c -> Configurations.isVoter(c, id, incarnation));
   }
 

@@ -2,13 +2,14 @@ package io.balsa.raft.core;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Passes the decisions of a step to the observer at the end of that step. */
 final class DecisionReporter {
-  private final RaftObserver observer;
+  private final @Nullable RaftObserver observer;
   private final List<Decision> decisions = new ArrayList<>();
 
-  DecisionReporter(RaftObserver observer) {
+  DecisionReporter(@Nullable RaftObserver observer) {
     this.observer = observer;
   }
 

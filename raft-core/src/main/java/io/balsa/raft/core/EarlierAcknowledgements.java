@@ -5,6 +5,7 @@ import io.balsa.raft.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last acknowledgement that this node has received from each peer, as a leader.
@@ -37,7 +38,7 @@ final class EarlierAcknowledgements {
     }
   }
 
-  private UUID incarnation(NodeId peer) {
+  private @Nullable UUID incarnation(NodeId peer) {
     Member member = raft.configuration().member(peer);
     return member == null ? null : member.incarnation();
   }
@@ -64,11 +65,10 @@ final class EarlierAcknowledgements {
 
   private void repeat(NodeId peer, int ticks) {
     Acknowledged last = latest.get(peer);
-    boolean isSame =
-        last != null
-            && last.incarnation.equals(incarnation(peer))
-            && !raft.hasOtherIncarnation(peer);
-    if (isSame && ticks % raft.options.heartbeatTicks() == 0) {
+    if (last != null
+        && last.incarnation.equals(incarnation(peer))
+        && !raft.hasOtherIncarnation(peer)
+        && ticks % raft.options.heartbeatTicks() == 0) {
       raft.output.send(peer, new Message.EarlierAcknowledgement(last.term, last.index));
     }
   }

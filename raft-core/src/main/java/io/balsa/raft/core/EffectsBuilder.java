@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the effects of steps. Holds back each message whose promise is not durable yet.
@@ -55,8 +56,8 @@ final class EffectsBuilder {
   private List<Entry> entries;
   private List<Decision> notable;
   private boolean hardStateChanged;
-  private SnapshotMetadata installed;
-  private Effects.Fetch fetch;
+  private @Nullable SnapshotMetadata installed;
+  private Effects.@Nullable Fetch fetch;
   private long compactionIndex;
 
   private final Deque<PendingSave> pendingSaves = new ArrayDeque<>();
@@ -140,7 +141,7 @@ final class EffectsBuilder {
   }
 
   /** Reports that an operation has succeeded, or why it does not take place. */
-  void complete(long id, String failure) {
+  void complete(long id, @Nullable String failure) {
     completed = add(completed, new Effects.Completed(id, failure, false));
   }
 
@@ -224,7 +225,7 @@ final class EffectsBuilder {
    * Releases the messages whose save is durable. Stops at a message to the node itself and returns
    * it.
    */
-  Message releaseHeldBack(NodeId self) {
+  @Nullable Message releaseHeldBack(NodeId self) {
     while (!heldBack.isEmpty() && heldBack.peekFirst().token <= persistedToken) {
       HeldBack next = heldBack.removeFirst();
       if (next.to.equals(self)) {
@@ -255,7 +256,7 @@ final class EffectsBuilder {
     return build(null, failure);
   }
 
-  private Effects build(Effects.Save save, String failure) {
+  private Effects build(Effects.@Nullable Save save, @Nullable String failure) {
     Effects effects =
         new Effects(
             messages,

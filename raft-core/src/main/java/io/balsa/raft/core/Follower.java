@@ -8,6 +8,7 @@ import io.balsa.raft.model.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node that accepts the entries of its term's leader (section 3.5), or waits for a leader.
@@ -24,7 +25,7 @@ final class Follower extends RoleState {
 
   private record ForwardedRead(long round, long id, long askedAt) {}
 
-  private NodeId leader;
+  private @Nullable NodeId leader;
   private long lastRound;
   private long now;
   private long contact;
@@ -35,7 +36,7 @@ final class Follower extends RoleState {
 
   private final Deque<ForwardedRead> reads = new ArrayDeque<>();
 
-  Follower(Raft raft, NodeId leader) {
+  Follower(Raft raft, @Nullable NodeId leader) {
     super(raft);
     this.leader = leader;
     timeout = raft.electionTimeout();
@@ -59,7 +60,7 @@ final class Follower extends RoleState {
     return follower;
   }
 
-  private int startTimeout(NodeId lostLeader) {
+  private int startTimeout(@Nullable NodeId lostLeader) {
     return (int) raft.voteHandler.promiseTicksLeft() + raft.shortTimeout(lostLeader);
   }
 
@@ -69,7 +70,7 @@ final class Follower extends RoleState {
   }
 
   @Override
-  NodeId leader() {
+  @Nullable NodeId leader() {
     return leader;
   }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hands the leadership over to a certain voter (section 3.10).
@@ -29,7 +30,7 @@ final class LeadershipTransfer {
   private long id;
 
   /** The next leader, or null while no transfer is under way. */
-  private NodeId target;
+  private @Nullable NodeId target;
 
   private long since;
   private boolean timeoutNowSent;
@@ -58,7 +59,7 @@ final class LeadershipTransfer {
     return isUnderWay() || leader.now() < refusedUntil;
   }
 
-  void request(long requestId, NodeId wanted) {
+  void request(long requestId, @Nullable NodeId wanted) {
     NodeId chosen = wanted == null ? leader.bestVoter() : wanted;
     String objection = objection(chosen);
     if (objection != null) {
@@ -108,7 +109,7 @@ final class LeadershipTransfer {
     return leader.isActive(voter) && !leader.lags(voter) && leader.matchOf(voter) >= requiredIndex;
   }
 
-  private String objection(NodeId chosen) {
+  private @Nullable String objection(@Nullable NodeId chosen) {
     Configuration current = raft.configuration();
     if (current.voters().stream().allMatch(m -> m.id().equals(raft.self()))) {
       return "there is no other voter";

@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Linearizable reads on a leader without a log entry (section 6.4). One round of heartbeats
@@ -19,7 +20,7 @@ import java.util.List;
  */
 final class ReadIndexQueue {
   /** A read of this node if {@code from} is null, otherwise of another node. */
-  private record Request(NodeId from, long id) {}
+  private record Request(@Nullable NodeId from, long id) {}
 
   private final Raft raft;
   private List<Request> arrived = new ArrayList<>();
@@ -32,11 +33,11 @@ final class ReadIndexQueue {
     this.raft = raft;
   }
 
-  void add(NodeId from, long id) {
+  void add(@Nullable NodeId from, long id) {
     arrived.add(new Request(from, id));
   }
 
-  void addByLease(NodeId from, long id) {
+  void addByLease(@Nullable NodeId from, long id) {
     byLease.add(new Request(from, id));
   }
 

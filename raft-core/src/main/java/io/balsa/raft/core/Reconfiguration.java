@@ -1,5 +1,7 @@
 package io.balsa.raft.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -10,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration changes of a leader (sections 4.2 and 4.3).
@@ -70,8 +73,8 @@ final class Reconfiguration {
   private int rounds;
 
   private long quorumActiveAt;
-  private Long request;
-  private String failure;
+  private @Nullable Long request;
+  private @Nullable String failure;
 
   Reconfiguration(Raft raft, Leader leader) {
     this.raft = raft;
@@ -92,7 +95,7 @@ final class Reconfiguration {
     }
   }
 
-  private String objection(AdminOperation.ChangeConfiguration e, Configuration target) {
+  private @Nullable String objection(AdminOperation.ChangeConfiguration e, Configuration target) {
     long index = raft.configurations.currentIndex();
     if (!e.target().isSimple()) {
       return "the requested configuration must be simple, but is "
@@ -119,7 +122,7 @@ final class Reconfiguration {
   }
 
   /** Refuses a change to a configuration that could not commit any entry. */
-  private String quorumObjection(Configuration target) {
+  private @Nullable String quorumObjection(Configuration target) {
     Configuration current = raft.configuration();
     if (!firstStep(target).hasQuorum(id -> true)) {
       return "the change replaces too many voters at once: the remaining voters are no quorum";
@@ -198,7 +201,7 @@ final class Reconfiguration {
     quorumActiveAt = leader.now();
     roundSince = leader.now();
     rounds = 1;
-    for (Member m : prepared.next().voters()) {
+    for (Member m : requireNonNull(prepared.next()).voters()) {
       if (Configurations.isNewVoter(prepared, m)) {
         newVoters.put(m.id(), new NewVoter(leader.matchOf(m.id()), leader.now()));
       }
@@ -221,7 +224,7 @@ final class Reconfiguration {
   }
 
   private void finishCatchUp() {
-    Configuration next = raft.configuration().next();
+    Configuration next = requireNonNull(raft.configuration().next());
     if (newVoters.keySet().stream().allMatch(id -> hasCaughtUp(id) && !lacksIncarnation(id))
         && next.hasQuorum(this::isReady)
         && !needsAnotherRound()) {
@@ -252,7 +255,7 @@ final class Reconfiguration {
   private boolean lacksIncarnation(NodeId newVoter) {
     Configuration prepared = raft.configuration();
     return !raft.knownIncarnations.containsKey(newVoter)
-        && prepared.next().member(newVoter).incarnation() == null
+        && requireNonNull(requireNonNull(prepared.next()).member(newVoter)).incarnation() == null
         && prepared.voters().stream().allMatch(voter -> voter.incarnation() != null);
   }
 
@@ -273,7 +276,7 @@ final class Reconfiguration {
     if (reason == null && rounds > MAX_ROUNDS) {
       reason = "the new voters did not catch up within " + MAX_ROUNDS + " rounds of replication";
     }
-    if (raft.configuration().next().hasQuorum(this::isReady)) {
+    if (requireNonNull(raft.configuration().next()).hasQuorum(this::isReady)) {
       quorumActiveAt = leader.now();
     } else if (reason == null && isOverdue(quorumActiveAt)) {
       reason = "no quorum of the new configuration responds and is up to date";
@@ -286,7 +289,7 @@ final class Reconfiguration {
   }
 
   private boolean isProgressing(NodeId id) {
-    NewVoter newVoter = newVoters.get(id);
+    NewVoter newVoter = requireNonNull(newVoters.get(id));
     long match = leader.matchOf(id);
     boolean isGettingSnapshot = leader.needsSnapshot(id) && leader.isActive(id);
     boolean isReplicating = match > newVoter.matchIndex || hasCaughtUp(id) || isGettingSnapshot;
@@ -310,7 +313,7 @@ final class Reconfiguration {
 
   private String stalledVoter() {
     List<NodeId> all = new ArrayList<>(newVoters.keySet());
-    all.removeIf(id -> !isOverdue(newVoters.get(id).since));
+    all.removeIf(id -> !isOverdue(requireNonNull(newVoters.get(id)).since));
     return "new voter "
         + all.get(0)
         + " made no progress for "

@@ -4,6 +4,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Informs removed members that {@code C_new} is committed, so that they stop campaigning (section
@@ -55,7 +56,7 @@ final class RemovalNotice {
         });
   }
 
-  boolean isKnownTo(NodeId id, Progress p) {
+  boolean isKnownTo(NodeId id, @Nullable Progress p) {
     Long round = noticeRounds.get(id);
     return round != null && p != null && p.ackedRound() >= round;
   }

@@ -4,6 +4,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state and behavior of a node in one role. It is created when the role begins and dropped when
@@ -19,7 +20,7 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
   abstract Role role();
 
   /** Returns the leader, or null if the node knows none. */
-  NodeId leader() {
+  @Nullable NodeId leader() {
     return null;
   }
 

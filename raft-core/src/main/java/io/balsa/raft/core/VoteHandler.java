@@ -1,6 +1,7 @@
 package io.balsa.raft.core;
 
 import io.balsa.raft.model.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Responds to vote requests (sections 3.4, 3.6.1 and 9.6).
@@ -47,7 +48,7 @@ final class VoteHandler {
   }
 
   /** Returns why this node protects a leader now, or null if it does not. */
-  private String reasonToProtectLeader() {
+  private @Nullable String reasonToProtectLeader() {
     if (raft.hearsLeader()) {
       return "has a leader";
     }
@@ -97,7 +98,7 @@ final class VoteHandler {
   }
 
   /** Reports a granted vote, or a refused vote if there is an objection. */
-  void report(NodeId candidate, String objection) {
+  void report(NodeId candidate, @Nullable String objection) {
     String reason = objection == null ? "its log is up to date" : "this node " + objection;
     raft.output.note(new Decision.Voted(candidate, objection == null, reason));
   }

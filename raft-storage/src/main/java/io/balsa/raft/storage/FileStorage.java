@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the log, the term, the vote and the snapshots of one node in a directory.
@@ -35,19 +36,23 @@ public final class FileStorage implements Storage {
   private final DataDirectory directory;
 
   /** The storage of the service for the log; null for the bundled log. */
-  private final LogStorage records;
+  private final @Nullable LogStorage records;
 
   /** The name of the group, null if the directory has no other groups. */
-  private final String group;
+  private final @Nullable String group;
 
   /** The directory with its groups; null before the first call of {@link #open} if alone. */
-  private FileHostStorage host;
+  private @Nullable FileHostStorage host;
 
-  private GroupStore store;
+  private @Nullable GroupStore store;
   private boolean closed;
 
   /** Creates the storage for one group of a host, or for a directory without other groups. */
-  FileStorage(DataDirectory directory, LogStorage records, FileHostStorage host, String group) {
+  FileStorage(
+      DataDirectory directory,
+      @Nullable LogStorage records,
+      @Nullable FileHostStorage host,
+      @Nullable String group) {
     this.records = records;
     this.directory = directory;
     this.host = host;
@@ -116,7 +121,7 @@ public final class FileStorage implements Storage {
 
   private void checkGroup(String name) throws IOException {
     FileHostStorage.checkName(name);
-    Set<String> expected = group == null ? host.groups() : Set.of(group);
+    Set<String> expected = group == null ? Objects.requireNonNull(host).groups() : Set.of(group);
     if (!expected.isEmpty() && !expected.contains(name)) {
       throw new StorageException(
           (directory.path() + " belongs to group " + String.join(", ", expected))

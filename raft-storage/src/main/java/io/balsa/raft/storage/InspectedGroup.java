@@ -44,10 +44,10 @@ public final class InspectedGroup {
   private final Owner owner;
   private final GroupLogs logs;
   private final GroupLog log;
-  private FileSnapshots snapshots;
+  private @Nullable FileSnapshots snapshots;
   private RecoveredLog recovered;
-  private Configuration configuration;
-  private StorageException problem;
+  private @Nullable Configuration configuration;
+  private @Nullable StorageException problem;
 
   /** Receives the entries of a log in order. */
   @FunctionalInterface

@@ -1,5 +1,7 @@
 package io.balsa.raft.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the records of a {@link RecordLog}. {@code docs/internals/formats.md} specifies their
@@ -91,11 +94,12 @@ final class RecordFormat {
     long time = in.getLong();
     byte[] data = new byte[in.remaining()];
     in.get(data);
-    return new Entry(term, index, EntryType.ofCode(type), time, data);
+    return new Entry(term, index, requireNonNull(EntryType.ofCode(type)), time, data);
   }
 
   /** Returns the content of a record, null if it is missing, corrupt or that of another key. */
-  static ByteBuffer verify(Path directory, Key key, byte[] record) throws NewerFormatException {
+  static @Nullable ByteBuffer verify(Path directory, Key key, byte[] record)
+      throws NewerFormatException {
     if (record == null || record.length < HEADER) {
       return null;
     }

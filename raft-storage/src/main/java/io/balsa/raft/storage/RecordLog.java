@@ -1,5 +1,7 @@
 package io.balsa.raft.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
@@ -25,6 +27,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logs of all groups in the {@link LogStorage} of a service. Thread-safe.
@@ -62,7 +65,7 @@ final class RecordLog implements HostLog {
   /** Lets {@link #close} wait for all calls, because a native library would crash the process. */
   private final ReadWriteLock inUse = new ReentrantReadWriteLock();
 
-  private volatile Throwable failure;
+  private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
   private RecordLog(
@@ -150,7 +153,8 @@ final class RecordLog implements HostLog {
     sync(); // also the changes that an earlier store of this group has left
     numbers.put(name, number);
     Identity identity =
-        new Identity(node.clusterId(), node.nodeId(), groups.get(number).incarnation());
+        new Identity(
+            node.clusterId(), node.nodeId(), requireNonNull(groups.get(number)).incarnation());
     return new RecordLogStore(this, directory, number, name, identity, environment, onClose);
   }
 
@@ -172,13 +176,13 @@ final class RecordLog implements HostLog {
 
   /** Returns the latest head of a group, which is durable after the next fsync. */
   LogHead head(int number) {
-    return groups.get(number).head();
+    return requireNonNull(groups.get(number)).head();
   }
 
   /** Adds the head of a group and its new entries to the batch. */
   synchronized void save(int number, LogHead head, Map<Key, byte[]> entries)
       throws StorageException {
-    Group group = groups.get(number);
+    Group group = requireNonNull(groups.get(number));
     save(number, new Group(group.name(), group.incarnation(), head));
     batch.putAll(entries);
   }
@@ -218,7 +222,7 @@ final class RecordLog implements HostLog {
   }
 
   /** Returns the content of a written record, null if it is corrupt or missing. */
-  ByteBuffer read(Key key) throws StorageException {
+  @Nullable ByteBuffer read(Key key) throws StorageException {
     return RecordFormat.verify(directory.path(), key, call("read", () -> storage.read(key)));
   }
 
@@ -276,7 +280,7 @@ final class RecordLog implements HostLog {
     } else if (failure instanceof Error error) {
       throw error;
     } else if (failure != null) {
-      throw new StorageException(failure.getMessage(), failure);
+      throw new StorageException(requireNonNull(failure.getMessage()), failure);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The log of one group in a {@link RecordLog}. Thread-safe. */
 final class RecordLogStore extends GroupStore {
@@ -164,7 +165,7 @@ final class RecordLogStore extends GroupStore {
   }
 
   /** Returns the entry at a position, null if the storage has another one or none. */
-  private Entry find(LogPosition position) throws IOException {
+  private @Nullable Entry find(LogPosition position) throws IOException {
     ByteBuffer content = log.read(new Key(number, position.index()));
     Entry entry =
         content == null ? null : RecordFormat.decodeEntry(directory, position.index(), content);

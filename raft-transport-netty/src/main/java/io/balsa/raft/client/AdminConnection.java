@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection of an administrator to one node. The first request opens the connection, and so
@@ -36,7 +37,7 @@ final class AdminConnection implements ResponseReceiver {
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
   /** The reason why all requests fail, or null. */
-  private String closedBy;
+  private @Nullable String closedBy;
 
   private boolean isOpening;
   private boolean isConnected;

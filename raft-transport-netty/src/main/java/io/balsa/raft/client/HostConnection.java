@@ -1,5 +1,7 @@
 package io.balsa.raft.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection of a client to one address, which its groups share. Confined to the thread of the
@@ -109,7 +112,7 @@ final class HostConnection implements MessageStream.Handler {
     private final Map<String, HostConnection> all;
     private final int role;
     private final String group;
-    private HostConnection connection;
+    private @Nullable HostConnection connection;
     private long channel;
     private long reportedAt;
 
@@ -139,11 +142,15 @@ final class HostConnection implements MessageStream.Handler {
       }
     }
 
+    private HostConnection connection() {
+      return requireNonNull(connection);
+    }
+
     @Override
     public boolean isWritable() {
-      boolean isWritable = connection.stream.isWritable();
+      boolean isWritable = connection().stream.isWritable();
       if (!isWritable) {
-        connection.blocked.add(channel);
+        connection().blocked.add(channel);
       }
       return isWritable;
     }
@@ -155,14 +162,14 @@ final class HostConnection implements MessageStream.Handler {
 
     void send(long messageId, ClientRequest request, String toGroup) {
       var message = new ClientMessage.Request(messageId, request, channel, toGroup);
-      connection.stream.send(connection.codec.encode(message));
+      connection().stream.send(connection().codec.encode(message));
     }
 
     @Override
     public void reportData() {
-      if (connection.stream.receivedAt() != reportedAt) {
-        reportedAt = connection.stream.receivedAt();
-        connection.tell(channel, ResponseReceiver::onData);
+      if (connection().stream.receivedAt() != reportedAt) {
+        reportedAt = connection().stream.receivedAt();
+        connection().tell(channel, ResponseReceiver::onData);
       }
     }
 

@@ -1,5 +1,7 @@
 package io.balsa.raft.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of a client that have no response yet. A pending request is either queued or in
@@ -144,7 +147,7 @@ final class PendingRequests {
    * @param onlyUrgent whether other requests must wait
    * @return the request, or null if none can be sent now
    */
-  PendingRequest poll(boolean onlyUrgent) {
+  @Nullable PendingRequest poll(boolean onlyUrgent) {
     if (queue.isEmpty()) {
       return null;
     }
@@ -163,7 +166,7 @@ final class PendingRequests {
   }
 
   /** Like {@link #poll}, for a node without a leader. */
-  PendingRequest pollLocal() {
+  @Nullable PendingRequest pollLocal() {
     if (local.isEmpty() || isFull()) {
       return null;
     }
@@ -194,7 +197,7 @@ final class PendingRequests {
   }
 
   /** Returns the request that a response belongs to, which is then no longer in flight, or null. */
-  PendingRequest responded(long messageId) {
+  @Nullable PendingRequest responded(long messageId) {
     PendingRequest request = inFlight.remove(messageId);
     if (request != null) {
       request.messageId = 0;
@@ -206,7 +209,7 @@ final class PendingRequests {
   /** Queues the requests in flight again; nodes may have executed them. */
   void connectionClosed() {
     for (long messageId : List.copyOf(inFlight.keySet())) {
-      PendingRequest request = responded(messageId);
+      PendingRequest request = requireNonNull(responded(messageId));
       request.setMaybeExecuted();
       enqueue(request);
     }

@@ -9,7 +9,6 @@ import io.balsa.raft.examples.counter.CounterClient;
 import io.balsa.raft.examples.demo.Await.TimeoutException;
 import io.balsa.raft.examples.kv.KeyValueClient;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

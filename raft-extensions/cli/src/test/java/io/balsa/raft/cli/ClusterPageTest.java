@@ -13,7 +13,6 @@ import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

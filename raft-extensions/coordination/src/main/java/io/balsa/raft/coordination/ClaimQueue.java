@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * The claims for a lock, a semaphore or an election.
  *
@@ -75,7 +77,7 @@ record ClaimQueue(
 
   /** Gives the lock to a waiting claim. */
   ClaimQueue granted(long claim, long token, long logTime) {
-    Waiter waiter = waiting.get(claim);
+    Waiter waiter = requireNonNull(waiting.get(claim));
     long since = logTime + waiter.clockOffset;
     return without(claim)
         .withHolder(claim, new Holder(waiter.session, token, 0, 0, waiter.process, since));

@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -120,7 +122,8 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return new ImmutableTree<>(build(count, source));
   }
 
-  private static <K, V> Node<K, V> build(int count, Source<K, V> source) throws IOException {
+  private static <K, V> @Nullable Node<K, V> build(int count, Source<K, V> source)
+      throws IOException {
     if (count == 0) {
       return null;
     }
@@ -171,14 +174,14 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    */
   public Map.Entry<K, V> at(int position) {
     Objects.checkIndex(position, size());
-    Node<K, V> node = root;
+    Node<K, V> node = requireNonNull(root);
     int left = position;
     while (left != count(node.left)) {
       if (left < count(node.left)) {
-        node = node.left;
+        node = requireNonNull(node.left);
       } else {
         left -= count(node.left) + 1;
-        node = node.right;
+        node = requireNonNull(node.right);
       }
     }
     return node;
@@ -195,7 +198,8 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return new ImmutableTree<>(put(root, key, value));
   }
 
-  private static <K extends Comparable<K>, V> Node<K, V> put(Node<K, V> node, K key, V value) {
+  private static <K extends Comparable<K>, V> Node<K, V> put(
+      @Nullable Node<K, V> node, K key, V value) {
     if (node == null) {
       return new Node<>(key, value, null, null);
     }
@@ -218,7 +222,8 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return new ImmutableTree<>(remove(root, key));
   }
 
-  private static <K extends Comparable<K>, V> Node<K, V> remove(Node<K, V> node, K key) {
+  private static <K extends Comparable<K>, V> @Nullable Node<K, V> remove(
+      @Nullable Node<K, V> node, K key) {
     if (node == null) {
       return null;
     }
@@ -232,7 +237,8 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
   }
 
   /** Joins the subtrees of a removed node, below the next larger key. */
-  private static <K, V> Node<K, V> join(Node<K, V> left, Node<K, V> right) {
+  private static <K, V> @Nullable Node<K, V> join(
+      @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
     if (right == null) {
       return left;
     }
@@ -243,16 +249,17 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return balanced(first, left, withoutFirst(right));
   }
 
-  private static <K, V> Node<K, V> withoutFirst(Node<K, V> node) {
+  private static <K, V> @Nullable Node<K, V> withoutFirst(Node<K, V> node) {
     return node.left == null ? node.right : balanced(node, withoutFirst(node.left), node.right);
   }
 
   /** Replaces the subtrees of a node, one of which has gained or lost one key. */
-  private static <K, V> Node<K, V> balanced(Node<K, V> node, Node<K, V> left, Node<K, V> right) {
-    if (weight(right) > MAX_RATIO * weight(left)) {
+  private static <K, V> Node<K, V> balanced(
+      Node<K, V> node, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
+    if (right != null && weight(right) > MAX_RATIO * weight(left)) {
       boolean single = weight(right.left) < ROTATION_RATIO * weight(right.right);
       return rotatedLeft(node.with(left, single ? right : rotatedRight(right)));
-    } else if (weight(left) > MAX_RATIO * weight(right)) {
+    } else if (left != null && weight(left) > MAX_RATIO * weight(right)) {
       boolean single = weight(left.right) < ROTATION_RATIO * weight(left.left);
       return rotatedRight(node.with(single ? left : rotatedLeft(left), right));
     }
@@ -260,20 +267,20 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
   }
 
   private static <K, V> Node<K, V> rotatedLeft(Node<K, V> node) {
-    Node<K, V> top = node.right;
+    Node<K, V> top = requireNonNull(node.right);
     return top.with(node.with(node.left, top.left), top.right);
   }
 
   private static <K, V> Node<K, V> rotatedRight(Node<K, V> node) {
-    Node<K, V> top = node.left;
+    Node<K, V> top = requireNonNull(node.left);
     return top.with(top.left, node.with(top.right, node.right));
   }
 
-  private static int count(Node<?, ?> node) {
+  private static int count(@Nullable Node<?, ?> node) {
     return node == null ? 0 : node.size;
   }
 
-  private static long weight(Node<?, ?> node) {
+  private static long weight(@Nullable Node<?, ?> node) {
     return count(node) + 1L;
   }
 
@@ -289,11 +296,11 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
   private static final class Ascending<K, V> implements Iterator<Map.Entry<K, V>> {
     private final Deque<Node<K, V>> path = new ArrayDeque<>();
 
-    Ascending(Node<K, V> root) {
+    Ascending(@Nullable Node<K, V> root) {
       descend(root);
     }
 
-    private void descend(Node<K, V> from) {
+    private void descend(@Nullable Node<K, V> from) {
       for (Node<K, V> node = from; node != null; node = node.left) {
         path.push(node);
       }

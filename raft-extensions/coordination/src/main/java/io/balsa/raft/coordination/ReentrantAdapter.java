@@ -1,5 +1,7 @@
 package io.balsa.raft.coordination;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -100,7 +102,7 @@ final class ReentrantAdapter implements Lock {
 
   /** Ends a lost ownership, so that the owner learns of the loss before it competes again. */
   private boolean reenterOrEnd() {
-    Ownership ownership = ownerships().get(name);
+    Ownership ownership = requireNonNull(ownerships().get(name));
     if (ownership.grant.isValid()) {
       ownership.depth++;
       return true;

@@ -1,5 +1,7 @@
 package io.balsa.raft.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.client.ClusterStatus;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
@@ -49,7 +51,7 @@ class ClientEndpoint {
           cluster.members().stream().map(Member::toString).toList(),
           locks);
     } catch (CompletionException e) {
-      String problem = e.getCause().getMessage();
+      String problem = String.valueOf(requireNonNull(e.getCause()).getMessage());
       return new Status(id.value(), null, problem, List.of(), locks);
     }
   }

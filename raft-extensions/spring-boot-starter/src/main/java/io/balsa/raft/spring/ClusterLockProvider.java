@@ -106,8 +106,11 @@ final class ClusterLockProvider implements ExtensibleLockProvider, SmartLifecycl
 
   private Optional<SimpleLock> tryLock(LockConfiguration task) {
     Grant grant = acquire(task.getName());
+    if (grant == null) {
+      return Optional.empty();
+    }
     try {
-      return grant != null && grant.limit(task.getLockAtMostFor())
+      return grant.limit(task.getLockAtMostFor())
           ? Optional.of(
               new TaskLock(task, grant, new TaskInterrupter(grant, false), endOfTask(grant)))
           : Optional.empty();

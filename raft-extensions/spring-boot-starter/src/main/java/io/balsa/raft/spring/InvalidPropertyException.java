@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 final class InvalidPropertyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final String problem;
   private final String solution;
 
   /**
@@ -17,11 +18,12 @@ final class InvalidPropertyException extends RuntimeException {
    */
   InvalidPropertyException(String problem, String solution, @Nullable Throwable cause) {
     super(problem + " " + solution, cause);
+    this.problem = problem;
     this.solution = solution;
   }
 
   String problem() {
-    return getMessage().substring(0, getMessage().length() - solution.length() - 1);
+    return problem;
   }
 
   String solution() {

@@ -1,5 +1,7 @@
 package io.balsa.raft.spring;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.status.NodeStatus.Check;
 import java.time.Duration;
@@ -49,7 +51,7 @@ final class ReplicaHealth {
     } catch (TimeoutException e) {
       return new Check(false, "no node responded within " + LONGEST_WAIT_MILLIS + " ms");
     } catch (ExecutionException e) {
-      return new Check(false, e.getCause().getMessage());
+      return new Check(false, String.valueOf(requireNonNull(e.getCause()).getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Check(false, "the health check was interrupted");

@@ -59,7 +59,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     }
 
     @Override
-    public boolean equals(Object other) {
+    public boolean equals(@Nullable Object other) {
       return other instanceof Response && toString().equals(other.toString());
     }
 
@@ -148,7 +148,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   /** Returns the response to a command, or {@link #REJECTED}. */
-  static byte[] call(StateMachine machine, CommandContext context, byte[] command) {
+  static byte @Nullable [] call(StateMachine machine, CommandContext context, byte[] command) {
     try {
       return machine.apply(context, command);
     } catch (CommandRejectedException e) {
@@ -157,7 +157,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   /** Returns bytes as text if they are mostly printable. Different bytes give different results. */
-  static String text(byte[] bytes) {
+  static String text(byte @Nullable [] bytes) {
     if (bytes == REJECTED) {
       return "a rejection";
     }

@@ -6,6 +6,7 @@ import static io.balsa.raft.testkit.ContractRule.OLD_DIGESTS;
 import static io.balsa.raft.testkit.ContractRule.OLD_SNAPSHOTS;
 import static io.balsa.raft.testkit.ContractRule.OLD_STATES;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.balsa.raft.CommandContext;
@@ -101,7 +102,7 @@ final class LogReplay<M extends StateMachine> {
     }
 
     void restore(Step step) {
-      Snapshot old = step.snapshot();
+      Snapshot old = requireNonNull(step.snapshot());
       Snapshot snapshot = new Snapshot(old.image(), Reencoder.timers(machine, old.timers()));
       long digest =
           rule.call(() -> replica.restore(snapshot).machine.digest(), "restore()%s", origin);

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogStorage;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,7 @@ public abstract class LogStorageContract {
   private static final int BATCH = 1000;
 
   private Path directory;
-  private LogStorage storage;
+  private @Nullable LogStorage storage;
 
   /** Creates the contract; called by subclasses. */
   protected LogStorageContract() {}
@@ -73,6 +75,10 @@ public abstract class LogStorageContract {
     storage = next;
   }
 
+  private LogStorage storage() {
+    return requireNonNull(storage);
+  }
+
   @AfterEach
   void close() throws Exception {
     LogStorage open = storage;
@@ -84,7 +90,7 @@ public abstract class LogStorageContract {
 
   private void assertStored(Map<Key, byte[]> records) throws Exception {
     for (Map.Entry<Key, byte[]> record : records.entrySet()) {
-      assertThat(storage.read(record.getKey()))
+      assertThat(storage().read(record.getKey()))
           .as("%s", record.getKey())
           .isEqualTo(record.getValue());
     }
@@ -104,31 +110,31 @@ public abstract class LogStorageContract {
 
   @Test
   void missingRecordIsNull() throws Exception {
-    assertThat(storage.read(new Key(0, 0))).isNull();
-    storage.write(Map.of(new Key(1, 2), new byte[] {1}));
-    assertThat(storage.read(new Key(1, 1))).isNull();
-    assertThat(storage.read(new Key(1, 3))).isNull();
-    assertThat(storage.read(new Key(2, 2))).isNull();
+    assertThat(storage().read(new Key(0, 0))).isNull();
+    storage().write(Map.of(new Key(1, 2), new byte[] {1}));
+    assertThat(storage().read(new Key(1, 1))).isNull();
+    assertThat(storage().read(new Key(1, 3))).isNull();
+    assertThat(storage().read(new Key(2, 2))).isNull();
   }
 
   @Test
   void laterRecordReplacesOnlyTheOneWithItsKey() throws Exception {
     Map<Key, byte[]> records = edges(1);
-    storage.write(Map.copyOf(records));
+    storage().write(Map.copyOf(records));
     Map<Key, byte[]> later = Map.of(new Key(1, 9), new byte[] {0}, new Key(0, 0), new byte[40]);
-    storage.write(later);
+    storage().write(later);
     records.putAll(later);
     assertStored(records);
   }
 
   @Test
   void opensAgainWithItsRecords() throws Exception {
-    LogStorage first = storage;
-    storage.write(edges(1));
+    LogStorage first = storage();
+    storage().write(edges(1));
     close();
     open(first);
     assertStored(edges(1));
-    storage.write(edges(2));
+    storage().write(edges(2));
     close();
     open(create(directory));
     assertStored(edges(2));
@@ -138,8 +144,8 @@ public abstract class LogStorageContract {
   void storesTheLargestRecord() throws Exception {
     byte[] record = new byte[LogStorage.MAX_RECORD_BYTES];
     new SplittableRandom(1).nextBytes(record);
-    storage.write(Map.of(new Key(1, 1), record));
-    assertThat(ByteBuffer.wrap(storage.read(new Key(1, 1))).mismatch(ByteBuffer.wrap(record)))
+    storage().write(Map.of(new Key(1, 1), record));
+    assertThat(ByteBuffer.wrap(storage().read(new Key(1, 1))).mismatch(ByteBuffer.wrap(record)))
         .as("first wrong byte")
         .isEqualTo(-1);
   }
@@ -147,10 +153,10 @@ public abstract class LogStorageContract {
   @Test
   void compactionKeepsLaterRecordsAndOtherLogs() throws Exception {
     Map<Key, byte[]> records = edges(1);
-    storage.write(Map.copyOf(records));
+    storage().write(Map.copyOf(records));
     Map<Integer, Long> firstKept = Map.of(1, 10L, 2, Long.MAX_VALUE, 3, 5L, 128, 128L);
     for (Map.Entry<Integer, Long> log : firstKept.entrySet()) {
-      storage.compact(log.getKey(), log.getValue());
+      storage().compact(log.getKey(), log.getValue());
     }
     records.keySet().removeIf(key -> key.index() < firstKept.getOrDefault(key.log(), 0L));
     assertStored(records);
@@ -162,7 +168,7 @@ public abstract class LogStorageContract {
   @Test
   void readsDuringWrites() throws Exception {
     Map<Key, byte[]> records = edges(1);
-    storage.write(records);
+    storage().write(records);
     AtomicBoolean isWriting = new AtomicBoolean(true);
     FutureTask<Void> reader =
         new FutureTask<>(
@@ -175,8 +181,8 @@ public abstract class LogStorageContract {
     new Thread(reader).start();
     try {
       for (long round = 1; round <= 20; round++) {
-        storage.write(batch(round));
-        storage.compact(3, round);
+        storage().write(batch(round));
+        storage().compact(3, round);
         assertStored(records);
       }
     } finally {
@@ -193,7 +199,7 @@ public abstract class LogStorageContract {
       open(create(directory));
       Set<Long> rounds = new HashSet<>();
       for (Key key : batch(0).keySet()) {
-        byte[] record = storage.read(key);
+        byte[] record = storage().read(key);
         rounds.add(record == null ? 0 : ByteBuffer.wrap(record).getLong());
       }
       assertThat(rounds).as("writes whose records remain; a write must be atomic").hasSize(1);

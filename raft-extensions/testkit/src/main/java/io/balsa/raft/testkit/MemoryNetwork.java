@@ -107,8 +107,13 @@ public final class MemoryNetwork {
   private final class MemoryTransport implements Transport {
     private final Map<ProcessId, MemoryTransport> connected = new ConcurrentHashMap<>();
     private volatile List<NodeId> peers = List.of();
+
+    @SuppressWarnings("NullAway.Init") // set by start
     private ProcessId self;
+
+    @SuppressWarnings("NullAway.Init") // set by start
     private Receiver receiver;
+
     private volatile boolean closed;
 
     NodeId id() {

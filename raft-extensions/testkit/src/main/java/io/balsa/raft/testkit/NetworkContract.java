@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -271,8 +272,8 @@ public abstract class NetworkContract {
     }
 
     void send(List<byte[]> sent) {
-      sent.forEach(frame -> connection.send(frame.clone()));
-      connection.flush();
+      sent.forEach(frame -> requireNonNull(connection).send(frame.clone()));
+      requireNonNull(connection).flush();
     }
 
     void expect(List<byte[]> sent) {
@@ -301,7 +302,7 @@ public abstract class NetworkContract {
     void close() {
       if (!isClosed) {
         isClosed = true;
-        connection.close();
+        requireNonNull(connection).close();
       }
     }
 

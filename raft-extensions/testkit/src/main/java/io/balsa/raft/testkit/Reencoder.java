@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.ResponseLostException;
@@ -43,7 +45,8 @@ final class Reencoder {
     } catch (CommandRejectedException | UnknownCommandException e) {
       return timer;
     }
-    return new Timer(timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(decoded.get())));
+    return new Timer(
+        timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(requireNonNull(decoded.get()))));
   }
 
   private static <R> Response reencode(RequestCodec<?, R> codec, Response response) {

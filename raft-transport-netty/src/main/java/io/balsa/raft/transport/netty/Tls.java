@@ -31,7 +31,7 @@ public final class Tls {
   private final Authorizer authorizer;
 
   private Tls(Builder builder) {
-    this.clusterName = builder.clusterName;
+    this.clusterName = Objects.requireNonNull(builder.clusterName);
     this.certificateChain = builder.certificateChain;
     this.privateKey = builder.privateKey;
     this.trustedAuthorities = builder.trustedAuthorities;
@@ -90,12 +90,12 @@ public final class Tls {
 
   /** Collects the TLS settings. The cluster name, the keys and the authorities are required. */
   public static final class Builder {
-    private String clusterName;
-    private Path certificateChain;
-    private Path privateKey;
-    private Path trustedAuthorities;
-    private Supplier<KeyManager[]> keyManagers;
-    private Supplier<TrustManager[]> trustManagers;
+    private @Nullable String clusterName;
+    private @Nullable Path certificateChain;
+    private @Nullable Path privateKey;
+    private @Nullable Path trustedAuthorities;
+    private @Nullable Supplier<KeyManager[]> keyManagers;
+    private @Nullable Supplier<TrustManager[]> trustManagers;
     private IdentityMapper identities = IdentityMapper.RAFT_URI;
     private Authorizer authorizer = Authorizer.DEFAULT;
 
@@ -235,7 +235,7 @@ public final class Tls {
       return new Tls(this);
     }
 
-    private static void addIfNull(Object value, String name, List<String> missing) {
+    private static void addIfNull(@Nullable Object value, String name, List<String> missing) {
       if (value == null) {
         missing.add(name);
       }

@@ -1,11 +1,14 @@
 package io.balsa.raft.testkit.disk;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which unforced changes survive a power cut.
@@ -29,15 +32,20 @@ final class CrashChoices {
   record Choice(String description, Survivors survivors) {}
 
   /** An unforced change of a name or a file, or the sectors of a failed force. */
-  private record Pending(long sequence, NameChange name, FileNode file, FileChange change) {
+  private record Pending(
+      long sequence,
+      @Nullable NameChange name,
+      @Nullable FileNode file,
+      @Nullable FileChange change) {
     void keep(Survivors survivors) {
       if (name != null) {
         survivors.keep(name);
       } else if (change != null) {
-        survivors.keep(file, change, null);
+        survivors.keep(requireNonNull(file), change, null);
       } else {
-        file.abandoned().stream().forEach(sector -> survivors.keepAbandoned(file, sector));
-        survivors.keepUnwritten(file);
+        FileNode failed = requireNonNull(file);
+        failed.abandoned().stream().forEach(sector -> survivors.keepAbandoned(failed, sector));
+        survivors.keepUnwritten(failed);
       }
     }
 
@@ -122,7 +130,7 @@ final class CrashChoices {
     if (last < 0) {
       return;
     }
-    int sectors = pending.get(last).change().sectors();
+    int sectors = requireNonNull(pending.get(last).change()).sectors();
     int step = Math.max(1, sectors / MOST_SECTORS);
     for (int s = 1; s < sectors; s += step) {
       tear(last, range(0, s));
@@ -136,7 +144,10 @@ final class CrashChoices {
   private void tear(int last, BitSet sectors) {
     for (int before : new int[] {last, 0}) {
       Survivors survivors = keep(range(0, before));
-      survivors.keep(pending.get(last).file(), pending.get(last).change(), sectors);
+      survivors.keep(
+          requireNonNull(pending.get(last).file()),
+          requireNonNull(pending.get(last).change()),
+          sectors);
       add(
           "the sectors "
               + sectors

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enumerates the states in which a crash can leave a disk, at every point of a run.
@@ -49,7 +50,12 @@ public final class CrashStates<E> {
    * @param <E> the type of the expected values
    */
   public record State<E>(
-      int point, Operation after, boolean powerCut, String left, E expected, SimulatedDisk disk) {
+      int point,
+      @Nullable Operation after,
+      boolean powerCut,
+      String left,
+      E expected,
+      SimulatedDisk disk) {
     @Override
     public String toString() {
       return "crash at point " + point + ", after " + after + ", where " + left;
@@ -73,7 +79,7 @@ public final class CrashStates<E> {
     void check(State<E> state) throws Exception;
   }
 
-  private record Point(Operation after, Tree tree) {}
+  private record Point(@Nullable Operation after, Tree tree) {}
 
   private final SimulatedDisk disk;
   private final List<Point> points = new ArrayList<>();
@@ -107,7 +113,7 @@ public final class CrashStates<E> {
     return states;
   }
 
-  private void add(Operation operation) {
+  private void add(@Nullable Operation operation) {
     points.add(new Point(operation, disk.driver().tree().copy()));
     expectations.add(expected);
   }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the operations of processes on the disk, and ends processes.
@@ -120,7 +121,7 @@ final class DiskOperations {
 
   private interface Step<T> {
     /** Runs the operation, or fails as the interceptor asked; null means no failure. */
-    T take(IOException failure) throws IOException;
+    T take(@Nullable IOException failure) throws IOException;
   }
 
   private <T> T perform(Mount user, Operation operation, Action<T> action) throws IOException {
@@ -157,7 +158,7 @@ final class DiskOperations {
     return restores;
   }
 
-  private IOException interception(Operation operation) {
+  private @Nullable IOException interception(Operation operation) {
     try {
       faults.before(operation);
       return null;
@@ -168,7 +169,11 @@ final class DiskOperations {
 
   /** The process died before it got the result: at random, the operation took effect or not. */
   private <T> IOException failAfterDeath(
-      Operation operation, Step<T> step, IOException failure, Mount user, boolean sameDisk) {
+      Operation operation,
+      Step<T> step,
+      @Nullable IOException failure,
+      Mount user,
+      boolean sameDisk) {
     IOException death = user.death();
     IOException tear = failure;
     if (failure == null && operation.kind() == Operation.Kind.WRITE) {
@@ -272,7 +277,7 @@ final class DiskOperations {
     return written;
   }
 
-  private int writeNow(FileNode file, ByteBuffer bytes, long offset, IOException failure)
+  private int writeNow(FileNode file, ByteBuffer bytes, long offset, @Nullable IOException failure)
       throws IOException {
     int torn = faults.tornWrite();
     if (failure instanceof TornWriteException tear) {
@@ -320,7 +325,7 @@ final class DiskOperations {
           if (size < file.current().size()) {
             tree.truncate(file, size);
           }
-          return null;
+          return true; // no caller needs a result
         });
   }
 
@@ -330,7 +335,7 @@ final class DiskOperations {
     step(user, Operation.of(kind, path), failure -> forceNow(node, failure));
   }
 
-  private Void forceNow(Node node, IOException failure) throws IOException {
+  private Void forceNow(Node node, @Nullable IOException failure) throws IOException {
     boolean fails = faults.forceFails();
     if (fails || failure != null) {
       if (node instanceof FileNode file) {
@@ -348,7 +353,8 @@ final class DiskOperations {
   }
 
   /** Forces a range of a file, and its size. */
-  private Void forceNow(FileNode file, long from, long to, IOException failure) throws IOException {
+  private Void forceNow(FileNode file, long from, long to, @Nullable IOException failure)
+      throws IOException {
     List<FileChange> others = file.setAside(from, to);
     try {
       return forceNow(file, failure);
@@ -420,7 +426,7 @@ final class DiskOperations {
         Operation.of(kind, Tree.text(path)),
         () -> {
           change.make();
-          return null;
+          return true; // no caller needs a result
         });
   }
 

@@ -5,6 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
+import org.jspecify.annotations.Nullable;
 
 /** The space of a disk as a process sees it: unlimited, unless a test limits it. */
 final class DiskSpace extends FileStore {
@@ -55,7 +56,7 @@ final class DiskSpace extends FileStore {
   }
 
   @Override
-  public <V extends FileStoreAttributeView> V getFileStoreAttributeView(Class<V> type) {
+  public <V extends FileStoreAttributeView> @Nullable V getFileStoreAttributeView(Class<V> type) {
     // required by the contract of this method
     return null;
   }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An unforced write to a file, or an unforced change of its size.
@@ -14,7 +15,7 @@ import java.util.List;
  * @param length the number of bytes, or -1 for a change of the size
  * @param data the bytes, or null if all are zero
  */
-record FileChange(long sequence, long offset, int length, byte[] data) {
+record FileChange(long sequence, long offset, int length, byte @Nullable [] data) {
   /** Copies the remaining bytes of the buffer and leaves its position unchanged. */
   static FileChange write(long sequence, long offset, ByteBuffer bytes) {
     int length = bytes.remaining();
@@ -90,7 +91,7 @@ record FileChange(long sequence, long offset, int length, byte[] data) {
    *
    * @param kept the sectors, counted from the first one of the write; null for all
    */
-  void apply(Pages pages, BitSet kept) {
+  void apply(Pages pages, @Nullable BitSet kept) {
     if (kept == null) {
       apply(pages);
       return;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link SimulatedDisk} as one process sees it.
@@ -31,9 +32,9 @@ final class Mount extends FileSystem {
   private final Set<OpenFile> channels = ConcurrentHashMap.newKeySet();
 
   /** Null after the death of the process. */
-  private volatile DiskOperations driver;
+  private volatile @Nullable DiskOperations driver;
 
-  private volatile String causeOfDeath;
+  private volatile @Nullable String causeOfDeath;
 
   Mount(DiskOperations driver) {
     this.driver = driver;

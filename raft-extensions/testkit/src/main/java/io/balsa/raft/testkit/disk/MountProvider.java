@@ -30,6 +30,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Maps the operations of {@link Files} to those of the disk. */
 final class MountProvider extends FileSystemProvider {
@@ -220,7 +221,7 @@ final class MountProvider extends FileSystemProvider {
   }
 
   @Override
-  public <V extends FileAttributeView> V getFileAttributeView(
+  public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
     if (type != BasicFileAttributeView.class) {
       // required by the contract of this method

@@ -12,6 +12,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A path in a {@link Mount}. The working directory is the root.
@@ -79,7 +80,7 @@ final class MountedPath implements Path {
   }
 
   @Override
-  public MountedPath getRoot() {
+  public @Nullable MountedPath getRoot() {
     return absolute ? with(true, List.of()) : null;
   }
 
@@ -88,7 +89,7 @@ final class MountedPath implements Path {
   }
 
   @Override
-  public MountedPath getFileName() {
+  public @Nullable MountedPath getFileName() {
     if (isEmpty()) {
       return this;
     }
@@ -96,7 +97,7 @@ final class MountedPath implements Path {
   }
 
   @Override
-  public MountedPath getParent() {
+  public @Nullable MountedPath getParent() {
     if (names.isEmpty() || !absolute && names.size() == 1) {
       return null;
     }
@@ -224,7 +225,7 @@ final class MountedPath implements Path {
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof MountedPath path
         && path.mount == mount
         && path.absolute == absolute

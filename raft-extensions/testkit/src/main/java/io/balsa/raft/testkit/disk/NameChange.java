@@ -1,5 +1,9 @@
 package io.balsa.raft.testkit.disk;
 
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
 /**
  * An unforced creation, rename or removal of a file or directory. After a power cut it has happened
  * completely or not at all.
@@ -12,7 +16,12 @@ package io.balsa.raft.testkit.disk;
  * @param freed the size of the removed or replaced file, in bytes
  */
 record NameChange(
-    long sequence, Node node, DirectoryNode from, DirectoryNode to, String name, long freed) {
+    long sequence,
+    Node node,
+    @Nullable DirectoryNode from,
+    @Nullable DirectoryNode to,
+    @Nullable String name,
+    long freed) {
   boolean touches(Iterable<DirectoryNode> directories) {
     for (DirectoryNode directory : directories) {
       if (from == directory || to == directory) {
@@ -26,7 +35,7 @@ record NameChange(
     if (to == null) {
       node.removeDurably();
     } else {
-      node.placeDurably(to, name);
+      node.placeDurably(to, requireNonNull(name));
     }
   }
 }

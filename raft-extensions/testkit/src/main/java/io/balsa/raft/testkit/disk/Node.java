@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.disk;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A file or directory, independent of its name.
  *
@@ -9,8 +11,8 @@ package io.balsa.raft.testkit.disk;
  */
 abstract class Node {
   private final long id;
-  private DirectoryNode durableParent;
-  private String durableName;
+  private @Nullable DirectoryNode durableParent;
+  private @Nullable String durableName;
 
   Node(long id) {
     this.id = id;

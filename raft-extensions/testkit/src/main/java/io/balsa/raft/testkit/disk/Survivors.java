@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unforced changes that survive a power cut. Refers to files by id and to changes by sequence
@@ -19,7 +20,7 @@ final class Survivors {
    * @param change the change
    * @param sectors its surviving sectors, counted from 0; null for all
    */
-  record Part(FileChange change, BitSet sectors) {}
+  record Part(FileChange change, @Nullable BitSet sectors) {}
 
   private final Set<Long> names = new HashSet<>();
   private final Map<Long, List<Part>> parts = new HashMap<>();
@@ -32,7 +33,7 @@ final class Survivors {
   }
 
   /** The parts of a file are applied in the order of these calls. */
-  void keep(FileNode file, FileChange change, BitSet sectors) {
+  void keep(FileNode file, FileChange change, @Nullable BitSet sectors) {
     parts.computeIfAbsent(file.id(), id -> new ArrayList<>()).add(new Part(change, sectors));
   }
 

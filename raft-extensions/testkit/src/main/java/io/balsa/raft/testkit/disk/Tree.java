@@ -14,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files and directories of a disk, with their current and durable names.
@@ -92,7 +93,7 @@ final class Tree {
   }
 
   /** Returns the node at a path, or null if there is none. */
-  Node find(List<String> path) {
+  @Nullable Node find(List<String> path) {
     Node node = root;
     for (String name : path) {
       node = node instanceof DirectoryNode directory ? directory.current().get(name) : null;
@@ -150,7 +151,12 @@ final class Tree {
     add(node, null, parent, name(path), 0);
   }
 
-  private void add(Node node, DirectoryNode from, DirectoryNode to, String name, long freed) {
+  private void add(
+      Node node,
+      @Nullable DirectoryNode from,
+      @Nullable DirectoryNode to,
+      @Nullable String name,
+      long freed) {
     while (unforced.size() == MOST_UNFORCED || freed() > MOST_FREED) {
       unforced.remove(0).applyDurably();
     }

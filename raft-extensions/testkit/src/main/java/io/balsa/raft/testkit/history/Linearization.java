@@ -1,9 +1,12 @@
 package io.balsa.raft.testkit.history;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An order of some operations that explains their outputs, and the resulting state. Immutable.
@@ -15,8 +18,8 @@ import java.util.List;
  * </ul>
  */
 final class Linearization<S, I, O> {
-  private final Linearization<S, I, O> previous;
-  private final Call<I, O> last;
+  private final @Nullable Linearization<S, I, O> previous;
+  private final @Nullable Call<I, O> last;
   private final int first;
   private final BitSet ahead;
   private final BitSet used;
@@ -32,8 +35,8 @@ final class Linearization<S, I, O> {
   }
 
   private Linearization(
-      Linearization<S, I, O> previous,
-      Call<I, O> last,
+      @Nullable Linearization<S, I, O> previous,
+      @Nullable Call<I, O> last,
       int first,
       BitSet ahead,
       BitSet used,
@@ -101,7 +104,7 @@ final class Linearization<S, I, O> {
   /** Returns the operations in order. */
   List<Call<I, O>> order() {
     List<Call<I, O>> order = new ArrayList<>();
-    for (Linearization<S, I, O> c = this; c.last != null; c = c.previous) {
+    for (Linearization<S, I, O> c = this; c.last != null; c = requireNonNull(c.previous)) {
       order.add(c.last);
     }
     Collections.reverse(order);

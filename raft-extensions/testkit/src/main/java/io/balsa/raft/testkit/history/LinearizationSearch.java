@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Searches an order of the operations of a partition that fits the model. This is the backtracking
@@ -113,7 +114,7 @@ final class LinearizationSearch<S, I, O> {
     }
 
     /** Returns the next configuration with more completed operations, or null if there is none. */
-    Linearization<S, I, O> next() {
+    @Nullable Linearization<S, I, O> next() {
       while (at < reached.size() && !isExhausted()) {
         Linearization<S, I, O> from = reached.get(at);
         if (moves.isComplete(from)) {

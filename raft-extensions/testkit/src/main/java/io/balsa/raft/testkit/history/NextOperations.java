@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.history;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the operations that can follow in an order: their times allow it, and their outputs fit the
@@ -25,7 +26,7 @@ final class NextOperations<S, I, O> {
   }
 
   /** Appends a completed operation. Returns null if its output does not fit the model. */
-  Linearization<S, I, O> place(Linearization<S, I, O> from, int number) {
+  @Nullable Linearization<S, I, O> place(Linearization<S, I, O> from, int number) {
     if (from.isPlaced(partition, number)) {
       return null;
     }
@@ -34,7 +35,7 @@ final class NextOperations<S, I, O> {
   }
 
   /** Appends an unknown operation. Returns null if it would make no difference. */
-  Linearization<S, I, O> use(Linearization<S, I, O> from, int number) {
+  @Nullable Linearization<S, I, O> use(Linearization<S, I, O> from, int number) {
     int twin = partition.twin(number);
     if (from.isUsed(number) || (twin >= 0 && !from.isUsed(twin))) {
       return null;
@@ -74,7 +75,7 @@ final class NextOperations<S, I, O> {
     return settled;
   }
 
-  private Model.Step<S, O> stepOf(Linearization<S, I, O> from, int number) {
+  private Model.@Nullable Step<S, O> stepOf(Linearization<S, I, O> from, int number) {
     Operation<I, O> operation = partition.completed(number).operation();
     Model.Step<S, O> step = step(from.state(), operation.input());
     if (model.isReadOnly(operation.input()) && !Objects.equals(step.state(), from.state())) {

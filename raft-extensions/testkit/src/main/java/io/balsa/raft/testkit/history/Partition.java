@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.history;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.testkit.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -57,7 +59,7 @@ final class Partition<I, O> {
     for (int i = 0; i < completed.size(); i++) {
       long returned = completed.get(i).returned();
       for (; next < byInvocation.size() && byInvocation.get(next).invoked() < returned; next++) {
-        int number = numbers.get(byInvocation.get(next).returned());
+        int number = requireNonNull(numbers.get(byInvocation.get(next).returned()));
         slots[number] = taken.nextClearBit(0);
         taken.set(slots[number]);
         underWay.put(number, byInvocation.get(next));

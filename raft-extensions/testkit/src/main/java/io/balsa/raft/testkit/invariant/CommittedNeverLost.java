@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.invariant;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.core.log.HardState;
 
 /**
@@ -76,7 +78,7 @@ final class CommittedNeverLost implements Invariant {
   }
 
   private static void checkHardState(NodeEvidence node) {
-    HardState owed = node.owedHardState;
+    HardState owed = requireNonNull(node.owedHardState);
     HardState found = node.hardState;
     boolean voteLost =
         found.term() == owed.term()

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * "Each server … always uses the latest configuration in its log, regardless of whether the entry
@@ -32,14 +33,14 @@ final class ConfigurationFromLog implements Invariant {
   private record Item(long index, Configuration configuration) {}
 
   /** A configuration announced for an entry, or for the snapshot with this id. */
-  private record Announcement(Configuration configuration, UUID snapshot) {}
+  private record Announcement(Configuration configuration, @Nullable UUID snapshot) {}
 
   private static final class History {
     final List<Item> written = new ArrayList<>();
     final Deque<Announcement> announced = new ArrayDeque<>();
 
     /** The snapshot installed last; its configuration is announced next. */
-    UUID installed;
+    @Nullable UUID installed;
 
     History(Configuration initial) {
       written.add(new Item(0, initial));
@@ -50,12 +51,12 @@ final class ConfigurationFromLog implements Invariant {
       installed = null;
     }
 
-    Configuration nextAnnounced() {
+    @Nullable Configuration nextAnnounced() {
       Announcement next = announced.pollFirst();
       return next == null ? null : next.configuration;
     }
 
-    Configuration lastAnnounced() {
+    @Nullable Configuration lastAnnounced() {
       return announced.isEmpty() ? null : announced.peekLast().configuration;
     }
 
@@ -203,7 +204,8 @@ final class ConfigurationFromLog implements Invariant {
     return new Item(entry.index(), Configuration.fromBytes(entry.data()));
   }
 
-  private static Violated violated(NodeId node, Configuration configuration, String what) {
+  private static Violated violated(
+      NodeId node, @Nullable Configuration configuration, String what) {
     return new Violated(
         "Configuration From Log",
         node

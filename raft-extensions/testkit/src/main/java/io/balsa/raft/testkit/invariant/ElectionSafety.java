@@ -6,6 +6,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * "At most one leader can be elected in a given term." (dissertation figure 3.2, section 3.4)
@@ -15,7 +16,7 @@ import java.util.Map;
 final class ElectionSafety implements Invariant {
   private final Map<Long, NodeId> leaders = new HashMap<>();
   private long recentTerm;
-  private NodeId recentLeader;
+  private @Nullable NodeId recentLeader;
 
   @Override
   public void observe(Observation observation) {

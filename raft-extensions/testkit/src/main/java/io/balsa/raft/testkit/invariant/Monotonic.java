@@ -8,6 +8,7 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * "currentTerm: increases monotonically; commitIndex: increases monotonically; lastApplied:
@@ -102,7 +103,7 @@ final class Monotonic implements Invariant {
     }
   }
 
-  private static boolean isKnown(Member follower) {
+  private static boolean isKnown(@Nullable Member follower) {
     return follower != null && follower.incarnation() != null;
   }
 

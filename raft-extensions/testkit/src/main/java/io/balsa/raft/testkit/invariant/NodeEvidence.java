@@ -5,6 +5,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The observed state of a node and its disk.
@@ -35,12 +36,12 @@ final class NodeEvidence {
 
   long owedIndex;
   long owedPrefix;
-  HardState owedHardState;
+  @Nullable HardState owedHardState;
 
   /** The latest snapshot on the disk, or null. */
-  SnapshotMetadata snapshot;
+  @Nullable SnapshotMetadata snapshot;
 
-  SnapshotMetadata owedSnapshot;
+  @Nullable SnapshotMetadata owedSnapshot;
 
   /** The first entry that was found on the disk but never written, or 0. */
   long inventedIndex;

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.invariant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hashes of all entries ever seen, by position (index and term). A hash covers the entry and
@@ -33,14 +34,14 @@ final class PrefixHashes {
 
   private final Map<Long, Run> runs = new HashMap<>();
   private long recentTerm;
-  private Run recent;
+  private @Nullable Run recent;
 
   /** Returns the hash at a position, or 0 if no log ever had an entry there. */
   long get(long index, long term) {
     Run run = run(term);
-    boolean inside =
-        run != null && index >= run.firstIndex && index - run.firstIndex < run.prefixes.length;
-    return inside ? run.prefixes[(int) (index - run.firstIndex)] : 0;
+    return run != null && index >= run.firstIndex && index - run.firstIndex < run.prefixes.length
+        ? run.prefixes[(int) (index - run.firstIndex)]
+        : 0;
   }
 
   void put(long index, long term, long prefix) {
@@ -55,7 +56,7 @@ final class PrefixHashes {
     run.prefixes[(int) (index - run.firstIndex)] = prefix;
   }
 
-  private Run run(long term) {
+  private @Nullable Run run(long term) {
     if (recent == null || recentTerm != term) {
       recent = runs.get(term);
       recentTerm = term;

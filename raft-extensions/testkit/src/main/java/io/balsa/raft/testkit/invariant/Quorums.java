@@ -6,6 +6,7 @@ import io.balsa.raft.model.NodeId;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Counts quorums without the code of the library, which is under test. */
 final class Quorums {
@@ -21,7 +22,7 @@ final class Quorums {
   }
 
   private static boolean isMajority(
-      List<Member> half, Configuration later, Predicate<NodeId> holds) {
+      List<Member> half, @Nullable Configuration later, Predicate<NodeId> holds) {
     long count =
         half.stream()
             .filter(member -> later == null || !isAnotherNode(member, later))

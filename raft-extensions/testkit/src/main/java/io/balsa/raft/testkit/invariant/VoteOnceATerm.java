@@ -6,6 +6,7 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * "Each server will vote for at most one candidate in a given term" (dissertation section 3.4),
@@ -21,7 +22,7 @@ final class VoteOnceATerm implements Invariant {
     final Map<Long, NodeId> all = new HashMap<>();
     HardState saved = HardState.INITIAL;
     long recentTerm;
-    NodeId recentVote;
+    @Nullable NodeId recentVote;
   }
 
   private final Map<NodeId, Ballots> voters = new HashMap<>();

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.invariant;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.core.log.RecoveredLog;
@@ -37,7 +39,7 @@ public final class WatchedStorage implements Storage {
 
   private final Storage storage;
   private final Consumer<Observation> observer;
-  private volatile WatchedLog open;
+  private volatile @Nullable WatchedLog open;
 
   /**
    * Creates a storage that reports its operations.
@@ -253,7 +255,7 @@ public final class WatchedStorage implements Storage {
     public void restartAfter(LogPosition position) throws IOException {
       store.restartAfter(position);
       tellHardStates();
-      tell(new Observation.Restarted(node, store.snapshots().latest()));
+      tell(new Observation.Restarted(node, requireNonNull(store.snapshots().latest())));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.internal.protocol.ClientRequest;
@@ -17,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes members, transfers the leadership and takes snapshots at random, through the API of the
@@ -38,9 +41,9 @@ final class Administrator<M extends StateMachine> {
   private final SimulatedCluster<M> cluster;
   private final SplittableRandom random;
   private int pendingChanges;
-  private SimulatedHost<M> diskLost;
-  private UUID lostIncarnation;
-  private SimulatedHost<M> upgraded;
+  private @Nullable SimulatedHost<M> diskLost;
+  private @Nullable UUID lostIncarnation;
+  private @Nullable SimulatedHost<M> upgraded;
   private final List<Operation<M>> operations = new ArrayList<>();
 
   Administrator(SimulatedCluster<M> cluster, SplittableRandom random) {
@@ -96,9 +99,11 @@ final class Administrator<M extends StateMachine> {
       transfer.whenComplete(
           (done, failure) -> {
             if (cluster.parameters().mayCorrupt() || random.nextBoolean()) {
-              cluster.network().request(upgraded.id(), LaterRelease.REQUEST, response -> {});
+              cluster
+                  .network()
+                  .request(requireNonNull(upgraded).id(), LaterRelease.REQUEST, response -> {});
             } else if (host != upgraded) {
-              changeIfPossible(upgraded, now -> withNewRole(now, host));
+              changeIfPossible(requireNonNull(upgraded), now -> withNewRole(now, host));
             }
           });
     }
@@ -203,7 +208,7 @@ final class Administrator<M extends StateMachine> {
     if (!isExpendable || pendingChanges > 0 || diskLost != null && !hasRejoined()) {
       return false;
     }
-    Member member = common.member(target.id());
+    Member member = requireNonNull(common).member(target.id());
     cluster.otherGroups().onDiskLost(target);
     diskLost = member == null ? null : target;
     lostIncarnation = member == null ? null : member.incarnation();
@@ -224,7 +229,7 @@ final class Administrator<M extends StateMachine> {
    * previous configuration may still be needed. A node whose storage fails, perhaps at the end of a
    * pause, can return to an earlier one.
    */
-  private Configuration commonConfiguration() {
+  private @Nullable Configuration commonConfiguration() {
     Configuration common = null;
     for (SimulatedHost<M> host : cluster.hosts()) {
       if (!host.isUp()) {
@@ -247,11 +252,12 @@ final class Administrator<M extends StateMachine> {
 
   private boolean hasRejoined() {
     Configuration common = commonConfiguration();
-    Member member = common == null ? null : common.member(diskLost.id());
+    Member member = common == null ? null : common.member(requireNonNull(diskLost).id());
     boolean rejoined =
-        member != null
+        common != null
+            && member != null
             && common.isSimple()
-            && !member.incarnation().equals(lostIncarnation)
+            && !requireNonNull(member.incarnation()).equals(lostIncarnation)
             && !common.isRejoining(member.id());
     if (rejoined) {
       diskLost = null;

@@ -37,7 +37,7 @@ final class CatchUpCheck {
   CatchUpCheck(SimulatedCluster<?> cluster) {
     this.cluster = cluster;
     electionTimeout = cluster.parameters().electionTimeout().toNanos();
-    oldProcesses = cluster.hosts().stream().map(SimulatedHost::process).toList();
+    oldProcesses = cluster.hosts().stream().map(SimulatedHost::processOrNull).toList();
     backoffEndsAt =
         cluster.timeline().now() + RunParameters.LONGEST + LONGEST_BACKOFF * electionTimeout;
   }
@@ -45,7 +45,7 @@ final class CatchUpCheck {
   /** Looks at all followers. Called periodically, once the delays of the faults are over. */
   void run() {
     Map<NodeId, SimulatedProcess<?>> processes = new HashMap<>();
-    cluster.hosts().forEach(host -> processes.put(host.id(), host.process()));
+    cluster.hosts().forEach(host -> processes.put(host.id(), host.processOrNull()));
     Map<Wait, Long> waits = new HashMap<>();
     long now = cluster.timeline().now();
     for (SimulatedHost<?> host : cluster.hosts()) {
@@ -54,7 +54,7 @@ final class CatchUpCheck {
         for (NodeStatus.Follower follower : leader.followers()) {
           SimulatedProcess<?> process = processes.get(follower.id());
           if (process != null
-              && process.node() != null
+              && process.hasNode()
               && waitsForEntries(follower, process.node().status(), leader)) {
             Wait wait = new Wait(process, leader.term(), follower.matchIndex());
             waits.put(wait, waitingSince.getOrDefault(wait, now));

@@ -28,8 +28,8 @@ final class CheckedListener implements RaftListener {
   private long lostTerm;
 
   private @Nullable NodeId leader;
-  private Configuration configuration;
-  private NodeStatus.Health health;
+  private @Nullable Configuration configuration;
+  private NodeStatus.@Nullable Health health;
 
   CheckedListener(SimulatedCluster<?> cluster, SimulatedProcess<?> process) {
     this.cluster = cluster;

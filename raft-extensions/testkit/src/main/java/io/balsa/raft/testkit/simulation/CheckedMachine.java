@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
@@ -12,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports errors of the state machine by name. Their later effects on the cluster would look like
@@ -26,7 +29,7 @@ final class CheckedMachine implements StateMachine {
   private final BooleanSupplier hasEnded;
   private final Consumer<AssertionError> fail;
   private long respondedAt;
-  private byte[] lastResponse;
+  private byte @Nullable [] lastResponse;
   private int responseHash;
   private int openWriters;
 
@@ -40,7 +43,7 @@ final class CheckedMachine implements StateMachine {
 
   /** An exception for a command would stop all nodes, and again after each restart. */
   @Override
-  public byte[] apply(CommandContext context, byte[] command) {
+  public byte @Nullable [] apply(CommandContext context, byte[] command) {
     byte[] copy = command.clone();
     try {
       byte[] response = machine.apply(context, command);
@@ -91,7 +94,7 @@ final class CheckedMachine implements StateMachine {
     }
   }
 
-  private void remember(long index, byte[] response) {
+  private void remember(long index, byte @Nullable [] response) {
     respondedAt = index;
     lastResponse = response;
     responseHash = Arrays.hashCode(response);
@@ -109,7 +112,7 @@ final class CheckedMachine implements StateMachine {
     if (writer == null) {
       report("returns null from snapshot(), so the log grows without limit", null);
     }
-    return writer == null ? null : new CheckedWriter(writer);
+    return new CheckedWriter(requireNonNull(writer));
   }
 
   /** Called after an orderly end of the node. */
@@ -185,7 +188,7 @@ final class CheckedMachine implements StateMachine {
     }
   }
 
-  private void report(String what, Throwable cause) {
+  private void report(String what, @Nullable Throwable cause) {
     if (!hasEnded.getAsBoolean()) {
       fail.accept(new AssertionError(name + " " + what, cause));
     }

@@ -23,7 +23,7 @@ final class CheckedWorkload<M extends StateMachine, S, I, O> implements Workload
     }
   }
 
-  private static <T> T call(String method, Object input, Callable<T> body) {
+  private static <T> T call(String method, @Nullable Object input, Callable<T> body) {
     T result = call(method, body);
     if (result == null) {
       throw new AssertionError(

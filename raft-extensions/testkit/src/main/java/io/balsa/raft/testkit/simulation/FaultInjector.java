@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
@@ -40,7 +42,7 @@ final class FaultInjector<M extends StateMachine> {
   }
 
   private void schedule(Fault fault) {
-    long mean = cluster.parameters().faults().get(fault);
+    long mean = requireNonNull(cluster.parameters().faults().get(fault));
     long at = cluster.timeline().now() + (long) (-Math.log(1 - random.nextDouble()) * mean);
     if (at < end) {
       cluster.timeline().at(at, () -> inject(fault));
@@ -233,7 +235,7 @@ final class FaultInjector<M extends StateMachine> {
           .at(
               when,
               () -> {
-                if (process.host().process() == process) {
+                if (process.host().processOrNull() == process) {
                   crash(process.host(), true);
                 }
               });

@@ -103,8 +103,8 @@ final class LaterRelease {
       for (int i = 0; i < values.length; i++) {
         Object now = components[i].getAccessor().invoke(value);
         type = now instanceof EntryType t ? t : type;
-        boolean isData = type != null && now instanceof byte[]; // of an entry or a proposal
-        values[i] = isData ? convert(type, (byte[]) now) : convert(now);
+        // Bytes after a type are the data of an entry or a proposal.
+        values[i] = type != null && now instanceof byte[] data ? convert(type, data) : convert(now);
       }
       Class<?>[] types =
           Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Configuration;
@@ -23,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A name under which the service creates, moves and deletes groups, by the rules of {@link
@@ -45,7 +48,7 @@ final class OtherGroup {
 
   /** A node of this name, of any cluster. */
   private record Replica(SimulatedHost<?> host, RaftNode<?> node, NodeStatus status) {
-    UUID cluster() {
+    @Nullable UUID cluster() {
       return status.configuration().clusterId();
     }
   }
@@ -65,7 +68,7 @@ final class OtherGroup {
   private final List<CompletableFuture<?>> queries = new ArrayList<>();
 
   /** Null if no host may repeat the creation. */
-  private SimulatedHost<?> creator;
+  private @Nullable SimulatedHost<?> creator;
 
   private List<SimulatedHost<?>> founders;
 
@@ -91,11 +94,11 @@ final class OtherGroup {
   private final Set<UUID> orphaned = new HashSet<>();
 
   /** Null until the creation is complete. */
-  private UUID clusterId;
+  private @Nullable UUID clusterId;
 
   private boolean isDeleting;
   private boolean hasLostDisk;
-  private SimulatedProcess<?> mover;
+  private @Nullable SimulatedProcess<?> mover;
   private TreeSet<Long> acknowledged = new TreeSet<>();
   private long lastNumber;
   private long firstNumber;
@@ -173,8 +176,10 @@ final class OtherGroup {
 
   /** Calls a host that can take a call now. The call may fail on a faulty disk, or by a crash. */
   private void call(SimulatedHost<?> host, Call call) {
-    SimulatedProcess<?> process = host.process();
-    if (host.raftHost() != null && process.pausedUntil() <= cluster.timeline().now()) {
+    SimulatedProcess<?> process = host.processOrNull();
+    if (process != null
+        && host.raftHost() != null
+        && process.pausedUntil() <= cluster.timeline().now()) {
       try {
         call.on(host.raftHost());
       } catch (IOException e) {
@@ -202,7 +207,7 @@ final class OtherGroup {
   void onHostStarted(SimulatedHost<?> host) {
     if (host == creator) {
       isCreationDue = true;
-      call(creator, this::create);
+      call(creator(), this::create);
     }
   }
 
@@ -269,9 +274,9 @@ final class OtherGroup {
         freeName();
       }
       resolveCreations();
-      call(creator, this::create);
+      call(creator(), this::create);
     } else if (isCreationDue) {
-      call(creator, this::create);
+      call(creator(), this::create);
     }
   }
 
@@ -279,7 +284,7 @@ final class OtherGroup {
    * Follows the advice of the creator, whose condition is that all members run and none is ready.
    */
   private void resolveCreations() {
-    Replica own = replicaOn(creator);
+    Replica own = replicaOn(creator());
     for (Replica replica : replicas()) {
       if (own != null
           && founders.stream().allMatch(host -> replicaOn(host) != null)
@@ -290,7 +295,7 @@ final class OtherGroup {
     }
   }
 
-  private Replica replicaOn(SimulatedHost<?> host) {
+  private @Nullable Replica replicaOn(SimulatedHost<?> host) {
     return replicas().stream().filter(replica -> replica.host == host).findAny().orElse(null);
   }
 
@@ -298,9 +303,13 @@ final class OtherGroup {
     for (Replica replica : replicas()) {
       NodeStatus status = replica.status;
       if (status.ready().ok() && !deleted.contains(replica.cluster())) {
-        checkIsLatest(replica.cluster());
+        checkIsLatest(requireNonNull(replica.cluster()));
       }
     }
+  }
+
+  private SimulatedHost<?> creator() {
+    return requireNonNull(creator);
   }
 
   private void checkIsLatest(UUID live) {
@@ -336,7 +345,7 @@ final class OtherGroup {
   private void interruptSometimes() {
     if (cluster.parameters().faults().containsKey(Fault.CRASH_BETWEEN_OPERATIONS)
         && random.nextInt(3) == 0) {
-      creator.crashAfterOperations(random.nextInt(1 << random.nextInt(7)), random.nextBoolean());
+      creator().crashAfterOperations(random.nextInt(1 << random.nextInt(7)), random.nextBoolean());
     }
   }
 
@@ -363,7 +372,7 @@ final class OtherGroup {
       Replica leader = leaders.get(0);
       Configuration target =
           Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
-      mover = leader.host.process();
+      mover = leader.host.processOrNull();
       cluster.note(leader.host.id(), "moves " + name + " to " + target.voters());
       leader
           .node
@@ -375,8 +384,8 @@ final class OtherGroup {
 
   /** A repeated creation that outlasts a deletion rightly gives a new group. */
   private boolean mayRepeatCreation() {
-    return !witnesses.contains(creator.id())
-        && !lacksGroup(creator)
+    return !witnesses.contains(creator().id())
+        && !lacksGroup(creator())
         && current().stream().noneMatch(replica -> replica.host == creator);
   }
 
@@ -410,7 +419,7 @@ final class OtherGroup {
     if (isDeleting || hasLostDisk || isMoving()) {
       return false;
     } else if (clusterId == null) {
-      Replica own = replicaOn(creator);
+      Replica own = replicaOn(creator());
       return own != null
           && own.status.configuration().isFounding()
           && own.status.configuration().isSimple();
@@ -451,7 +460,7 @@ final class OtherGroup {
           .thenRun(
               () -> {
                 if (number >= firstNumber) {
-                  checkIsLatest(node.status().configuration().clusterId());
+                  checkIsLatest(requireNonNull(node.status().configuration().clusterId()));
                   acknowledged.add(number);
                 }
               });
@@ -516,7 +525,7 @@ final class OtherGroup {
           || clusterId != null && orphaned.contains(replica.cluster())) {
         call(replica.host, host -> host.purgeGroup(name));
       } else if (isSettled()
-          && clusterId.equals(replica.cluster())
+          && requireNonNull(clusterId).equals(replica.cluster())
           && replica.status.leader() == null) {
         Configuration known = replica.status.configuration();
         boolean hasUndoneChange =
@@ -530,7 +539,7 @@ final class OtherGroup {
   }
 
   private TreeSet<Long> numbers(Replica replica) {
-    return ((NumberSet) replica.host.process().stateMachine(name)).numbers;
+    return ((NumberSet) requireNonNull(replica.host.process().stateMachine(name))).numbers;
   }
 
   @Override

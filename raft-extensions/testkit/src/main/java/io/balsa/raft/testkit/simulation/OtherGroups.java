@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -122,7 +124,7 @@ final class OtherGroups {
 
   /** Returns the state machine for a node that a host starts. */
   StateMachine newStateMachine(SimulatedHost<?> host, String group) {
-    return groups.get(group).newStateMachine(host);
+    return requireNonNull(groups.get(group)).newStateMachine(host);
   }
 
   void onHostStarted(SimulatedHost<?> host) {
@@ -130,7 +132,7 @@ final class OtherGroups {
   }
 
   void onDelete(SimulatedHost<?> host, String group) {
-    groups.get(group).onDelete(host);
+    requireNonNull(groups.get(group)).onDelete(host);
   }
 
   /** Starts to create and change the groups, and to send requests. */

@@ -1,12 +1,13 @@
 package io.balsa.raft.testkit.simulation;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Clients in processes that run no node. */
 interface RemoteClients {
   /** Creates the clients of a cluster. */
   interface Opener {
-    RemoteClients open(SimulatedCluster<?> cluster);
+    @Nullable RemoteClients open(SimulatedCluster<?> cluster);
   }
 
   /** For workloads without such clients. */

@@ -8,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -109,13 +110,13 @@ final class SeedReplay {
   private static final class Comparison {
     private final BufferedReader previousRun;
     private long lineNumber;
-    private String difference;
+    private @Nullable String difference;
 
     Comparison(BufferedReader previousRun) {
       this.previousRun = previousRun;
     }
 
-    void with(String line) {
+    void with(@Nullable String line) {
       if (difference != null) {
         return;
       }

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.testkit.schedule.RunStatistics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one seed.
@@ -29,7 +30,7 @@ record SeedResult(
     long traceHash,
     String faultTimeline,
     String lastDecisions,
-    Throwable failure) {
+    @Nullable Throwable failure) {
 
   /** Returns whether only the check of linearizability ended without a verdict. */
   boolean isUndecided() {

@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.RunParameters;
@@ -12,6 +14,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs one seed: a period of faults, then recovery without faults, then the final checks. */
 final class SeedRun<M extends StateMachine> {
@@ -25,9 +28,9 @@ final class SeedRun<M extends StateMachine> {
   private final long seed;
   private final SimulatedCluster<M> cluster;
   private final RunParameters parameters;
-  private CatchUpCheck catchUp;
+  private @Nullable CatchUpCheck catchUp;
 
-  SeedRun(SimulationSettings<M> setting, long seed, Consumer<String> lines) {
+  SeedRun(SimulationSettings<M> setting, long seed, @Nullable Consumer<String> lines) {
     this.setting = setting;
     this.seed = seed;
     cluster = new SimulatedCluster<>(setting, seed, lines);
@@ -238,7 +241,7 @@ final class SeedRun<M extends StateMachine> {
                 "expected in time, but did not happen: " + expectation + "\n" + describeNodes()));
       }
       cluster.advance(RunParameters.SECOND / 10);
-      catchUp.run();
+      requireNonNull(catchUp).run();
     }
   }
 
@@ -250,7 +253,7 @@ final class SeedRun<M extends StateMachine> {
               ? host.process().node().status() + "; listener: " + host.process().listener()
               : host.isExcluded()
                   ? "broken"
-                  : host.process() == null ? "down" : "without the group";
+                  : host.processOrNull() == null ? "down" : "without the group";
       s.append("  ").append(host).append(": ").append(state).append('\n');
     }
     cluster
@@ -365,7 +368,7 @@ final class SeedRun<M extends StateMachine> {
     cluster.advance(RunParameters.SECOND);
   }
 
-  private Object state(SimulatedHost<M> host) {
+  private @Nullable Object state(SimulatedHost<M> host) {
     return setting.workload().state(host.process().machine().machine());
   }
 }

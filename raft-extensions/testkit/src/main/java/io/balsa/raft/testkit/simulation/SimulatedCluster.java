@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.Decision;
 import io.balsa.raft.core.RaftView;
@@ -29,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster of one seed: hosts, network, clients and time.
@@ -59,21 +62,24 @@ final class SimulatedCluster<M extends StateMachine> {
   private final StaleReaders<M> staleReaders;
   private final boolean statesAreOnDisk;
   private final OtherGroups otherGroups;
-  private final SimulatedHost<M> lateNode;
+  private final @Nullable SimulatedHost<M> lateNode;
   private RunParameters parameters;
-  private Throwable failure;
+  private @Nullable Throwable failure;
   private boolean isFounded;
 
   /** Whether all intended members of the main group have become voters. */
   private boolean hasBeenComplete;
 
-  SimulatedCluster(SimulationSettings<M> settings, long seed, Consumer<String> lines) {
+  SimulatedCluster(SimulationSettings<M> settings, long seed, @Nullable Consumer<String> lines) {
     this(settings, new SplittableRandom(seed), RunParameters::draw, lines);
   }
 
   /** Creates a cluster with given parameters. */
   SimulatedCluster(
-      SimulationSettings<M> settings, long seed, RunParameters parameters, Consumer<String> lines) {
+      SimulationSettings<M> settings,
+      long seed,
+      RunParameters parameters,
+      @Nullable Consumer<String> lines) {
     this(settings, new SplittableRandom(seed), ignored -> parameters, lines);
   }
 
@@ -81,7 +87,7 @@ final class SimulatedCluster<M extends StateMachine> {
       SimulationSettings<M> settings,
       SplittableRandom random,
       Function<SplittableRandom, RunParameters> parametersOf,
-      Consumer<String> lines) {
+      @Nullable Consumer<String> lines) {
     this.settings = settings;
     this.random = random;
     parameters = parametersOf.apply(random.split());
@@ -191,7 +197,7 @@ final class SimulatedCluster<M extends StateMachine> {
   }
 
   HostStorage openHostStorage(Path directory, Environment environment) throws IOException {
-    return settings.hosts().open(directory, environment);
+    return requireNonNull(settings.hosts()).open(directory, environment);
   }
 
   Packet encodeAndDecode(Packet packet) {
@@ -303,7 +309,7 @@ final class SimulatedCluster<M extends StateMachine> {
   }
 
   /** Returns the first failure. The use of another thread takes precedence. */
-  Throwable failure() {
+  @Nullable Throwable failure() {
     return timeline.threadError() == null ? failure : timeline.threadError();
   }
 
@@ -335,7 +341,7 @@ final class SimulatedCluster<M extends StateMachine> {
   }
 
   /** Returns the host that restarts last after the faults, or null. */
-  SimulatedHost<M> lateNode() {
+  @Nullable SimulatedHost<M> lateNode() {
     return lateNode;
   }
 

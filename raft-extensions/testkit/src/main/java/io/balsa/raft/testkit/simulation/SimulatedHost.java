@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A machine with a disk, on which processes run one after the other.
@@ -40,9 +43,9 @@ final class SimulatedHost<M extends StateMachine> {
   private final NodeId id;
   private SimulatedDisk disk;
   private final LogProof proof = new LogProof();
-  private WatchedMachine.PersistedState persistedState;
-  private SimulatedProcess<M> process;
-  private SimulatedProcess<M> lastProcess;
+  private WatchedMachine.@Nullable PersistedState persistedState;
+  private @Nullable SimulatedProcess<M> process;
+  private @Nullable SimulatedProcess<M> lastProcess;
   private final Set<String> interruptedDeletions = new TreeSet<>();
   private int processCount;
   private boolean poweredOff;
@@ -56,7 +59,7 @@ final class SimulatedHost<M extends StateMachine> {
   private boolean diskWasFaulty;
   private int operationsUntilCrash = -1;
   private boolean crashCutsPower;
-  private CallbackPoint throwsAt;
+  private @Nullable CallbackPoint throwsAt;
   private long throwsUntil;
 
   SimulatedHost(SimulatedCluster<M> cluster, NodeId id) {
@@ -79,7 +82,7 @@ final class SimulatedHost<M extends StateMachine> {
   }
 
   /** Returns the state of a durable state machine, or null. */
-  WatchedMachine.PersistedState persistedState() {
+  WatchedMachine.@Nullable PersistedState persistedState() {
     return persistedState;
   }
 
@@ -99,17 +102,22 @@ final class SimulatedHost<M extends StateMachine> {
    * Returns the running process, or null. Its node is null during the start, and while a host waits
    * for an invitation.
    */
-  SimulatedProcess<M> process() {
+  @Nullable SimulatedProcess<M> processOrNull() {
     return process;
+  }
+
+  /** Returns the process, which must be running. */
+  SimulatedProcess<M> process() {
+    return requireNonNull(process);
   }
 
   /** Returns whether a process runs, and has started its node of the main group. */
   boolean isUp() {
-    return process != null && process.node() != null;
+    return process != null && process.hasNode();
   }
 
   /** Returns the host of all groups, or null if none runs. */
-  RaftHost<?> raftHost() {
+  @Nullable RaftHost<?> raftHost() {
     return process == null ? null : process.raftHost();
   }
 
@@ -128,7 +136,7 @@ final class SimulatedHost<M extends StateMachine> {
   }
 
   boolean leads() {
-    return isUp() && process.node().status().role() == Role.LEADER;
+    return isUp() && process().node().status().role() == Role.LEADER;
   }
 
   /** Returns whether the node refuses to start with the corrupt log of this host. */
@@ -299,7 +307,7 @@ final class SimulatedHost<M extends StateMachine> {
     } else if (closing != null) {
       closing.close();
       if (process == closing) {
-        if (closing.node() != null) {
+        if (closing.hasNode()) {
           closing.listener().onClosed();
           closing.machine().onClosed();
         }
@@ -334,7 +342,7 @@ final class SimulatedHost<M extends StateMachine> {
       return; // it has crashed meanwhile
     } else if (process.hasLostMainGroup()
         || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
-      cluster.note(id, "a node has left or failed: " + raftHost().failedGroups());
+      cluster.note(id, "a node has left or failed: " + requireNonNull(raftHost()).failedGroups());
       if (!diskWasFaulty && process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
         cluster.fail(new AssertionError(id + ": failed without a fault: " + cluster.otherGroups()));
       }

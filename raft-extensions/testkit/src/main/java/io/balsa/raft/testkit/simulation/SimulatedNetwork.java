@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.internal.protocol.ClientRequest;
@@ -181,14 +183,14 @@ final class SimulatedNetwork<M extends StateMachine> {
   /** The channel decides whether a later process of the receiver takes the packet. */
   private void repeat(Endpoint from, NodeId to, long channel, Packet packet) {
     if (cluster.parameters().duplicates() > 0) {
-      endpoints.get(to).received(from, channel, packet);
+      requireNonNull(endpoints.get(to)).received(from, channel, packet);
     }
   }
 
   /** Lets a process from outside connect to a host, present a node, and wait for the response. */
   void presentFromOutside(
       ProcessId foreigner, NodeId to, Packet identity, Consumer<Packet> responses) {
-    Endpoint endpoint = endpoints.get(to);
+    Endpoint endpoint = requireNonNull(endpoints.get(to));
     if (endpoint.foreigners.putIfAbsent(foreigner, responses) == null) {
       endpoint.receiver.connected(foreigner);
       endpoint.receiver.received(foreigner, 0, cluster.encodeAndDecode(identity));
@@ -199,8 +201,7 @@ final class SimulatedNetwork<M extends StateMachine> {
 
   /** Sends a request of a client to the main group on a host. */
   void request(NodeId node, ClientRequest request, Consumer<ClientResponse> reply) {
-    endpoints
-        .get(node)
+    requireNonNull(endpoints.get(node))
         .receiver
         .clientRequested("client", SimulatedProcess.MAIN_GROUP, request, reply);
   }
@@ -211,8 +212,13 @@ final class SimulatedNetwork<M extends StateMachine> {
     private final TreeMap<ProcessId, Integer> silentRetries = new TreeMap<>();
     private final TreeMap<ProcessId, Consumer<Packet>> foreigners = new TreeMap<>();
     private List<NodeId> peers = List.of();
+
+    @SuppressWarnings("NullAway.Init") // set by start
     private ProcessId self;
+
+    @SuppressWarnings("NullAway.Init") // set by start
     private Receiver receiver;
+
     private boolean closed;
 
     private Endpoint(SimulatedProcess<M> process) {
@@ -241,7 +247,8 @@ final class SimulatedNetwork<M extends StateMachine> {
       }
       cluster.counts().delivered();
       if (packet instanceof Packet.SnapshotRequest m) {
-        Endpoint loading = m.receiver() == null ? from : endpoints.get(m.receiver());
+        Endpoint loading =
+            m.receiver() == null ? from : requireNonNull(endpoints.get(m.receiver()));
         cluster.faultInjector().onRequest(process.host(), loading.process.host());
       }
       receiver.received(from.self, channel, convert(packet));

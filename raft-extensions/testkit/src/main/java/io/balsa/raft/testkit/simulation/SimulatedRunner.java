@@ -1,8 +1,11 @@
 package io.balsa.raft.testkit.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.testkit.schedule.Timeline;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A runner whose thread is the timeline. A random delay between wake-up and poll simulates the
@@ -18,7 +21,7 @@ final class SimulatedRunner implements Runner {
   private final SimulatedProcess<?> process;
   private final LongSupplier delay;
   private final long period;
-  private Runnable poll;
+  private @Nullable Runnable poll;
   private boolean due;
   private boolean running;
   private boolean again;
@@ -76,7 +79,7 @@ final class SimulatedRunner implements Runner {
     running = true;
     do {
       again = false;
-      poll.run();
+      requireNonNull(poll).run();
       process.afterTurn();
     } while (again);
     running = false;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,7 +178,7 @@ public final class Simulation {
     LOG.info("all other checks of the simulation passed, but {}", summary);
   }
 
-  SeedResult play(long seed, Consumer<String> lines) {
+  SeedResult play(long seed, @Nullable Consumer<String> lines) {
     return ACTION_TIMEOUT.with(new SeedRun<>(settings, seed, lines));
   }
 

@@ -5,6 +5,7 @@ import io.balsa.raft.internal.protocol.Packet;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The input of a simulation.
@@ -19,7 +20,7 @@ import java.util.function.UnaryOperator;
 record SimulationSettings<M extends StateMachine>(
     Workload<M, ?, ?, ?> workload,
     Simulation.Opener storage,
-    Simulation.HostOpener hosts,
+    Simulation.@Nullable HostOpener hosts,
     UnaryOperator<Packet> codec,
     RemoteClients.Opener remoteClients,
     Function<Object[], List<String>> leaks) {

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that use stale reads, reads with a token, and reads that wait, in the service of a node
@@ -59,7 +60,7 @@ final class StaleReaders<M extends StateMachine> {
   private final TreeMap<Long, Long> firstApplied = new TreeMap<>();
 
   private final List<PendingRead> pending = new ArrayList<>();
-  private ReadToken latestToken;
+  private @Nullable ReadToken latestToken;
   private boolean stopped;
 
   StaleReaders(SimulatedCluster<M> cluster, SplittableRandom random) {

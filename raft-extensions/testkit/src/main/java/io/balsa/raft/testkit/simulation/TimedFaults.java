@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Combines several faults at the worst moment. Random faults would need thousands of seeds for the
@@ -41,7 +42,7 @@ final class TimedFaults<M extends StateMachine> {
   private static final int SNAPSHOTS_MEANWHILE = 4;
 
   /** The latest configuration that took effect in a process. */
-  private record InForce(SimulatedProcess<?> process, Configuration configuration) {}
+  private record InForce(@Nullable SimulatedProcess<?> process, Configuration configuration) {}
 
   private final SimulatedCluster<M> cluster;
   private final DiskFaultInjector<M> disks;
@@ -281,8 +282,8 @@ final class TimedFaults<M extends StateMachine> {
   /** Transfers the leadership to a host that is unreachable. */
   private void loseTransfer(SimulatedHost<M> leader) {
     SimulatedHost<M> lateNode = cluster.lateNode();
-    boolean useOther = lateNode == null || lateNode == leader;
-    NodeId target = (useOther ? otherThan(leader) : lateNode).id();
+
+    NodeId target = (lateNode == null || lateNode == leader ? otherThan(leader) : lateNode).id();
     long when = random.nextBoolean() ? nearEnd() : now();
     cluster
         .timeline()
@@ -338,8 +339,8 @@ final class TimedFaults<M extends StateMachine> {
 
   /** Called when a configuration takes effect on a host. */
   void onConfiguration(SimulatedHost<M> host, Configuration configuration) {
-    InForce before = inForce.put(host.id(), new InForce(host.process(), configuration));
-    Collection<Member> old = outgoing(before, host.process(), configuration);
+    InForce before = inForce.put(host.id(), new InForce(host.processOrNull(), configuration));
+    Collection<Member> old = outgoing(before, host.processOrNull(), configuration);
     boolean waitsForNextPhase = configuration.isJoint() && random.nextInt(3) == 0;
     if (partitionNextChange
         && !waitsForNextPhase
@@ -364,7 +365,7 @@ final class TimedFaults<M extends StateMachine> {
    * without a joint configuration too.
    */
   private static Collection<Member> outgoing(
-      InForce before, SimulatedProcess<?> process, Configuration configuration) {
+      InForce before, @Nullable SimulatedProcess<?> process, Configuration configuration) {
     if (configuration.isJoint()) {
       return configuration.outgoing();
     }

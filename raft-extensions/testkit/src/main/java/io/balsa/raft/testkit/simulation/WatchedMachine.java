@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The state machine of one process. Reports its calls to the checks and throws injected errors. */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
@@ -114,7 +115,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
    * unless the index exceeds that in the query. Other queries belong to the workload.
    */
   @Override
-  public byte[] query(byte[] query) {
+  public byte @Nullable [] query(byte[] query) {
     if (query.length != Long.BYTES) {
       return machine.query(query);
     }
@@ -127,7 +128,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   @Override
-  public byte[] apply(CommandContext context, byte[] command) {
+  public byte @Nullable [] apply(CommandContext context, byte[] command) {
     if (process.hasEnded()) {
       return null;
     }
@@ -202,7 +203,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   }
 
   /** A null result equals an empty one. */
-  private static int hashOf(byte[] response) {
+  private static int hashOf(byte @Nullable [] response) {
     return response == null ? Arrays.hashCode(new byte[0]) : Arrays.hashCode(response);
   }
 

@@ -162,7 +162,7 @@ final class NetworkClients implements RemoteClients, SimulatedClient.World {
 
     Connection(SimulatedHost<?> host, Consumer<String> disconnected) {
       this.host = host;
-      this.process = host.process();
+      this.process = host.processOrNull();
       this.disconnected = disconnected;
       isSilent = random.nextDouble() < cluster.parameters().messageLoss();
     }
@@ -183,8 +183,9 @@ final class NetworkClients implements RemoteClients, SimulatedClient.World {
           .at(
               lastArrival,
               () -> {
-                boolean isUp = process != null && host.process() == process && host != unreachable;
-                if (!isUp || process.node() == null || breaks) {
+                boolean isUp =
+                    process != null && host.processOrNull() == process && host != unreachable;
+                if (!isUp || !process.hasNode() || breaks) {
                   breakOff();
                 } else if (!isClosed) {
                   action.run();
