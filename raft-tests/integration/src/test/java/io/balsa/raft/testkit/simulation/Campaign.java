@@ -10,7 +10,9 @@ import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -111,13 +113,16 @@ public final class Campaign {
 
   private boolean run() throws InterruptedException {
     long start = System.nanoTime();
-    Thread[] workers = new Thread[arguments.threads];
+    CompletableFuture<?>[] workers = new CompletableFuture<?>[arguments.threads];
     for (int i = 0; i < workers.length; i++) {
-      workers[i] = new Thread(() -> work(start), "campaign-" + i);
-      workers[i].start();
+      String name = "campaign-" + i;
+      workers[i] =
+          CompletableFuture.runAsync(() -> work(start), task -> new Thread(task, name).start());
     }
-    for (Thread worker : workers) {
-      worker.join();
+    try {
+      CompletableFuture.allOf(workers).get();
+    } catch (ExecutionException e) {
+      throw new AssertionError("the campaign is incomplete", e.getCause());
     }
     progress(start);
     System.out.println("faults " + faults);
@@ -162,7 +167,11 @@ public final class Campaign {
       if (seed >= end) {
         return;
       }
-      add(simulation().play(seed, arguments.trace ? System.out::println : null), start);
+      try {
+        add(simulation().play(seed, arguments.trace ? System.out::println : null), start);
+      } catch (RuntimeException | Error e) {
+        throw new AssertionError("seed " + seed + " has no result", e);
+      }
     }
   }
 

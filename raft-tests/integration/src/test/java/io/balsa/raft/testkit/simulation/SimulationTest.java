@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
@@ -20,6 +21,12 @@ class SimulationTest {
         .as(
             "all seeds pass; the reports are in target/surefire-reports/*.SimulationTest-output.txt")
         .isTrue();
+  }
+
+  @Test
+  void campaignFailsIfASeedHasNoResult() {
+    assertThatThrownBy(() -> Campaign.passes("--workload", "none"))
+        .hasRootCauseInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
