@@ -45,6 +45,15 @@ final class LaterRelease {
   private static final List<Class<?>> INTERFACES =
       List.of(Storage.class, LogStore.class, SnapshotStore.class, RaftView.class);
 
+  /** The JDK does not cache the components of a record, and finds them slowly. */
+  private static final ClassValue<RecordComponent[]> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+          return type.getRecordComponents();
+        }
+      };
+
   private LaterRelease() {}
 
   /** Returns a configuration in which a member has the new role. */
@@ -96,7 +105,7 @@ final class LaterRelease {
   }
 
   private static Record convertComponents(Record value) {
-    RecordComponent[] components = value.getClass().getRecordComponents();
+    RecordComponent[] components = COMPONENTS.get(value.getClass());
     Object[] values = new Object[components.length];
     EntryType type = null;
     try {
