@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
  */
 public final class SafeLeases implements RaftObserver {
   private final LongSupplier clock;
+  private final LongSupplier exactClock;
   private final long promiseNanos;
   private long promisedUntil;
   private long heardTerm;
@@ -36,11 +37,13 @@ public final class SafeLeases implements RaftObserver {
   /**
    * Creates the check for a node that starts now.
    *
-   * @param clock the monotonic clock of the node, in nanoseconds
+   * @param clock the clock as the node reads it, in nanoseconds. A promise starts at its reading.
+   * @param exactClock the same clock without steps back, which revive no promise
    * @param electionTimeout the election timeout of the node
    */
-  public SafeLeases(LongSupplier clock, Duration electionTimeout) {
+  public SafeLeases(LongSupplier clock, LongSupplier exactClock, Duration electionTimeout) {
     this.clock = clock;
+    this.exactClock = exactClock;
     promiseNanos = electionTimeout.toNanos() * 44 / 50; // the ticks on which a lease relies
     promisedUntil = clock.getAsLong() + promiseNanos;
   }
@@ -55,7 +58,7 @@ public final class SafeLeases implements RaftObserver {
     if (decision instanceof Decision.Heard heard) {
       onHeard(heard, after);
     } else if (supportsAnotherLeader(decision)) {
-      require(clock.getAsLong() >= promisedUntil, after, "breaks its promise: " + decision);
+      require(exactClock.getAsLong() >= promisedUntil, after, "breaks its promise: " + decision);
     } else if (decision instanceof Decision.Sent d && d.message() instanceof Message.TimeoutNow m) {
       transferredTerm = m.term();
     }
