@@ -24,7 +24,8 @@ class ClientSessionTest {
   private enum Fault {
     NONE,
     ERROR,
-    LOST_RESPONSE
+    LOST_RESPONSE,
+    LATE_RESPONSE
   }
 
   private long now;
@@ -51,6 +52,8 @@ class ClientSessionTest {
       throw new OutOfMemoryError("test");
     } else if (fault == Fault.LOST_RESPONSE) {
       return new CompletableFuture<>();
+    } else if (fault == Fault.LATE_RESPONSE) {
+      now += Duration.ofSeconds(4).toNanos();
     }
     return CompletableFuture.completedFuture(
         request instanceof ClientRequest.OpenSession
@@ -120,7 +123,7 @@ class ClientSessionTest {
   @Test
   void sessionEndsWithoutTicks() {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    sessions.open(Duration.ofMinutes(1), clock.deadline()).join().onEnd(() -> ended.complete(null));
+    open().onEnd(() -> ended.complete(null));
     sessions.endUnconfirmed();
     assertThat(ended).isNotDone();
     now += Duration.ofMinutes(1).toNanos();
@@ -128,10 +131,41 @@ class ClientSessionTest {
     assertThat(ended).isDone();
   }
 
+  /** The cluster may have prolonged the session long before its response arrives. */
+  @Test
+  void validityStartsWhenTheRequestIsSent() {
+    fault = Fault.LATE_RESPONSE;
+    long openedAt = now;
+    assertValidityStartsAt(openedAt, open());
+
+    Session busy = open();
+    long proposedAt = now;
+    busy.propose(new byte[1]);
+    assertValidityStartsAt(proposedAt, busy);
+
+    Session idle = open();
+    now += Duration.ofSeconds(20).toNanos();
+    long keptAliveAt = now;
+    sessions.tick();
+    assertValidityStartsAt(keptAliveAt, idle);
+  }
+
+  private Session open() {
+    return sessions.open(Duration.ofMinutes(1), clock.deadline()).join();
+  }
+
+  private void assertValidityStartsAt(long start, Session session) {
+    now = start + Duration.ofSeconds(40).toNanos() - 1; // two thirds of the timeout
+    assertThat(session.isOpen()).isTrue();
+    now++;
+    assertThat(session.isOpen()).isFalse();
+    session.close();
+  }
+
   /** The first caller may close its node next, which would refuse the request of another thread. */
   @Test
   void firstCallerOfCloseEndsTheSessionInTheCluster() {
-    Session session = sessions.open(Duration.ofMinutes(1), clock.deadline()).join();
+    Session session = open();
     session.onEnd(
         () -> CompletableFuture.runAsync(session::close, t -> new Thread(t).start()).join());
     session.close();
