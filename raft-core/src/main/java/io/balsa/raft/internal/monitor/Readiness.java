@@ -12,6 +12,7 @@ import io.balsa.raft.status.NodeStatus;
  *   <li>A node that was ready stays ready when the leadership is transferred.
  *   <li>A node with a new leader asks for the commit index of the cluster, so that it need not wait
  *       for an election timeout.
+ *   <li>No node of a new group is ready before the end of the creation is committed.
  * </ul>
  */
 public final class Readiness {
@@ -24,6 +25,8 @@ public final class Readiness {
       new NodeStatus.Check(false, "the node does not know the commit index of the cluster yet");
   private static final NodeStatus.Check CAUGHT_UP =
       new NodeStatus.Check(false, "the node was behind, and waits for the latest commit index");
+  private static final NodeStatus.Check FOUNDING =
+      new NodeStatus.Check(false, "the creation of the group is not committed yet");
 
   private long index;
 
@@ -102,9 +105,10 @@ public final class Readiness {
   }
 
   /** Returns whether the node can serve requests, with the reason, as of the last tick. */
-  public NodeStatus.Check check(NodeStatus.Health health) {
-    return health.state() == NodeStatus.State.OK
-        ? check
-        : new NodeStatus.Check(false, health.problem());
+  public NodeStatus.Check check(Raft raft, NodeStatus.Health health) {
+    if (health.state() != NodeStatus.State.OK) {
+      return new NodeStatus.Check(false, health.problem());
+    }
+    return check.ok() && raft.committedConfiguration().isFounding() ? FOUNDING : check;
   }
 }

@@ -58,7 +58,7 @@ class ReadinessTest {
 
   private boolean isReady(long applied) {
     readiness.tick(raft, applied, ++now);
-    return readiness.check(OK).ok();
+    return readiness.check(raft, OK).ok();
   }
 
   @Test
@@ -71,7 +71,7 @@ class ReadinessTest {
     assertThat(isReady(10)).isTrue();
     assertThat(readiness.hasBeenReady()).isTrue();
     NodeStatus.Health blocked = new NodeStatus.Health(NodeStatus.State.BLOCKED, "blocked");
-    assertThat(readiness.check(blocked)).isEqualTo(new NodeStatus.Check(false, "blocked"));
+    assertThat(readiness.check(raft, blocked)).isEqualTo(new NodeStatus.Check(false, "blocked"));
   }
 
   @Test
