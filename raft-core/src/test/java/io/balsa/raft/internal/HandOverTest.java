@@ -83,7 +83,7 @@ class HandOverTest {
     Race.run(
         () -> {
           CallbackExecutor callbacks =
-              new CallbackExecutor(number -> new PollsOnce(), null, Runnable::run);
+              new CallbackExecutor(number -> new PollsOnce(), null, Runnable::run, null);
           callbacks.start(() -> {});
           AtomicInteger completions = new AtomicInteger();
           Thread[] completedBy = {null};

@@ -82,7 +82,9 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
     if (!future.waitsForState()) {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
-    future.succeed(result);
+    if (!future.offer(result, false)) {
+      refuse("this node is overloaded: " + ServiceFuture.NO_ROOM);
+    }
     return true;
   }
 

@@ -26,8 +26,8 @@ public class RequestFuture<T> extends ServiceFuture<T> {
    */
   private boolean hasReason;
 
-  /** Whether {@link RequestTimeouts} knows this future. */
-  boolean isRegistered;
+  /** The place of this future in {@link RequestTimeouts}, or null. */
+  RequestTimeouts.Slot slot;
 
   /**
    * Creates a future.
@@ -40,6 +40,15 @@ public class RequestFuture<T> extends ServiceFuture<T> {
     super(callbacks);
     this.deadline = deadline;
     this.mayBeExecuted = mayBeExecuted;
+  }
+
+  @Override
+  public boolean complete(T value) {
+    boolean isFirst = super.complete(value);
+    if (slot != null) {
+      slot.clear();
+    }
+    return isFirst;
   }
 
   public long deadline() {
@@ -123,7 +132,7 @@ public class RequestFuture<T> extends ServiceFuture<T> {
     public void executed(long executedAt, byte[] response) {
       index = executedAt;
       readTokenIndex.accumulate(executedAt);
-      succeed(response);
+      succeedCommand(response);
     }
 
     /** Returns the index in the log, once this future is complete. */

@@ -13,29 +13,47 @@ public final class RequestTimeouts {
   /** The largest number of ticks between two checks, a fifth of an election timeout. */
   private static final int MOST_TICKS = 10;
 
-  private final Deque<RequestFuture<?>> futures = new ArrayDeque<>();
+  /** Forgets its future with the result, because the results of one tick can fill the heap. */
+  static final class Slot {
+    private static final RequestFuture<?> DONE = new RequestFuture<>(Runnable::run, 0, false);
+
+    static {
+      DONE.complete(null);
+    }
+
+    private RequestFuture<?> future;
+
+    /** Thread-safe: the event loop sees one of two complete futures. */
+    void clear() {
+      future = DONE;
+    }
+  }
+
+  private final Deque<Slot> slots = new ArrayDeque<>();
   private int mostBeforeCleanup = FEW;
   private int ticksSinceCheck;
 
-  /** Adds a future, unless it is known. Complete ones are removed, because they hold results. */
+  /** Adds a future, unless it is known. Removes complete ones. */
   public void add(RequestFuture<?> future) {
-    if (future.isRegistered) {
+    if (future.slot != null) {
       return;
     }
-    while (!futures.isEmpty() && futures.getLast().isDone()) {
-      futures.removeLast(); // at the next tick, the cache of the processor would no longer have it
+    while (!slots.isEmpty() && slots.getLast().future.isDone()) {
+      slots.removeLast(); // at the next tick, the cache of the processor would no longer have it
     }
-    if (futures.size() >= mostBeforeCleanup) {
-      futures.removeIf(RequestFuture::isDone);
-      mostBeforeCleanup = Math.max(FEW, 2 * futures.size());
+    if (slots.size() >= mostBeforeCleanup) {
+      slots.removeIf(slot -> slot.future.isDone());
+      mostBeforeCleanup = Math.max(FEW, 2 * slots.size());
     }
-    future.isRegistered = true;
-    futures.add(future);
+    future.slot = new Slot();
+    future.slot.future = future;
+    slots.add(future.slot);
   }
 
   /** Returns whether each request has a result, or is a query that waits for a later state. */
   public boolean needNoTicks() {
-    for (RequestFuture<?> future : futures) {
+    for (Slot slot : slots) {
+      RequestFuture<?> future = slot.future;
       if (!future.isDone() && !future.waitsForState()) {
         return false;
       }
@@ -46,7 +64,8 @@ public final class RequestTimeouts {
   /** Returns the time until the first deadline of a request without a result. */
   public long nanosToDeadline(long nanoTime) {
     long nanos = Long.MAX_VALUE;
-    for (RequestFuture<?> future : futures) {
+    for (Slot slot : slots) {
+      RequestFuture<?> future = slot.future;
       if (!future.isDone()) {
         nanos = Math.min(nanos, future.deadline() - nanoTime);
       }
@@ -56,7 +75,8 @@ public final class RequestTimeouts {
 
   /** Ends the requests, because the node is closed. */
   public void close(String reason) {
-    for (RequestFuture<?> future : futures) {
+    for (Slot slot : slots) {
+      RequestFuture<?> future = slot.future;
       if (!future.isDone()) {
         future.abandon(reason);
       }
@@ -69,7 +89,7 @@ public final class RequestTimeouts {
    */
   public boolean mustCheck() {
     ticksSinceCheck++;
-    if (futures.size() > ticksSinceCheck * FEW && ticksSinceCheck < MOST_TICKS) {
+    if (slots.size() > ticksSinceCheck * FEW && ticksSinceCheck < MOST_TICKS) {
       return false;
     }
     ticksSinceCheck = 0;
@@ -79,13 +99,14 @@ public final class RequestTimeouts {
   /** Ends the requests that have reached their deadline, and returns how many were late. */
   public int expire(long nanoTime) {
     int late = 0;
-    for (RequestFuture<?> future : futures) {
+    for (Slot slot : slots) {
+      RequestFuture<?> future = slot.future;
       if (future.hasMissedDeadline(nanoTime)) {
         future.timeOut();
         late += future.waitsForState() ? 0 : 1;
       }
     }
-    futures.removeIf(future -> future.isDone() || future.isExpired(nanoTime));
+    slots.removeIf(slot -> slot.future.isDone() || slot.future.isExpired(nanoTime));
     return late;
   }
 }

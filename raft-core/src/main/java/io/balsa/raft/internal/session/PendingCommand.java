@@ -62,7 +62,7 @@ final class PendingCommand {
         failure instanceof NotExecutedException && !(failure instanceof CommandRejectedException)
             || failure instanceof ClosedException;
     if (result != null) {
-      future.succeed(result);
+      future.succeedCommand(result);
     } else if (!wasSentCompletely && failure.getClass() == OutcomeUnknownException.class) {
       future.fail(
           new NotExecutedException("the command was not sent completely: " + failure.getMessage()));

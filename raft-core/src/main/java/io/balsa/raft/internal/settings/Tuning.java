@@ -22,6 +22,7 @@ import java.util.function.IntSupplier;
  * @param groups returns the number of groups that share the storage; does not block
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
  * @param unsentResults limits the results that wait for a full send queue, in this process
+ * @param callbackResults limits the large results that wait for their callbacks, in this process
  */
 public record Tuning(
     boolean canQuiesce,
@@ -33,7 +34,8 @@ public record Tuning(
     long retainedOnDisk,
     IntSupplier groups,
     RequestLimits sessionCommands,
-    ByteBudget unsentResults) {
+    ByteBudget unsentResults,
+    ByteBudget callbackResults) {
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
@@ -46,7 +48,8 @@ public record Tuning(
         retainedOnDisk(limits),
         () -> 1,
         RequestLimits.ofSessions(limits),
-        new ByteBudget(limits.proposedBytes()));
+        new ByteBudget(limits.proposedBytes()),
+        new ByteBudget(2 * limits.proposedBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
@@ -61,7 +64,8 @@ public record Tuning(
         retainedOnDisk(limits),
         groups,
         RequestLimits.ofSessions(limits),
-        new ByteBudget(limits.proposedBytes()));
+        new ByteBudget(limits.proposedBytes()),
+        new ByteBudget(2 * limits.proposedBytes()));
   }
 
   private static long retainedOnDisk(Limits limits) {

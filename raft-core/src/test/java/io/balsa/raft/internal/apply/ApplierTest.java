@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -380,7 +381,7 @@ class ApplierTest {
     ReadRequest.Barrier barrier = new ReadRequest.Barrier(requests, 0);
     CompletableFuture<Long> committed = barrier.future.thenApply(none -> numbers.committed);
     apply(1, 3);
-    applier.read(3, List.of(barrier));
+    applier.read(3, new ArrayDeque<>(List.of(barrier)));
     applier.poll();
     assertThat(committed).isCompletedWithValue(3L);
   }
@@ -394,7 +395,7 @@ class ApplierTest {
     budget.take(ReadRequest.BYTES);
     ReadRequest.Barrier barrier = new ReadRequest.Barrier(requests, 0);
     apply(1, 3);
-    applier.read(3, List.of(barrier));
+    applier.read(3, new ArrayDeque<>(List.of(barrier)));
     applier.poll();
     assertThat(barrier.future).isCompletedExceptionally();
   }
@@ -411,7 +412,7 @@ class ApplierTest {
             },
             requests,
             0);
-    applier.read(0, List.of(read));
+    applier.read(0, new ArrayDeque<>(List.of(read)));
     return read;
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CallbackExecutorTest {
   private final AtomicInteger threads = new AtomicInteger();
   private final CallbackExecutor callbacks =
-      new CallbackExecutor(number -> newRunner(), null, Runnable::run);
+      new CallbackExecutor(number -> newRunner(), null, Runnable::run, null);
 
   private Runner newRunner() {
     return Environment.system().runner("callbacks-" + threads.incrementAndGet(), 0);
@@ -95,7 +95,7 @@ class CallbackExecutorTest {
   @Test
   void listenerOvertakesWaitingCallbacks() {
     PolledRunner runner = new PolledRunner();
-    CallbackExecutor executor = new CallbackExecutor(number -> runner, null, Runnable::run);
+    CallbackExecutor executor = new CallbackExecutor(number -> runner, null, Runnable::run, null);
     executor.start(() -> {});
     List<String> seen = new ArrayList<>();
     executor.execute(() -> seen.add("callback"));

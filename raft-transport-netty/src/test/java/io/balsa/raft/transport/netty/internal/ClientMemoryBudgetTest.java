@@ -1,9 +1,12 @@
 package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.SessionKey;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.BadInput;
@@ -23,8 +26,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /** Limits on the connections and the memory that clients hold, and on the time. */
@@ -208,17 +213,64 @@ class ClientMemoryBudgetTest {
     return requests.toByteArray();
   }
 
+  /** The loop's thread is busy, as if the state machine were faster. */
   @Test
   void tr03_limitsUnreadResponsesOfAllClients() throws Exception {
-    try (TestNode node = node(4 * MIB, Duration.ofMinutes(5))) {
+    try (TestNode node = node(4 * MIB, Duration.ofMinutes(5));
+        RawConnection client = client(node)) {
+      CompletableFuture<List<Condition>> conditions = new CompletableFuture<>();
+      ClientResponse result = new ClientResponse.Executed(1, new byte[MIB]);
+      node.inbox.service =
+          (name, group, request, reply) -> {
+            TestNode.inThread(() -> Collections.nCopies(20, result).forEach(reply)).join();
+            conditions.complete(List.copyOf(node.conditions()));
+          };
+
+      client.send(reads(1));
+
+      assertThat(conditions.join()).contains(Condition.CONNECTIONS);
+      assertThat(client.bytesUntilTheEnd()).isLessThan(4 * MIB);
       new EchoService(node).resultBytes = MIB;
-      try (RawConnection client = client(node)) {
-        client.send(reads(20));
-        assertThat(client.bytesUntilTheEnd()).isLessThan(20 * MIB);
-      }
       try (RaftClient honest = honest(node)) {
         assertThat(honest.read(new byte[1]).join()).hasSize(MIB);
       }
+    }
+  }
+
+  @Test
+  void refusesLargeReadsOnlyOfAClientWithABacklog() throws Exception {
+    try (TestNode node = node(8 * MIB, Duration.ofMinutes(5));
+        RawConnection greedy = client(node);
+        RawConnection other = client(node)) {
+      new EchoService(node).resultBytes = MIB;
+      greedy.send(reads(20));
+      other.ask("g", new ClientRequest.GetClusterStatus()); // the node has read the others before
+
+      assertThat(other.ask("g", new ClientRequest.Read(new byte[1])))
+          .isInstanceOf(ClientResponse.Value.class);
+      for (int i = 0; i < 20; i++) {
+        ClientResponse response = greedy.response().response();
+        assertThat(response instanceof ClientResponse.Failed failed ? failed.failure() : null)
+            .isEqualTo(i < 4 ? null : Failure.BUSY);
+      }
+    }
+  }
+
+  @Test
+  void tr03_disconnectsAClientThatSendsKeepAlivesButDoesNotRead() throws Exception {
+    try (TestNode node = node(16 * MIB, Duration.ofSeconds(1));
+        RawConnection client = client(node)) {
+      new EchoService(node).resultBytes = MIB;
+      client.send(reads(20));
+
+      assertThatIOException()
+          .isThrownBy(
+              () -> {
+                for (int i = 0; i < 1200; i++) {
+                  client.send(new byte[0]);
+                  LockSupport.parkNanos(50_000_000); // the interval of its keep-alives
+                }
+              });
     }
   }
 
