@@ -37,6 +37,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -210,6 +211,28 @@ class JsonCodecTest {
           .as(type.getName())
           .isThrownBy(() -> JsonCodec.of(type, Void.class));
     }
+  }
+
+  @Test
+  void refusalOfAJdkTypeNamesARemedyThatWorks() {
+    record Plain(Locale locale) {}
+    record Annotated(
+        @com.fasterxml.jackson.databind.annotation.JsonDeserialize
+            @tools.jackson.databind.annotation.JsonDeserialize
+            Locale locale) {}
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JsonCodec.of(String.class, long.class))
+        .withMessageContainingAll("Long.class", "Long::class.javaObjectType");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JsonCodec.of(String.class, int.class))
+        .withMessageContainingAll("Integer.class", "Int::class.javaObjectType");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JsonCodec.of(Plain.class, Void.class))
+        .withMessageContaining("@JsonDeserialize");
+    var locales = JsonCodec.of(Annotated.class, Annotated.class, json);
+    Annotated sent = new Annotated(Locale.GERMANY);
+    assertThat(locales.decodeResult(locales.execute(locales.encode(sent), same -> same)))
+        .isEqualTo(sent);
   }
 
   /** Encodes with this Jackson, and expects an equal value from both versions. */
