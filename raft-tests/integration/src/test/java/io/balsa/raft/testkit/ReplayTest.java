@@ -107,6 +107,13 @@ class ReplayTest {
           .add("// members", "Map<Long, Long> visits = new TreeMap<>();")
           .add("// execute", "if (context.version() >= 2) visits.merge(0L, 1L, Long::sum);");
 
+  private static final Release NEW_FIELD =
+      SECOND
+          .edit("String remark", "String remark, String phone")
+          .edit("nextInt(99)", "nextInt(99), \"555\"")
+          .edit("String note", "String note, String phone")
+          .edit("buy.remark()", "buy.remark(), buy.phone()");
+
   private record Release(String change, String source) {
     Release edit(String before, String after) {
       assertThat(source).contains(before);
@@ -209,6 +216,16 @@ class ReplayTest {
             .edit("String remark", "@JsonProperty(\"remark\") String comment")
             .edit("remark()", "comment()")
             .edit("LARGE", "@JsonProperty(\"LARGE\") BIG"),
+        NEW_FIELD
+            .as("adds a field behind a version")
+            .edit("buy.phone()", "context.version() >= 2 ? buy.phone() : null"),
+        SECOND
+            .as("adds a timer behind a version")
+            .add(
+                "// execute",
+                """
+                if (context.version() >= 2) context.timers().schedule(
+                    "sweep", context.logTime().plusSeconds(5), CODEC.encode(new Expire(1)));"""),
         OTHER_RESULT.as("changes a result behind a version"),
         NEW_MAP
             .as("adds a map behind a version")
@@ -243,8 +260,57 @@ class ReplayTest {
   @ParameterizedTest
   @MethodSource("safeChanges")
   void safeChangePasses(Release next) throws Exception {
-    record(FIRST, "1");
-    assertThat(record(next, "2")).exists();
+    StateMachineContract<?> running = build(FIRST);
+    running.replayAndRecord("1");
+    record(next, "2");
+    running.replayNextRelease("2.recording");
+  }
+
+  static Stream<Release> changesThatBreakAMixedCluster() {
+    return Stream.of(
+        NEW_FIELD.as("stores a new field without a version"),
+        NEW_FIELD.as("does not raise its version").edit("return 2;", "return 1;"),
+        NEW_FIELD
+            .as("has a default for a new field")
+            .edit("long owner) {", "long owner) { Order { phone = \"none\"; }"),
+        SECOND
+            .as("sends a new command without a version")
+            .add("record Expire", "record Clear() implements Command {}")
+            .add("new Buy(", "random.nextBoolean() ? new Clear() : "),
+        SECOND
+            .as("sends a new enum constant without a version")
+            .edit("LARGE", "LARGE, HUGE")
+            .edit("nextInt(2)", "nextInt(3)"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("changesThatBreakAMixedCluster")
+  void onlyTheRunningReleaseFails(Release next) throws Exception {
+    StateMachineContract<?> running = build(FIRST);
+    running.replayAndRecord("1");
+    String file = record(next, "2").toString();
+    assertThatThrownBy(() -> running.replayNextRelease(file))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll(file, "at index");
+  }
+
+  @Test
+  void nextReleaseMustSupportTheRunningVersion() throws Exception {
+    record(SECOND.add("// test", "protected int oldestVersion() { return 2; }"), "3");
+    build(SECOND).replayNextRelease("3.recording");
+    assertThatThrownBy(() -> build(FIRST).replayNextRelease("3.recording"))
+        .hasMessageContaining("oldestVersion()");
+  }
+
+  @Test
+  void mistypedPathOfTheNextReleaseFails() throws Exception {
+    StateMachineContract<?> running = build(FIRST);
+    running.replayAndRecord("1");
+    for (String path : List.of("2.recording", recordings.toString())) {
+      assertThatThrownBy(() -> running.replayNextRelease(path))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContainingAll(path, "balsa.next");
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.tests.support.TurnCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
@@ -30,7 +31,8 @@ class JsonUpgradeTest {
   static class Seats implements TypedStateMachine<Seats.Reserve, Seats.Booking> {
     record Reserve(String seat, String user, Integer price) {} // the price is null in old commands
 
-    record Booking(String user, Integer price) {} // the result, and a part of the snapshot
+    // A result must keep its bytes until the activation, so it omits a null price.
+    record Booking(String user, @JsonInclude(JsonInclude.Include.NON_NULL) Integer price) {}
 
     record Image(Map<String, Booking> bookings) {}
 
@@ -133,6 +135,9 @@ class JsonUpgradeTest {
     cluster.result(Seats.CODEC.send(new Seats.Reserve(row + 2, "bob", 30), node::propose));
     cluster.settle();
     assertThat(cluster.states()).containsOnly(OK);
+    for (String id : THREE) {
+      assertThat(cluster.node(id).events()).noneMatch(e -> e.text().contains("RESULTS_DIFFER"));
+    }
   }
 
   @Test
