@@ -2,6 +2,7 @@ package io.balsa.raft.examples.jobs;
 
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Objects;
 import org.springframework.scheduling.support.CronExpression;
 
 /**
@@ -12,6 +13,10 @@ import org.springframework.scheduling.support.CronExpression;
  * @param lastRun the start time of the last run, and the process that completed it
  */
 record Job(String cron, Instant next, String lastRun) {
+  Job {
+    Objects.requireNonNull(cron, "cron");
+    Objects.requireNonNull(next, "next");
+  }
 
   /** Throws an IllegalArgumentException if the cron expression is invalid. */
   static Job of(String cron) {
