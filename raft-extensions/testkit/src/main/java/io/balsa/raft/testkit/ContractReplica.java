@@ -14,11 +14,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,14 +99,39 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   record Snapshot(byte[] image, List<Timer> timers) {}
 
   static final byte[] REJECTED = {};
+  private static final int MAX_TIMER_NAME = 1000;
   private static final Timers NO_TIMERS = CommandContext.of(1).timers();
 
+  /** A node ignores {@code cancel(null)}. */
+  static final Comparator<String> TIMER_NAMES = Comparator.nullsFirst(Comparator.naturalOrder());
+
   final M machine;
-  private final Map<String, Timer> timers = new TreeMap<>();
+  private final boolean isOnDisk;
+  private final Map<String, Timer> timers = new TreeMap<>(TIMER_NAMES);
   private Duration now = Duration.ZERO;
+  private Supplier<List<?>> observedState = List::of;
 
   ContractReplica(M machine) {
     this.machine = machine;
+    isOnDisk = machine.appliedIndex() != StateMachine.IN_MEMORY;
+  }
+
+  /** Makes each later rejection fail if it has changed the state, the digest or the timers. */
+  void checkRejections(Function<M, @Nullable Object> state) {
+    observedState = () -> Arrays.asList(state.apply(machine), machine.digest(), timers());
+  }
+
+  /** Throws if a node would refuse the arguments of {@link Timers#schedule}. */
+  static void checkTimer(String name, Duration time, byte[] command) {
+    Objects.requireNonNull(time, "logTime");
+    Objects.requireNonNull(command, "command");
+    if (name.length() > MAX_TIMER_NAME) {
+      throw new IllegalArgumentException(
+          "the name of a timer must have at most "
+              + MAX_TIMER_NAME
+              + " characters: "
+              + name.length());
+    }
   }
 
   static CommandContext context(long index, Duration time, long session, int version) {
@@ -140,9 +169,12 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   private Response execute(CommandContext context, byte[] command) {
+    Object[] before = observedState.get().toArray();
     try {
       return Response.of(command, machine.apply(context, command.clone()));
     } catch (CommandRejectedException e) {
+      ContractRule.REJECTION.check(
+          before, observedState.get().toArray(), "[state, digest(), timers] after %s", e);
       return new Response(command, true, String.valueOf(e.getMessage()).getBytes(UTF_8));
     }
   }
@@ -184,6 +216,11 @@ final class ContractReplica<M extends StateMachine> implements Timers {
 
   @Override
   public void schedule(String name, Duration time, byte[] command) {
+    checkTimer(name, time, command);
+    if (isOnDisk) {
+      throw new UnsupportedOperationException(
+          "a state on disk cannot use timers: store each deadline, and compare it with logTime()");
+    }
     Timer timer = new Timer(name, notInThePast(time), ByteBuffer.wrap(command));
     Timer before = timers.get(name);
     if (before == null

@@ -13,6 +13,7 @@ enum ContractRule {
       "snapshot() must capture a copy of the whole state, and restore() must replace the whole state"),
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   REJECTION("a rejected command must change nothing"),
+  POISON("a state machine must execute each command, or reject it before any change"),
   APPLIED_INDEX(
       "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first"),
   OLD_COMMANDS(
@@ -63,6 +64,22 @@ enum ContractRule {
               .formatted(text, subject.formatted(arguments), e),
           e);
     }
+  }
+
+  /** Reports an input after which a call has failed. */
+  AssertionError failure(String input, Object call, Throwable cause) {
+    String report =
+        """
+        %s
+          input: %s
+          failed in: %s
+          with: %s
+          before the first release: validate in the record's constructor, or throw a CommandRejectedException
+          after a release: raise the version, and reject in execute() or apply() only from that context.version() on, because the log may hold such a value
+          if the service validates all commands before it proposes them: return false from respondsToInvalidCommands()\
+        """;
+    String message = report.formatted(text, input, call, cause);
+    return new AssertionError(message.replaceAll("(?m)^(.{300}).+", "$1..."), cause);
   }
 
   private static String describe(@Nullable Object value) {

@@ -1,7 +1,5 @@
 package io.balsa.raft.testkit;
 
-import static java.util.Objects.requireNonNull;
-
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.ResponseLostException;
@@ -13,6 +11,7 @@ import io.balsa.raft.testkit.ContractReplica.Timer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes bytes through the present codec of a typed state machine, so that a new field without a
@@ -33,20 +32,27 @@ final class Reencoder {
         : responses;
   }
 
-  private static <C> Timer reencode(RequestCodec<C, ?> codec, Timer timer) {
+  /** Returns a command as the state machine gets it, or null if the codec refuses it. */
+  static <C> @Nullable C decode(RequestCodec<C, ?> codec, byte[] bytes) {
     AtomicReference<C> decoded = new AtomicReference<>();
     try {
       codec.execute(
-          timer.command().array(),
+          bytes,
           command -> {
             decoded.set(command);
             return null;
           });
     } catch (CommandRejectedException | UnknownCommandException e) {
-      return timer;
+      return null;
     }
-    return new Timer(
-        timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(requireNonNull(decoded.get()))));
+    return decoded.get();
+  }
+
+  private static <C> Timer reencode(RequestCodec<C, ?> codec, Timer timer) {
+    C command = decode(codec, timer.command().array());
+    return command == null
+        ? timer
+        : new Timer(timer.name(), timer.time(), ByteBuffer.wrap(codec.encode(command)));
   }
 
   private static <R> Response reencode(RequestCodec<?, R> codec, Response response) {

@@ -149,6 +149,7 @@ public final class StateMachineDriver<M extends StateMachine> {
   private final class DriverTimers implements Timers {
     @Override
     public void schedule(String name, Duration time, byte[] command) {
+      ContractReplica.checkTimer(name, time, command);
       Duration now = StateMachineDriver.this.time;
       timers.put(name, new Timer(name, time.compareTo(now) < 0 ? now : time, command));
     }

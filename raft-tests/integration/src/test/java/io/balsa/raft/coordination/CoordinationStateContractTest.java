@@ -56,9 +56,4 @@ class CoordinationStateContractTest extends StateMachineContract<CoordinationSta
   protected Object state(CoordinationState state) {
     return CoordinationStateTest.content(state);
   }
-
-  @Override
-  protected boolean respondsToInvalidCommands() {
-    return true;
-  }
 }

@@ -11,11 +11,6 @@ class CounterContractTest extends StateMachineContract<Counter> {
   }
 
   @Override
-  protected boolean respondsToInvalidCommands() {
-    return true;
-  }
-
-  @Override
   protected byte[] command(RandomGenerator random) {
     byte[] digits = new byte[random.nextInt(1, 40)];
     random.nextBytes(digits);

@@ -43,9 +43,4 @@ class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
                         + new String(node.getValue().value(), UTF_8)));
     return content;
   }
-
-  @Override
-  protected boolean respondsToInvalidCommands() {
-    return true;
-  }
 }

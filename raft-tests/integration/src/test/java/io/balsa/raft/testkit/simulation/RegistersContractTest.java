@@ -16,6 +16,12 @@ class RegistersContractTest extends StateMachineContract<Registers.Machine> {
     return registers.next(random).command();
   }
 
+  /** The simulation detects a corrupt command by its exception. */
+  @Override
+  protected boolean respondsToInvalidCommands() {
+    return false;
+  }
+
   @Override
   protected Object state(Registers.Machine machine) {
     return registers.state(machine);

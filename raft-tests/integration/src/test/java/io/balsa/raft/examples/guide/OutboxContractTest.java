@@ -1,0 +1,24 @@
+package io.balsa.raft.examples.guide;
+
+import io.balsa.raft.testkit.StateMachineContract;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+class OutboxContractTest extends StateMachineContract<OutboxTest.Shop> {
+  @Override
+  protected OutboxTest.Shop stateMachine() {
+    return new OutboxTest.Shop();
+  }
+
+  @Override
+  protected byte[] command(RandomGenerator random) {
+    long id = random.nextInt(20);
+    return OutboxTest.Shop.CODEC.encode(
+        random.nextBoolean() ? new OutboxTest.Mail(id) : new OutboxTest.Sent(id));
+  }
+
+  @Override
+  protected Object state(OutboxTest.Shop shop) {
+    return List.copyOf(shop.outbox);
+  }
+}
