@@ -33,10 +33,12 @@ page.eachMatch(/(?s)`(pom\.xml|src\/\S+\.java)`|```(\w+)\n(.*?)```/) { all, name
 }
 
 def renamed = first.collectEntries { name, code -> [name, code.replace('entries', 'values')] }
+def check = page.find(/Remove `(.+?)` from/) { it[1] }
+def unchecked = first.collectEntries { name, code -> [name, code - check] }
 def recordings = new File(basedir, 'recordings')
 recordings.mkdirs()
 
-['release-1': first, renamed: renamed, 'release-2': second].each { release, files ->
+['release-1': first, unchecked: unchecked, renamed: renamed, 'release-2': second].each { release, files ->
   files.each { name, code ->
     def target = new File(basedir, "$release/$name")
     target.parentFile.mkdirs()

@@ -7,8 +7,11 @@ def listings = page.findAll(/(?s)```console\n(.*?)```/) { it[1] }.iterator()
 def java = new File(System.getProperty('java.home'), 'bin/java').path
 def nodes = [:]
 
-def report = new File(basedir, 'renamed/target/surefire-reports/StoreTest.txt').getText('UTF-8')
-page.find(/(?s)```text\n(.*?)```/) { it[1] }.eachLine { assert report.contains(it - ' ...') }
+def failures = page.findAll(/(?s)```text\n(.*?)```/) { it[1] }
+['unchecked', 'renamed'].eachWithIndex { project, i ->
+  def report = new File(basedir, "$project/target/surefire-reports/StoreTest.txt").getText('UTF-8')
+  failures[i].eachLine { assert report.contains(it - ' ...') }
+}
 
 def readLine = { n ->
   CompletableFuture.supplyAsync { nodes[n].inputReader().readLine() }.get(2, TimeUnit.MINUTES)
