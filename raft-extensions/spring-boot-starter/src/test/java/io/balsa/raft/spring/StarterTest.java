@@ -247,7 +247,7 @@ class StarterTest {
     HttpResponse<String> refused = get("/fail/refused");
     assertThat(refused.statusCode()).isEqualTo(503);
     assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
-    assertThat(refused.body()).contains("no leader", "\"executed\":\"no\"");
+    assertThat(refused.body()).doesNotContain("no leader").contains("\"executed\":\"no\"");
     assertThat(get("/fail/invalid").statusCode()).isEqualTo(400);
     assertThat(get("/fail/rejected").statusCode()).isEqualTo(400);
     HttpResponse<String> tooLarge = get("/add/" + (80 << 20));
@@ -256,7 +256,7 @@ class StarterTest {
     assertThat(get("/add/many").statusCode()).as("a mistake of the service").isEqualTo(500);
     HttpResponse<String> unknown = get("/fail/unknown");
     assertThat(unknown.statusCode()).isEqualTo(504);
-    assertThat(unknown.body()).contains("\"executed\":\"unknown\"");
+    assertThat(unknown.body()).doesNotContain("no response").contains("\"executed\":\"unknown\"");
   }
 
   @Test
