@@ -39,12 +39,12 @@ public record Tuning(
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
-        false,
-        false,
-        false,
-        false,
-        false,
-        1 << 16,
+        /* canQuiesce= */ false,
+        /* batchesTicks= */ false,
+        /* limitsUncommitted= */ false,
+        /* trimsCache= */ false,
+        /* spreadsLeaders= */ false,
+        /* sizeWindow= */ 1 << 16,
         retainedOnDisk(limits),
         () -> 1,
         RequestLimits.ofSessions(limits),
@@ -55,12 +55,12 @@ public record Tuning(
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
   public static Tuning ofHost(Limits limits, IntSupplier groups) {
     return new Tuning(
-        true,
-        true,
-        true,
-        true,
-        true,
-        1 << 12,
+        /* canQuiesce= */ true,
+        /* batchesTicks= */ true,
+        /* limitsUncommitted= */ true,
+        /* trimsCache= */ true,
+        /* spreadsLeaders= */ true,
+        /* sizeWindow= */ 1 << 12,
         retainedOnDisk(limits),
         groups,
         RequestLimits.ofSessions(limits),
