@@ -125,7 +125,7 @@ final class Reconfiguration {
   private @Nullable String quorumObjection(Configuration target) {
     Configuration current = raft.configuration();
     if (!firstStep(target).hasQuorum(id -> true)) {
-      return "the change replaces too many voters at once: the remaining voters are no quorum";
+      return "the change replaces too many voters at once: the remaining voters are not a quorum";
     }
     List<NodeId> silent = new ArrayList<>();
     for (Member m : target.voters()) {

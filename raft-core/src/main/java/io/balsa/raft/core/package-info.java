@@ -3,7 +3,7 @@
  * and takes its randomness from the driver.
  *
  * <p><b>Unstable:</b> any release may change this package incompatibly. Most services use {@link
- * io.balsa.raft.RaftNode} instead. {@code docs/guides/plug-ins.md} lists the duties of an own
+ * io.balsa.raft.RaftNode} instead. {@code docs/guides/plug-ins.md} lists the duties of a custom
  * driver.
  *
  * <p>{@link io.balsa.raft.core.Raft} takes {@link io.balsa.raft.core.Event events} and returns

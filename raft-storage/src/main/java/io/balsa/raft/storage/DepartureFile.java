@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The file with the traces of the groups that have left a host. {@code docs/internals/formats.md}
- * specifies its bytes. Not thread-safe.
+ * The file with the departures of the groups that have left a host. {@code
+ * docs/internals/formats.md} specifies its bytes. Not thread-safe.
  *
  * <ul>
  *   <li>The header gets the end of a record only after that record is durable. So invalid bytes
@@ -89,24 +89,24 @@ final class DepartureFile {
         file.toString(),
         offset,
         0,
-        "the trace of a deleted or moved group is corrupt or missing",
+        "the record of a deleted or moved group is corrupt or missing",
         "Move this file away, and start the host. It keeps its groups, but forgets the deleted"
             + " ones. If a deleted group comes back, delete it again");
   }
 
-  /** Returns the traces, the oldest first. */
+  /** Returns the departures, the oldest first. */
   List<Departure> all() {
     return List.copyOf(departures);
   }
 
-  /** Makes the traces durable that an earlier process has written, but perhaps not synced. */
+  /** Makes the departures durable that an earlier process has written, but perhaps not synced. */
   void repair() throws IOException {
     if (!departures.isEmpty()) {
       replace(departures);
     }
   }
 
-  /** Adds a trace durably. */
+  /** Adds a departure durably. */
   void add(Departure departure) throws IOException {
     long at = end;
     end = 0;

@@ -14,12 +14,12 @@ public final class Departures {
   private final Set<String> deletedNames = ConcurrentHashMap.newKeySet();
   private final Map<String, UUID> moved = new ConcurrentHashMap<>();
 
-  /** Creates the set from the stored traces, the oldest first. */
+  /** Creates the set from the stored departures, the oldest first. */
   public Departures(List<Departure> stored) {
     stored.forEach(this::add);
   }
 
-  /** Adds a trace. A deletion frees the name for a new group. */
+  /** Adds a departure. A deletion frees the name for a new group. */
   public void add(Departure departure) {
     if (departure.kind() == Kind.DELETED) {
       moved.remove(departure.group());
@@ -44,7 +44,7 @@ public final class Departures {
     return tombstones.contains(new Departure(group, clusterId, Kind.ABANDONED));
   }
 
-  /** Returns whether the latest trace of a name is a deletion. */
+  /** Returns whether the latest departure of a name is a deletion. */
   public boolean endsWithDeletion(String group) {
     return deletedNames.contains(group);
   }

@@ -212,7 +212,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     return machine.observer(group);
   }
 
-  /** Runs a task once on a thread of its own, and waits at most some seconds for its end. */
+  /** Runs a task once on a thread of its own, and waits at most 5 s for its end. */
   public void attempt(Runnable task) {
     Runner runner = machine.runner("balsa-close", 0);
     AtomicBoolean isDue = new AtomicBoolean(true); // the stop can cause a second poll
@@ -225,7 +225,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     runner.stop();
   }
 
-  /** Ends the threads. The groups are closed. Waits some seconds for all blocked threads. */
+  /** Ends the threads. The groups are closed. Waits only a limited time for blocked threads. */
   @Override
   public void close() {
     attempt(

@@ -179,8 +179,8 @@ final class RunnerPool {
   }
 
   /**
-   * Waits some seconds for the end of a runner. If its poll was already running during an earlier
-   * wait in vain, the poll counts as blocked, and the call returns at once.
+   * Waits up to 5 s for the end of a runner. If its poll was already running during an earlier wait
+   * in vain, the poll counts as blocked, and the call returns at once.
    */
   void awaitEnd(CompletableFuture<Void> ended, int waitsBeforePoll) {
     if (waitsBeforePoll >= lastInVain) {

@@ -1,4 +1,4 @@
-/** The interface between the runtime and raft-storage. It is no extension point. */
+/** The interface between the runtime and raft-storage. It is not an extension point. */
 @NullMarked
 package io.balsa.raft.internal.store;
 

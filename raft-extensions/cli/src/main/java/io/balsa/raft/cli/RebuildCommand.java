@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "Deletes the replica of a group on one host, for example a corrupt one.",
       "If the host is a member, waits until it has a new replica from the leader.",
       "The other hosts in --nodes must have a leader and a majority of the group.",
-      "Asks for a confirmation if the replica is no member of their cluster."
+      "Asks for a confirmation if the replica is not a member of their cluster."
     })
 final class RebuildCommand implements Callable<Integer> {
   /** A large state takes long to copy. */
@@ -55,7 +55,7 @@ final class RebuildCommand implements Callable<Integer> {
       boolean isMember = others.configuration().member(host) != null;
       if (!isMember || group.clusters().areSeveral()) {
         confirmation.require(
-            "The replica on %s has the members %s. It is no part of the cluster of %s, and its data is lost."
+            "The replica on %s has the members %s. It is not part of the cluster of %s, and its data is lost."
                 .formatted(
                     host,
                     replica.summary().configuration().members(),

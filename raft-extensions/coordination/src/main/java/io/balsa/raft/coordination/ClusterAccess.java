@@ -32,7 +32,7 @@ interface ClusterAccess {
   /** Executes a query, whose result is null if there is none. */
   <R> CompletableFuture<@Nullable R> read(CoordinationQuery<R> query);
 
-  /** Waits for some minutes until a query has a result. */
+  /** Waits for 1 to 10 minutes until a query has a result. */
   <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query);
 
   /**
@@ -56,7 +56,7 @@ interface ClusterAccess {
   /** Reports a task that has not returned after the loss of its lock, or its end. */
   default void setLate(Object task, boolean isLate) {}
 
-  /** Lets the status of the local node name a problem for some seconds. */
+  /** Lets the status of the local node report a problem for 5 s. */
   default void report(String problem) {}
 
   /** Runs a task soon on another thread, which may block. */

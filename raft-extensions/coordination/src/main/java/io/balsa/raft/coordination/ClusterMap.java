@@ -68,7 +68,7 @@ public final class ClusterMap {
    * #update}. Two calls can see two states. {@code Map.copyOf(flags)} returns one state. So do
    * {@code entrySet}, {@code keySet} and {@code values}, which copy the entries.
    *
-   * <p>Changes arrive after some milliseconds, including the acknowledged writes of this process.
+   * <p>Changes arrive after a few milliseconds, including the acknowledged writes of this process.
    * Use {@link #get} to read such a write at once. While the process is disconnected from the
    * cluster, the copy does not change.
    *

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
-/** The problems that the status of a node names for some seconds. Thread-safe. */
+/** The problems that the status of a node reports for 5 s. Thread-safe. */
 final class RecentProblems {
   private static final int MAX_NAMED = 3;
   private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();

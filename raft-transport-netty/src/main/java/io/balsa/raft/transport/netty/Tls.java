@@ -155,8 +155,8 @@ public final class Tls {
     }
 
     /**
-     * Sets the source of the own key and certificate, instead of {@link #certificateChain} and
-     * {@link #privateKey}. The transport uses the RSA or EC key whose certificate maps to an
+     * Sets the source of this process's key and certificate, instead of {@link #certificateChain}
+     * and {@link #privateKey}. The transport uses the RSA or EC key whose certificate maps to an
      * identity. Several such certificates must have the same identity; the one that expires last is
      * used.
      *

@@ -167,7 +167,7 @@ final class ElectionScenarios {
                 copies("x=1", 2)),
             Step.of(
                 """
-                x=1 is on two of five nodes. That is no majority, so n1 cannot commit it and does \
+                x=1 is on two of five nodes. That is not a majority, so n1 cannot commit it and does \
                 not confirm it to the client. On the other side, no heartbeats arrive.\
                 """,
                 "",

@@ -62,7 +62,7 @@ final class ReplicationScenarios {
                 nodeIs("n1", Role.FOLLOWER)),
             Step.of(
                 """
-                Two of five nodes are no majority. The leader has stepped down, and z=7 is not \
+                Two of five nodes are not a majority. The leader has stepped down, and z=7 is not \
                 committed. The cluster waits: Raft prefers safety (never a wrong result) to \
                 liveness (a result at some time). Now n3 restarts.\
                 """,

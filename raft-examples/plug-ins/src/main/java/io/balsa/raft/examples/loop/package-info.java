@@ -1,2 +1,2 @@
-/** The Raft algorithm in an own loop, without the runtime of Balsa. */
+/** The Raft algorithm in a custom loop, without the runtime of Balsa. */
 package io.balsa.raft.examples.loop;

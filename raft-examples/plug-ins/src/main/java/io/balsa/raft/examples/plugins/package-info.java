@@ -1,2 +1,2 @@
-/** An own log on RocksDB and an own network on gRPC. */
+/** A custom log on RocksDB and a custom network on gRPC. */
 package io.balsa.raft.examples.plugins;

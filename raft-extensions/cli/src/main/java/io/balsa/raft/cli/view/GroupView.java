@@ -253,7 +253,7 @@ public final class GroupView {
     for (Replica replica : replicas) {
       String warning =
           isLeftOver(replica)
-              ? "the host is no member of group %s. If its replica stays, run balsa groups rebuild %s %s"
+              ? "the host is not a member of group %s. If its replica stays, run balsa groups rebuild %s %s"
                   .formatted(name, name, replica.host())
               : Warnings.others(replica.summary.health());
       if (!warning.isEmpty()) {

@@ -21,8 +21,8 @@ import javax.net.ssl.TrustManager;
  *
  * <ul>
  *   <li>Connections use TLS 1.3 only, and both sides must present a trusted certificate.
- *   <li>The own certificate is valid now, belongs to the key, names the own cluster, and is trusted
- *       by the own authorities.
+ *   <li>This process's certificate is valid now, belongs to the key, names its cluster, and is
+ *       trusted by its authorities.
  * </ul>
  */
 final class Credentials {
@@ -34,7 +34,7 @@ final class Credentials {
   private final CertificateValidator trust;
   private final Principal self;
 
-  /** The certificate of the own chain that expires first. */
+  /** The certificate of this process's chain that expires first. */
   private final X509Certificate firstToExpire;
 
   private final Instant begin;
@@ -96,17 +96,17 @@ final class Credentials {
     return isSame;
   }
 
-  /** Returns the identity in the own certificate. */
+  /** Returns the identity in this process's certificate. */
   Principal self() {
     return self;
   }
 
-  /** Returns the time from which on the own certificate is valid. */
+  /** Returns the time from which on this process's certificate is valid. */
   Instant begin() {
     return begin;
   }
 
-  /** Returns the time at which the own certificate or one of its issuers expires. */
+  /** Returns the time at which this process's certificate or one of its issuers expires. */
   Instant end() {
     return firstToExpire.getNotAfter().toInstant();
   }

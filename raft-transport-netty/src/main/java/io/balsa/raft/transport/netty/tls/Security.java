@@ -54,7 +54,9 @@ public interface Security {
   /** Checks that the certificate of this node contains the id of this node. */
   default void checkOwn(NodeId id) {}
 
-  /** Returns the time at which the own certificate expires, or null without one. Thread-safe. */
+  /**
+   * Returns the time at which this process's certificate expires, or null without one. Thread-safe.
+   */
   default Instant certificateExpiry() {
     return null;
   }

@@ -58,7 +58,7 @@ final class TlsSecurity implements Security {
     this.threads = new BlockingCalls(DaemonThreads.named("balsa-tls"), THREADS);
   }
 
-  /** Throws if the own certificate is not a node's. */
+  /** Throws if this process's certificate is not a node's. */
   TlsSecurity ofNode() throws IOException {
     if (!(keys.current().self() instanceof Principal.Node)) {
       close();
