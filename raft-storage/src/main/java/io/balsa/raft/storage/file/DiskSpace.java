@@ -10,6 +10,9 @@ import java.nio.file.Path;
 public final class DiskSpace {
   private static final BackgroundLogger LOG = new BackgroundLogger(DiskSpace.class);
 
+  /** The bytes of a snapshot between two checks. About as many stay free for the log. */
+  private static final int STEP = 4 << 20;
+
   private final Path directory;
   private final long segmentBytes;
 
@@ -43,6 +46,22 @@ public final class DiskSpace {
     } catch (IOException e) {
       LOG.debug("{}: cannot determine the free space", directory, e);
       return -1;
+    }
+  }
+
+  /**
+   * Refuses a part of a snapshot that would take the last room from the log. A small snapshot
+   * always passes, because its compaction can free a nearly full disk.
+   */
+  public void checkRoomBesideLog(long offset, long length) throws IOException {
+    if ((offset + length) / STEP == offset / STEP) {
+      return;
+    }
+    long free = free();
+    if (free > 0 && free < Math.max(length, STEP) + STEP) { // some file systems always report 0
+      throw new IOException(
+          "no space left for the snapshot in %s: the log needs the last %d KiB. Enlarge the disk"
+              .formatted(directory, free >> 10));
     }
   }
 

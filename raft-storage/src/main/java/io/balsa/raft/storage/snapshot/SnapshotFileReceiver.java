@@ -59,6 +59,7 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
               + (": received " + bytes.length + " bytes at offset " + received)
               + (", beyond the announced size of " + snapshot.bytes() + " bytes"));
     }
+    store.space.checkRoomBesideLog(received, bytes.length);
     try {
       FileIo.writeInSteps(channel, ByteBuffer.wrap(bytes), received);
     } catch (IOException e) {
@@ -90,6 +91,7 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
 
   private void copy() throws IOException {
     Path copy = file.resolveSibling(SnapshotFormat.COPY);
+    store.space.checkRoomBesideLog(0, received);
     FileIo.copy(file, copy, received, ByteBuffer.allocate(0), received);
     channel.close();
     Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
