@@ -16,6 +16,8 @@ final class RemoteNode {
   /** The time for which a duplicate stays out after it was last seen beside the original. */
   static final long EXCLUSION_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
+
   /** The way of the packets to the other node. */
   record Route(ProcessId process, long channel) {}
 
@@ -68,6 +70,11 @@ final class RemoteNode {
   private long duplicateSince;
   private long duplicateSeenAt;
 
+  /** The latest process that has claimed this id beside {@link #process}, with any directory. */
+  private ProcessId claimant;
+
+  private long warningDueAt;
+
   RemoteNode(NodeId id, long now) {
     this.id = id;
     closedSince = now;
@@ -79,6 +86,17 @@ final class RemoteNode {
       closedSince = now;
     }
     isOpen = open;
+  }
+
+  /** Records the claim of a second process. Returns true each minute, once it is not a restart. */
+  boolean onClaimed(ProcessId second, long now) {
+    if (!second.equals(claimant)) {
+      claimant = second;
+      warningDueAt = now + PROOF_NANOS;
+    }
+    boolean isDue = now - warningDueAt >= 0;
+    warningDueAt = isDue ? now + WARNING_NANOS : warningDueAt;
+    return isDue;
   }
 
   /** A second process has presented the incarnation of the accepted one. */

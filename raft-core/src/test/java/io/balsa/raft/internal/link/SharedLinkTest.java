@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Processes with one group, on a network that delivers each packet at once. */
 class SharedLinkTest {
@@ -46,6 +48,7 @@ class SharedLinkTest {
     final List<UUID> identified = new ArrayList<>();
     final List<NodeId> lost = new ArrayList<>();
     final List<Packet> received = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
     Collection<Member> addresses = List.of();
     boolean isCongested;
 
@@ -100,7 +103,9 @@ class SharedLinkTest {
     }
 
     @Override
-    public void refused(String reason) {}
+    public void refused(String reason) {
+      warnings.add(reason);
+    }
 
     @Override
     public void stopped(String reason) {}
@@ -309,6 +314,22 @@ class SharedLinkTest {
     runFor(5);
     disconnect(a, dead);
     assertThat(exchange(a, restarted)).isTrue();
+    runFor(30);
+    assertThat(a.warnings).isEmpty();
+  }
+
+  /** The directory of the second process is a copy, or another one. */
+  @ParameterizedTest
+  @ValueSource(longs = {2, 9})
+  void warnsEachMinuteWhileTwoProcessesClaimOneId(long directory) {
+    Node original = memberBesideA();
+    connect(new Node("b", directory).knows(a.pinned()), a);
+
+    runFor(30);
+    assertThat(a.warnings).hasSize(1);
+    runFor(60);
+    assertThat(a.warnings).hasSize(2);
+    assertThat(exchange(a, original)).isTrue();
   }
 
   @Test
