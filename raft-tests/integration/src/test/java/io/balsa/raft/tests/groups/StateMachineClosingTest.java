@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.CoordinationState;
+import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
@@ -22,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -242,5 +245,36 @@ class StateMachineClosingTest {
     assertThat(history).containsExactly("open");
     released.complete(null);
     Await.until("the state machine is closed", () -> history.contains("close"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptedCallerWaitsForTheLastCall(boolean deletes) throws Exception {
+    RaftHost<?> host = startBlocked("apply");
+    FutureTask<List<String>> closing =
+        new FutureTask<>(
+            () -> {
+              Thread.currentThread().interrupt();
+              if (deletes) {
+                host.deleteGroup(G);
+              } else {
+                host.close();
+              }
+              assertThat(Thread.interrupted()).isTrue();
+              return List.copyOf(history);
+            });
+    Thread caller = new Thread(closing);
+    caller.start();
+    Await.until("the caller waits", () -> closing.isDone() || waitsForApply(caller));
+
+    released.complete(null);
+
+    assertThat(closing.get()).startsWith("open", "close");
+  }
+
+  private static boolean waitsForApply(Thread caller) {
+    return caller.getState() == Thread.State.TIMED_WAITING
+        && Stream.of(caller.getStackTrace())
+            .anyMatch(frame -> frame.getClassName().equals(Environment.class.getName()));
   }
 }
