@@ -87,6 +87,26 @@ class ClaimTest {
     assertThat(claim.result).isCompletedWithValueMatching(grant -> isFree == (grant != null));
   }
 
+  /** The thread that reports a turn stalls, while the claim leaves the queue and returns. */
+  @Test
+  void lateTurnDoesNotGrantALaterPlaceInTheQueue() {
+    Grant holder = cluster.connect().lock("a").acquireAsync().join();
+    Claim late = lock.claim(true);
+    CompletableFuture<Grant> next = cluster.connect().lock("a").acquireAsync();
+    access.duringSessionCheck =
+        () -> {
+          access.duringSessionCheck = () -> {};
+          CompletableFuture.runAsync(late::park).thenRunAsync(late::resume).join();
+        };
+
+    holder.close();
+
+    assertThat(next).isCompletedWithValueMatching(Grant::isValid);
+    assertThat(late.result).isNotDone();
+    next.join().close();
+    assertThat(late.result).isCompletedWithValueMatching(Grant::isValid);
+  }
+
   private WeakReference<?> abandon() {
     CompletableFuture<Grant> request = lock.acquireAsync();
     request.cancel(false);

@@ -21,6 +21,7 @@ final class FaultyAccess implements ClusterAccess {
   long wallMillis;
   Object clusterId = "first";
   boolean isBroken;
+  Runnable duringSessionCheck = () -> {};
   Runnable duringCommand = () -> {};
   Executor elsewhere = Runnable::run;
   Runnable beforeLoss = () -> {};
@@ -139,6 +140,7 @@ final class FaultyAccess implements ClusterAccess {
 
     @Override
     public boolean isOpen() {
+      duringSessionCheck.run();
       return !end.isDone();
     }
 
