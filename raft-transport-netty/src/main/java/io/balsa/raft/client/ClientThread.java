@@ -21,8 +21,8 @@ interface ClientThread {
   /** Runs a task when this thread has ended, for example after an error. */
   void whenEnded(Runnable task);
 
-  /** Logs a problem, and its repetitions rarely. */
-  default void warn(String problem) {}
+  /** Logs a problem, and its repetitions rarely. Each format has its own limit. */
+  default void warn(String format, String problem) {}
 
   /** Returns false once this thread has ended. */
   default boolean isRunning() {

@@ -67,7 +67,7 @@ final class NettyClientThread implements ClientThread {
   private void tickCallbacks() {
     String problem = callbacks.tick(1, BLOCKED_TICKS);
     if (!problem.isEmpty()) {
-      warn(problem);
+      warn("{}", problem);
     }
   }
 
@@ -97,8 +97,8 @@ final class NettyClientThread implements ClientThread {
   }
 
   @Override
-  public void warn(String problem) {
-    context.log().warn("{}", problem);
+  public void warn(String format, String problem) {
+    context.log().warn(format, problem);
   }
 
   @Override
