@@ -107,6 +107,7 @@ class MessageValidatorTest {
     LogPosition last = new LogPosition(2, 3);
     for (Role role : EnumSet.complementOf(EnumSet.of(Role.UNKNOWN))) {
       long term = inRole(role).raft("n1").term();
+      long round = inRole(role).raft("n1").round();
       for (long t : new long[] {term - 1, term, term + 1}) {
         List<Message> all =
             List.of(
@@ -114,8 +115,8 @@ class MessageValidatorTest {
                 new Message.PreVoteReply(t, 1, true, false),
                 new Message.RequestVote(t, last, false),
                 new Message.RequestVoteReply(t, false),
-                new Message.AppendEntriesAccepted(t, 1, 3),
-                new Message.AppendEntriesRejected(t, 1, 3, new LogPosition(1, 1)),
+                new Message.AppendEntriesAccepted(t, round, 3),
+                new Message.AppendEntriesRejected(t, round, 3, new LogPosition(1, 1)),
                 new Message.TimeoutNow(t),
                 new Message.EarlierAcknowledgement(t, 1),
                 new Message.ReadIndex(t, 1, false),

@@ -46,7 +46,6 @@ class TermFenceTest {
     hear(N2, new Message.PreVoteReply(0, 1, true, false));
     persist();
     hear(N2, new Message.RequestVoteReply(1, true));
-    hear(N2, new Message.AppendEntriesAccepted(1, 1, 0));
     persist();
     assertThat(raft.role()).isEqualTo(Role.LEADER);
   }
@@ -54,8 +53,8 @@ class TermFenceTest {
   @Test
   void rp19_dropsReplicationsOfDeposedLeader() {
     lead();
-    hear(N2, new Message.AppendEntriesAccepted(1, 2, 1));
-    hear(N3, new Message.AppendEntriesAccepted(1, 2, 1));
+    hear(N2, new Message.AppendEntriesAccepted(1, raft.round(), 1));
+    hear(N3, new Message.AppendEntriesAccepted(1, raft.round(), 1));
     raft.takeEffects();
 
     raft.step(Cluster.commands(List.of(new byte[1])));
@@ -71,7 +70,7 @@ class TermFenceTest {
   @Test
   void keepsReplicationsOfCurrentLeader() {
     lead();
-    hear(N2, new Message.AppendEntriesAccepted(1, 2, 1));
+    hear(N2, new Message.AppendEntriesAccepted(1, raft.round(), 1));
     raft.takeEffects();
     raft.step(Cluster.commands(List.of(new byte[1])));
     assertThat(raft.takeEffects().replications()).extracting(Effects.Replication::to).contains(N2);
