@@ -396,7 +396,12 @@ final class OtherGroup {
   /** Deletes the group on one host at a time, so that most hosts learn of it from the others. */
   private void advanceDeletion() {
     for (SimulatedHost<?> host : cluster.hosts()) {
-      if (lacksGroup(host)) {
+      if (lacksGroup(host) && requireNonNull(host.raftHost()).failedGroups().containsKey(name)) {
+        // The deletion calls onDelete here, so it must precede the data of the next group.
+        cluster.note(host.id(), "deletes the failed replica of " + name);
+        holders.add(host.id());
+        call(host, raftHost -> raftHost.purgeGroup(name));
+      } else if (lacksGroup(host)) {
         holders.remove(host.id());
       }
     }
