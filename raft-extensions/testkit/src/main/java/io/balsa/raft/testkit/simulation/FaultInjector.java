@@ -50,13 +50,16 @@ final class FaultInjector<M extends StateMachine> {
   }
 
   private void inject(Fault fault) {
-    SimulatedHost<M> target = target();
+    inject(fault, target());
+    schedule(fault);
+  }
+
+  private void inject(Fault fault, SimulatedHost<M> target) {
     cluster.note(target.id(), "fault " + fault);
     cluster.faultTimeline().begin();
     if (apply(fault, target)) {
       cluster.injected(fault, target.id());
     }
-    schedule(fault);
   }
 
   /** Returns false if the fault has no effect in the present state. */
@@ -90,6 +93,13 @@ final class FaultInjector<M extends StateMachine> {
   void onConfiguration(SimulatedHost<M> host, Configuration configuration) {
     maybeCrashSoon(host);
     timedFaults.onConfiguration(host, configuration);
+  }
+
+  /** Lets a host lose its disk now, if all its groups must survive that. */
+  void loseDisk(NodeId id) {
+    cluster.hosts().stream()
+        .filter(host -> host.id().equals(id))
+        .forEach(host -> inject(Fault.LOST_DISK, host));
   }
 
   private void maybeCrashSoon(SimulatedHost<M> host) {

@@ -10,6 +10,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.Fault;
+import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.testkit.simulation.OtherGroups.NumberSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>One host creates the group from its existing data. It repeats the call at each start until
  *       the group is deleted, also after the loss of its disk, and after the group has moved away.
  *   <li>One listed member keeps data or a trace of the group, as the guarantees require.
+ *   <li>The creator may lose its disk as soon as any node is ready.
  *   <li>An operator deletes an unfinished creation if the status of the creator says so.
  *   <li>{@code onDelete} removes the last copy of the data only after a deletion.
  *   <li>The name is used again when the deleted cluster has at most one replica left.
@@ -78,6 +80,14 @@ final class OtherGroup {
   /** Whether the next call is the first for this name, and needs only a majority. */
   private boolean usesNewName;
 
+  /** Whether the creation waits for that of the main group, before which no disk is lost. */
+  private final boolean beginsLate;
+
+  /**
+   * Whether all listed members vote once a node is ready, and no move or lost disk has followed.
+   */
+  private boolean hasAllFounders;
+
   /** The numbers that the creator had before the group. */
   private Set<Long> existing;
 
@@ -109,6 +119,7 @@ final class OtherGroup {
     this.random = random;
     this.name = name;
     usesNewName = random.nextInt(4) == 0;
+    beginsLate = losesDisks() && random.nextBoolean();
     planCreation();
   }
 
@@ -117,6 +128,7 @@ final class OtherGroup {
     creator = founders.stream().filter(h -> !holders.contains(h.id())).findFirst().orElseThrow();
     clusterId = null;
     isDeleting = false;
+    hasAllFounders = !usesNewName;
     acknowledged = new TreeSet<>();
     firstNumber = lastNumber + 1;
     // The rest of a deleted cluster may still invite the creator, and replace its state.
@@ -217,8 +229,38 @@ final class OtherGroup {
     }
   }
 
+  /** Delays {@code C_new} of a creation. A loss at a random time would rarely follow it closely. */
+  void onConfiguration(SimulatedHost<?> host, Configuration configuration) {
+    boolean endsCreation =
+        clusterId == null && configuration.isSimple() && !configuration.isFounding();
+    if (host == creator && endsCreation && losesDisks()) {
+      long delay = random.nextLong(cluster.parameters().electionTimeout().toNanos());
+      long until = Math.min(cluster.parameters().faultPeriod(), cluster.timeline().now() + delay);
+      founders.forEach(other -> cluster.network().cut(host.id(), other.id(), until));
+      cluster.timeline().after(0, () -> loseDiskOnceReady(host));
+    }
+  }
+
+  private void loseDiskOnceReady(SimulatedHost<?> host) {
+    if (!losesDisks()) {
+      return;
+    }
+    checkClusters();
+    if (clusterId == null) {
+      cluster.timeline().after(10 * RunParameters.MILLI, () -> loseDiskOnceReady(host));
+    } else {
+      cluster.note(host.id(), "has created " + name);
+      cluster.faultInjector().loseDisk(host.id());
+    }
+  }
+
+  private boolean losesDisks() {
+    return cluster.parameters().faults().containsKey(Fault.LOST_DISK);
+  }
+
   void onDiskLost(SimulatedHost<?> host) {
     hasLostDisk = true;
+    hasAllFounders = false;
     witnesses.remove(host.id());
     copies.remove(host.id());
     if (host == creator && clusterId == null) {
@@ -320,6 +362,9 @@ final class OtherGroup {
   }
 
   private void create(RaftHost<?> host) throws IOException {
+    if (beginsLate && losesDisks() && !cluster.isBootstrapped()) {
+      return;
+    }
     List<String> members = founders.stream().map(founder -> member(founder).toString()).toList();
     boolean isNew = usesNewName;
     usesNewName = false;
@@ -373,6 +418,7 @@ final class OtherGroup {
       Configuration target =
           Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
       mover = leader.host.processOrNull();
+      hasAllFounders = false;
       cluster.note(leader.host.id(), "moves " + name + " to " + target.voters());
       leader
           .node
@@ -428,6 +474,8 @@ final class OtherGroup {
       return own != null
           && own.status.configuration().isFounding()
           && own.status.configuration().isSimple();
+    } else if (host == creator && hasAllFounders) {
+      return founders.size() >= 3;
     }
     return isSettled() && members().size() >= 3 && hasWitnessBesides(host);
   }

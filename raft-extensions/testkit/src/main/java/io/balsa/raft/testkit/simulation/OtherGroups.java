@@ -6,6 +6,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.Configuration;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import java.io.DataInputStream;
@@ -133,6 +134,10 @@ final class OtherGroups {
 
   void onDelete(SimulatedHost<?> host, String group) {
     requireNonNull(groups.get(group)).onDelete(host);
+  }
+
+  void onConfiguration(SimulatedHost<?> host, String group, Configuration configuration) {
+    requireNonNull(groups.get(group)).onConfiguration(host, configuration);
   }
 
   /** Starts to create and change the groups, and to send requests. */

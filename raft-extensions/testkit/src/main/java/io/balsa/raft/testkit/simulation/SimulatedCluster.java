@@ -245,7 +245,7 @@ final class SimulatedCluster<M extends StateMachine> {
       if (decision instanceof Decision.Persisted p && p.index() > 1) {
         nodesWithLog.add(id);
       }
-      isFounded |= view.commitIndex() > 0 && !view.configuration().isFounding();
+      isFounded |= knowsEndOfCreation(view);
       hasBeenComplete = hasBeenComplete || isComplete(view);
       if (view.start().index() > 0) {
         compactedNodes.add(id);
@@ -259,11 +259,16 @@ final class SimulatedCluster<M extends StateMachine> {
     }
   }
 
-  private static boolean isComplete(RaftView view) {
+  private static boolean knowsEndOfCreation(RaftView view) {
     Configuration members = view.configuration();
     return view.commitIndex() >= Math.max(1, view.configurationIndex())
         && members.isSimple()
-        && !members.isFounding()
+        && !members.isFounding();
+  }
+
+  private static boolean isComplete(RaftView view) {
+    Configuration members = view.configuration();
+    return knowsEndOfCreation(view)
         && members.learners().stream().noneMatch(learner -> members.isRejoining(learner.id()));
   }
 
