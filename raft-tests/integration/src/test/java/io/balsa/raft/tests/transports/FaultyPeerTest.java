@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,20 @@ class FaultyPeerTest {
   void invalidPacketsDoNotStopTheNode(long seed) throws Exception {
     random = new SplittableRandom(seed);
     MemoryNetwork network = new MemoryNetwork();
-    ForwardingTransport own = new ForwardingTransport(network.transport());
+    AtomicLong round = new AtomicLong(); // the node ignores responses to other rounds
+    ForwardingTransport own =
+        new ForwardingTransport(network.transport()) {
+          @Override
+          public boolean send(ProcessId to, long channel, Packet packet) {
+            Message sent = packet instanceof Packet.Raft raft ? raft.message() : null;
+            if (sent instanceof Message.PreVote m) {
+              round.set(m.round());
+            } else if (sent instanceof Message.AppendEntries m) {
+              round.set(m.round());
+            }
+            return super.send(to, channel, packet);
+          }
+        };
     CompletableFuture<Consumer<Packet>> way = new CompletableFuture<>();
     Transport other =
         new ForwardingTransport(network.transport()) {
@@ -78,9 +92,11 @@ class FaultyPeerTest {
         if (i % 20 == 0) {
           NodeStatus now = node.status();
           packet = new Packet.Raft(new Message.RequestVoteReply(now.term(), true));
-          sender.accept(new Packet.Raft(new Message.PreVoteReply(now.term(), 1, true, false)));
           sender.accept(
-              new Packet.Raft(new Message.AppendEntriesAccepted(now.term(), 1, now.lastIndex())));
+              new Packet.Raft(new Message.PreVoteReply(now.term(), round.get(), true, false)));
+          sender.accept(
+              new Packet.Raft(
+                  new Message.AppendEntriesAccepted(now.term(), round.get(), now.lastIndex())));
         }
         if (!(packet instanceof Packet.HostedGroups)) { // it would close the channel
           sender.accept(packet);
@@ -138,7 +154,8 @@ class FaultyPeerTest {
     }
     if (c == Packet.Proposal.class) { // the decoder refuses the other types
       EntryType allowed = random.nextBoolean() ? EntryType.COMMAND : EntryType.SESSION;
-      return new Packet.Proposal(number, allowed, new byte[random.nextInt(40)]);
+      int shortest = allowed == EntryType.COMMAND ? Long.BYTES : 0; // or the counter throws
+      return new Packet.Proposal(number, allowed, new byte[shortest + random.nextInt(40)]);
     }
     return c == Message.AppendEntries.class ? appendEntries() : record(c);
   }
