@@ -9,7 +9,9 @@ import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Replications of a leader do not outlive its term, even if the driver has not taken them yet. */
@@ -82,5 +84,30 @@ class TermFenceTest {
     hear(N3, new Message.AppendEntries(1, 1, new LogPosition(1, 40), 30, List.of(), false));
     assertThat(raft.commitIndex()).isZero();
     assertThat(raft.announcedCommitIndex()).isEqualTo(30);
+
+    hear(N3, snapshotOffer(35));
+    assertThat(raft.announcedCommitIndex()).isEqualTo(35);
+  }
+
+  @Test
+  void leaderStopsAndSendsNothingAfterSnapshotOfSecondLeader() {
+    lead();
+    hear(N2, new Message.AppendEntriesAccepted(1, raft.round(), 1));
+    raft.step(Cluster.commands(List.of(new byte[1])));
+    hear(N2, new Message.PreVote(2, LogPosition.ZERO, 1));
+
+    hear(N3, snapshotOffer(35));
+
+    Effects effects = raft.takeEffects();
+    assertThat(raft.role()).isEqualTo(Role.STOPPED);
+    assertThat(effects.messages()).isEmpty();
+    assertThat(effects.replications()).isEmpty();
+  }
+
+  private Message snapshotOffer(long index) {
+    SnapshotMetadata snapshot =
+        new SnapshotMetadata(
+            new UUID(1, 1), new LogPosition(1, index), 0, raft.configuration(), 10);
+    return new Message.InstallSnapshot(1, 2, snapshot, false);
   }
 }

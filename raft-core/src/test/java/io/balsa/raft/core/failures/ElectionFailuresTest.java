@@ -51,6 +51,16 @@ class ElectionFailuresTest {
   }
 
   @Test
+  void el01_persistsVoteInTermThatIsAlreadyDurable() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").restore("n2", 2, 0);
+    Message request = new Message.RequestVote(2, LogPosition.ZERO, false);
+    cluster.step("n2", new Event.Received(id("n1"), request));
+
+    cluster.crash("n2").restart("n2");
+    assertThat(cluster.raft("n2").votedFor()).isEqualTo(id("n1"));
+  }
+
+  @Test
   void el02_requestsVotesOnlyWhenOwnVoteIsDurable() {
     Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3").holdDisk("n1");
     cluster.timeout("n1").stabilize();

@@ -10,7 +10,9 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Cases in which a leader must have no lease, or a promise must stay in force. */
@@ -199,5 +201,25 @@ class LeaseFailuresTest {
     cluster.step("n1", new Event.LeaseChecked(true));
     cluster.stabilize();
     assertThat(cluster.readable()).containsExactly(new Effects.Readable(read, 1, false));
+  }
+
+  /** The leader counts the response to an offer like that to a heartbeat. */
+  @Test
+  void followerPromisesLeaseWhileItNeedsSnapshot() {
+    Cluster cluster = Cluster.ofFixedTimeouts("n1", "n2", "n3");
+    LogPosition last = new LogPosition(1, 9);
+    SnapshotMetadata snapshot =
+        new SnapshotMetadata(new UUID(1, 1), last, 0, cluster.raft("n2").configuration(), 10);
+    cluster.step(
+        "n2", new Event.Received(id("n1"), new Message.InstallSnapshot(1, 1, snapshot, true)));
+    cluster.step("n2", new Event.Disconnected(id("n1")));
+
+    Event request = new Event.Received(id("n3"), new Message.RequestVote(2, last, false));
+    cluster.step("n2", request);
+    assertThat(cluster.raft("n2").votedFor()).isNull();
+
+    cluster.tick("n2", ET);
+    cluster.step("n2", request);
+    assertThat(cluster.raft("n2").votedFor()).isEqualTo(id("n3"));
   }
 }

@@ -369,6 +369,16 @@ class LostDiskTest {
     assertThat(number(cluster, "n5")).isEqualTo(2);
   }
 
+  /** Otherwise, a voter could return with an empty disk, and count at once. */
+  @Test
+  void cm14_changeKeepsIncarnationsThatTheLeaderHasNotMet() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    cluster.transfer("n1", "n2");
+    long change = cluster.rounds(2 * ET).change("n2", configuration("n1", "n2", "n3"));
+    assertThat(cluster.rounds(ET).succeeded()).contains(change);
+    assertThat(number(cluster, "n3")).isEqualTo(1);
+  }
+
   @Test
   void cm14_fixesIncarnationsOfNewVoters() {
     Cluster cluster = cluster("n1", "n2", "n3");
@@ -397,6 +407,18 @@ class LostDiskTest {
         .as("n3 may not know the term in which n1 is a follower")
         .allMatch(message -> message.term() == term);
     assertThat(cluster.raft("n3").role()).isEqualTo(Role.FOLLOWER);
+  }
+
+  /** A single message could be lost, or arrive before the node has opened its log. */
+  @Test
+  void st25_leaderRepeatsAcknowledgementOfItsOwnTerm() {
+    Cluster cluster = cluster("n1", "n2", "n3");
+    Raft leader = cluster.raft("n1");
+    Message reminder = new Message.EarlierAcknowledgement(leader.term(), leader.lastIndex());
+    cluster.crash("n3").restart("n3").meet("n1", "n3", 1);
+    assertThat(cluster.rounds(ET).sent())
+        .filteredOn(p -> p.to().equals(id("n3")) && p.message().equals(reminder))
+        .hasSizeGreaterThan(1);
   }
 
   @Test

@@ -8,11 +8,14 @@ import io.balsa.raft.core.Cluster.Packet;
 import io.balsa.raft.core.Effects;
 import io.balsa.raft.core.Event;
 import io.balsa.raft.core.Message;
+import io.balsa.raft.core.RandomSource;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Failures of linearizable reads in real systems; see raft-tests/failure-ids.md for the ids. */
@@ -170,6 +173,35 @@ class ReadFailuresTest {
     Message late = new Message.ReadIndexReply(1, question.round(), 1);
     cluster.step("n2", new Event.Received(id("n1"), late));
     assertThat(cluster.readable()).isEmpty();
+  }
+
+  @Test
+  void followerIgnoresReadIndexForItsEarlierProcess() {
+    Cluster cluster = new Cluster(Cluster.OPTIONS, ReadFailuresTest::countingStarts, null);
+    cluster.form(Cluster.configuration("n1", "n2", "n3"), "n1", "n2", "n3").elect("n1").rounds(HB);
+    cluster.read("n2");
+    cluster.read("n2");
+    List<Packet> late =
+        cluster.stabilize().sent().stream()
+            .filter(p -> p.message() instanceof Message.ReadIndexReply)
+            .toList();
+    assertThat(late).hasSize(2);
+    cluster.propose("n1", "a");
+    cluster.stabilize().crash("n2").restart("n2").rounds(HB);
+
+    long read = cluster.read("n2");
+    late.forEach(cluster::deliver);
+    assertThat(cluster.readable()).noneMatch(readable -> readable.id() == read);
+    assertThat(cluster.stabilize().readable()).anyMatch(readable -> readable.id() == read);
+  }
+
+  /** The numbers of two starts differ as little as possible. */
+  private static RandomSource countingStarts(NodeId id) {
+    AtomicInteger starts = new AtomicInteger();
+    return bound ->
+        bound == Integer.MAX_VALUE
+            ? starts.getAndIncrement()
+            : Cluster.fixedRandom(id).nextInt(bound);
   }
 
   @Test
