@@ -78,6 +78,16 @@ class TermFenceTest {
     assertThat(raft.takeEffects().replications()).extracting(Effects.Replication::to).contains(N2);
   }
 
+  @Test
+  void leadershipBeginsWithFirstCommitAndEndsWithTerm() {
+    lead();
+    assertThat(raft.leadershipTerm()).isZero();
+    hear(N2, new Message.AppendEntriesAccepted(1, raft.round(), 1));
+    assertThat(raft.leadershipTerm()).isOne();
+    hear(N3, new Message.RequestVoteReply(2, false));
+    assertThat(raft.leadershipTerm()).isZero();
+  }
+
   /** A node that lacks entries must not look up to date. */
   @Test
   void knowsCommitIndexOfLeaderWhileEntriesAreMissing() {
