@@ -23,6 +23,8 @@ final class PoisonSearch<M extends StateMachine, C> {
 
   private static final int MAX_TRIALS = 30;
   private static final int ENTRIES_BEFORE = 10;
+
+  /** At least so many entries follow a variant. A stored value may strike many commands later. */
   private static final int ENTRIES_AFTER = 60;
 
   /** A command that changes the state has passed all checks, so its variants reach most code. */
@@ -79,9 +81,7 @@ final class PoisonSearch<M extends StateMachine, C> {
           && Reencoder.decode(codec, valid.command()) instanceof Record command) {
         boolean isSame = Objects.deepEquals(before, contract.state(replica.machine));
         Effect effect = responses.get(0).isRejected() ? Effect.REJECTED : Effect.UNCHANGED;
-        samples.add(
-            new Sample(
-                log.subList(0, i + ENTRIES_AFTER), i, command, isSame ? effect : Effect.CHANGED));
+        samples.add(new Sample(log, i, command, isSame ? effect : Effect.CHANGED));
       }
     }
   }

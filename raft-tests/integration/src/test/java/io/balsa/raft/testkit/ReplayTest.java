@@ -307,9 +307,14 @@ class ReplayTest {
     StateMachineContract<?> running = build(FIRST);
     running.replayAndRecord("1");
     for (String path : List.of("2.recording", recordings.toString())) {
-      assertThatThrownBy(() -> running.replayNextRelease(path))
-          .isInstanceOf(AssertionError.class)
-          .hasMessageContainingAll(path, "balsa.next");
+      System.setProperty("balsa.next", path);
+      try {
+        assertThatThrownBy(running::behavesLikeRecordedReleases)
+            .isInstanceOf(AssertionError.class)
+            .hasMessageContainingAll(path, "balsa.next");
+      } finally {
+        System.clearProperty("balsa.next");
+      }
     }
   }
 

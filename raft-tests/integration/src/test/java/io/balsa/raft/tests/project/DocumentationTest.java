@@ -19,7 +19,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The documentation quotes compiled code, and names classes, tests and sections that exist. */
 class DocumentationTest {
@@ -200,5 +202,28 @@ class DocumentationTest {
       }
     }
     return wrong;
+  }
+
+  /** A function in place of Maven prints what the tests would see. Needs Git and Bash. */
+  @Tag("slow")
+  @Test
+  void releaseCheckRunsTheOldCodeWithAllNewRecordings(@TempDir Path project) throws Exception {
+    String guide = read(ROOT.resolve("docs/guides/upgrading.md"));
+    String releases =
+        """
+        mvn() { cat code A/1.5.0.recording B/1.5.0.recording && echo "$*"; }
+        commit() { git add . && git -c user.name=a -c user.email=a@b commit -qm release; }
+        export HOME=$PWD TMPDIR=$PWD
+        git init -q && echo old >code && commit && git tag v1.4.0
+        mkdir A B && echo new >code && echo a >A/1.5.0.recording && echo b >B/1.5.0.recording && commit
+        """;
+    String check = guide.split("```sh", 2)[1].split("```", 2)[0];
+
+    Process shell =
+        new ProcessBuilder("bash", "-c", releases + check).directory(project.toFile()).start();
+
+    assertThat(shell.inputReader().lines())
+        .containsExactly("old", "a", "b", "test -Dbalsa.next=1.5.0.recording");
+    assertThat(shell.waitFor()).isZero();
   }
 }
