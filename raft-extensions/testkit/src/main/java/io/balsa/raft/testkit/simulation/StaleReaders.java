@@ -27,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It contains all commands applied anywhere before the moment that its age names, by the
  *       clock of the node.
  *   <li>A read with a token sees at least the state of the token.
- *   <li>A read that waits for a change misses none.
+ *   <li>A read that waits for a change misses none that the node applies before its deadline.
  * </ul>
  */
 final class StaleReaders<M extends StateMachine> {
@@ -47,6 +48,9 @@ final class StaleReaders<M extends StateMachine> {
   static final String TOPIC = "index";
 
   private static final long PAUSE = RunParameters.SECOND / 5;
+
+  /** The default timeout of a request, in election timeouts. */
+  private static final int TIMEOUT = 10;
 
   private static final UUID NO_CLUSTER = new UUID(0, 0);
 
@@ -122,12 +126,15 @@ final class StaleReaders<M extends StateMachine> {
           }
         };
     byte[] query = ByteBuffer.allocate(Long.BYTES).putLong(before).array();
-    long least = before;
+    BooleanSupplier needsValue =
+        consistency instanceof ClientRequest.Awaited awaited
+            ? changesWithin(process, Duration.ofMillis(awaited.waitMillis()))
+            : () -> true;
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
     track(
         new PendingRead(process, "read of a client, " + consistency),
         response,
-        result -> check(process, consistency, least, result));
+        result -> check(process, consistency, needsValue.getAsBoolean(), result));
     cluster
         .network()
         .request(
@@ -137,10 +144,10 @@ final class StaleReaders<M extends StateMachine> {
   private void check(
       SimulatedProcess<M> process,
       ClientRequest.Consistency consistency,
-      long before,
+      boolean needsValue,
       ClientResponse response) {
-    if (response instanceof ClientResponse.Done && process.machine().index() > before) {
-      fail(process, "a read of a client missed the change after index " + before);
+    if (response instanceof ClientResponse.Done && needsValue) {
+      fail(process, "a read of a client, " + consistency + ", missed a change");
     } else if (response instanceof ClientResponse.Failed failed
         && (failed.failure() == Failure.REFUSED || failed.failure() == Failure.UNKNOWN)) {
       fail(process, "a read of a client failed: " + failed);
@@ -161,6 +168,7 @@ final class StaleReaders<M extends StateMachine> {
 
   private void awaitChange(SimulatedProcess<M> process) {
     long before = process.machine().index();
+    BooleanSupplier hasChanged = changesWithin(process, timeout());
     AtomicLong seen = new AtomicLong(Long.MAX_VALUE);
     CompletableFuture<Long> change =
         process
@@ -174,7 +182,7 @@ final class StaleReaders<M extends StateMachine> {
     track(new PendingRead(process, "read when the index exceeds " + before), change, index -> {});
     change.whenComplete(
         (index, failure) -> {
-          boolean isMissed = seen.get() <= before && process.machine().index() > before;
+          boolean isMissed = seen.get() <= before && hasChanged.getAsBoolean();
           if (isMissed && !(failure instanceof ClosedException)) {
             String problem = "a read missed the change after index " + before + ": " + failure;
             // An outdated node refuses its reads, shortly before its status says so.
@@ -183,6 +191,17 @@ final class StaleReaders<M extends StateMachine> {
                 .after(RunParameters.SECOND, () -> failUnlessOutdated(process, problem));
           }
         });
+  }
+
+  /** Tells later whether the state has changed before the deadline of a read that starts now. */
+  private BooleanSupplier changesWithin(SimulatedProcess<M> process, Duration wait) {
+    long deadline = process.clock().nanoTime() + Math.min(wait.toNanos(), timeout().toNanos());
+    CompletableFuture<Long> changedAt = process.machine().nextChange();
+    return () -> changedAt.isDone() && changedAt.join() - deadline < 0;
+  }
+
+  private Duration timeout() {
+    return cluster.parameters().electionTimeout().multipliedBy(TIMEOUT);
   }
 
   /** An outdated node can also have been removed, which its status then shows instead. */

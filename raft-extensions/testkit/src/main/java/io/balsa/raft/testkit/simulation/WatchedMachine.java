@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of one process. Reports its calls to the checks and throws injected errors. */
@@ -40,6 +41,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   private final M machine;
   private final CheckedMachine checked;
   private final boolean onDisk;
+  private CompletableFuture<Long> nextChange = new CompletableFuture<>();
   private long index;
   private long hash;
   private long capturedAt;
@@ -106,6 +108,19 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     return index;
   }
 
+  /** Returns the time at which the index next grows, in nanoseconds by the clock of the node. */
+  CompletableFuture<Long> nextChange() {
+    return nextChange;
+  }
+
+  private void advanceTo(long newIndex) {
+    if (newIndex > index) {
+      nextChange.complete(process.clock().exactNanos());
+      nextChange = new CompletableFuture<>();
+    }
+    index = newIndex;
+  }
+
   M machine() {
     return machine;
   }
@@ -141,7 +156,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
       throw e;
     }
     context.changed(StaleReaders.TOPIC);
-    index = context.index();
+    advanceTo(context.index());
     isInBatch = true;
     hash = 31 * (31 * (31 * hash + hashOf(context)) + Arrays.hashCode(command)) + hashOf(response);
     if (context.index() % COMPARE_INTERVAL == 0) {
@@ -164,7 +179,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     }
     checked.sessionsEnded(context, sessions);
     context.changed(StaleReaders.TOPIC);
-    index = context.index();
+    advanceTo(context.index());
     isInBatch = true;
     hash = 31 * (31 * hash + hashOf(context)) + sessions.hashCode();
     cluster.staleReaders().applied(index);
@@ -261,7 +276,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     ByteBuffer header = ByteBuffer.wrap(image.readNBytes(HEADER_BYTES));
     checked.restore(new FailingInput(image));
     process.throwIfDue(CallbackPoint.RESTORED);
-    index = header.getLong();
+    advanceTo(header.getLong());
     hash = header.getLong();
     if (onDisk) {
       persist();
