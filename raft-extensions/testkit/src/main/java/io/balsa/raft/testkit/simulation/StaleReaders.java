@@ -147,7 +147,7 @@ final class StaleReaders<M extends StateMachine> {
       boolean needsValue,
       ClientResponse response) {
     if (response instanceof ClientResponse.Done && needsValue) {
-      fail(process, "a read of a client, " + consistency + ", missed a change");
+      fail(process, "a read of a client missed a change before its deadline");
     } else if (response instanceof ClientResponse.Failed failed
         && (failed.failure() == Failure.REFUSED || failed.failure() == Failure.UNKNOWN)) {
       fail(process, "a read of a client failed: " + failed);
