@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -90,6 +91,44 @@ class FaultyLinkTest {
     never.countDown();
   }
 
+  /** A name such as localhost can have several addresses, but a node listens on only one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneAttemptTriesAllAddressesOfAName(boolean usesTls) throws IOException {
+    InetAddress[] both = {InetAddress.getByName("::1"), InetAddress.getByName("127.0.0.1")};
+    Tls tls = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1")).tls();
+    Security security = usesTls ? Security.tls(tls, new LogLines().logger()) : Security.none();
+    try (TestNode b = usesTls ? SecureNodes.named("n2") : TestNode.named("n2");
+        NettyTransport a =
+            NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, security, host -> both)) {
+      for (int i = 0; i < 20; i++) { // the order of the addresses is random
+        Attempt attempt = new Attempt();
+        a.reactor.execute(
+            () -> attempt.connection = a.network.connect("both:" + b.port(), attempt));
+        assertThat(attempt.end).succeedsWithin(Duration.ofMinutes(2)).isEqualTo("opened");
+      }
+    }
+  }
+
+  private static final class Attempt implements Network.Listener {
+    final CompletableFuture<String> end = new CompletableFuture<>();
+    Network.Connection connection;
+
+    @Override
+    public void opened() {
+      end.complete("opened");
+      connection.close();
+    }
+
+    @Override
+    public void received(byte[] frame) {}
+
+    @Override
+    public void closed(Throwable failure) {
+      end.complete("closed: " + failure);
+    }
+  }
+
   /** The name server may return the former address of a node. */
   @Test
   void reasonContainsTheAddressOfAHostName() throws IOException {
@@ -98,7 +137,7 @@ class FaultyLinkTest {
       TestNode.until(
           () ->
               a.transport.unreachablePeers().stream()
-                  .anyMatch(peer -> peer.reason().equals("connection refused at 127.0.0.1")));
+                  .anyMatch(peer -> peer.reason().contains("connection refused at 127.0.0.1")));
     }
   }
 

@@ -25,6 +25,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
@@ -143,7 +147,7 @@ public final class NettyNetwork implements Network {
           if (failure != null) {
             fail(connection, Wire.describe(failure));
           } else if (!connection.isClosed && reactor.isRunning()) {
-            dial(connection, target, found[Reactor.RANDOM.nextInt(found.length)]);
+            dial(connection, target, new ArrayList<>(List.of(found)), new TreeSet<>());
           }
         };
     CompletableFuture<InetAddress[]> lookUp = names.lookUp(target.host());
@@ -151,7 +155,13 @@ public final class NettyNetwork implements Network {
     return connection;
   }
 
-  private void dial(NettyConnection connection, HostPort target, InetAddress chosen) {
+  /**
+   * Tries the addresses of a name, because a node may listen on only one. The order is random,
+   * because a caller may give up at a silent address.
+   */
+  private void dial(
+      NettyConnection connection, HostPort target, List<InetAddress> untried, Set<String> reasons) {
+    InetAddress chosen = untried.remove(Reactor.RANDOM.nextInt(untried.size()));
     int timeout = Math.toIntExact(reactor.limits().connectTimeout().toMillis());
     ChannelFuture attempt =
         new Bootstrap()
@@ -168,7 +178,12 @@ public final class NettyNetwork implements Network {
             String reason = Wire.describe(attempt.cause());
             String found = chosen.getHostAddress(); // it may be outdated
             boolean isKnown = found.equals(target.host()) || reason.contains(found);
-            fail(connection, isKnown ? reason : reason + " at " + found);
+            reasons.add(isKnown ? reason : reason + " at " + found);
+            if (untried.isEmpty() || connection.isClosed || !reactor.isRunning()) {
+              fail(connection, String.join(", ", reasons));
+            } else {
+              dial(connection, target, untried, reasons);
+            }
           }
         };
     if (attempt.isDone()) {
