@@ -6,6 +6,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.model.NodeId;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class AdminConnection implements ResponseReceiver {
+  /** The group of a request, and the only node that may get it, or null for any node. */
+  record Recipient(String group, @Nullable NodeId node) {}
+
   private record Pending(
-      String group,
+      Recipient recipient,
       ClientRequest request,
       boolean isChange,
       CompletableFuture<ClientResponse> response) {}
@@ -55,12 +59,12 @@ final class AdminConnection implements ResponseReceiver {
    * @param isChange whether the request may change something
    */
   void send(
-      String group,
+      Recipient recipient,
       ClientRequest request,
       boolean isChange,
       Duration timeout,
       CompletableFuture<ClientResponse> response) {
-    Pending added = new Pending(group, request, isChange, response);
+    Pending added = new Pending(recipient, request, isChange, response);
     if (closedBy != null) {
       response.completeExceptionally(new ClosedException(closedBy, null));
       return;
@@ -69,10 +73,23 @@ final class AdminConnection implements ResponseReceiver {
     pending.put(id, added);
     thread.schedule(() -> onTimeout(id, timeout), timeout);
     if (isConnected) {
-      connector.send(id, request, group);
+      transmit(id, added);
     } else if (!isOpening) {
       isOpening = true;
       connector.connect(address, this);
+    }
+  }
+
+  private void transmit(long id, Pending next) {
+    NodeId expected = next.recipient.node;
+    if (expected == null || expected.equals(connector.node())) {
+      connector.send(id, next.request, next.recipient.group);
+    } else {
+      pending.remove(id);
+      next.response.completeExceptionally(
+          new NotExecutedException(
+              "%s leads to node %s, not to %s. Use a separate address for each node"
+                  .formatted(address, connector.node(), expected)));
     }
   }
 
@@ -97,7 +114,7 @@ final class AdminConnection implements ResponseReceiver {
   @Override
   public void onConnected() {
     isConnected = true;
-    pending.forEach((id, p) -> connector.send(id, p.request, p.group));
+    new LinkedHashMap<>(pending).forEach(this::transmit);
   }
 
   @Override

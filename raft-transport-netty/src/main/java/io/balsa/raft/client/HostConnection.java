@@ -3,6 +3,7 @@ package io.balsa.raft.client;
 import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
@@ -46,7 +47,8 @@ final class HostConnection implements MessageStream.Handler {
 
   private long lastChannel;
 
-  private boolean isOpen;
+  /** The node that has accepted the connection, or null until then. */
+  private @Nullable NodeId node;
 
   private HostConnection(String address, Map<String, HostConnection> all, Reactor reactor) {
     this.address = address;
@@ -58,7 +60,7 @@ final class HostConnection implements MessageStream.Handler {
     all.put(address, this);
     Consumer<Welcome> onAccepted =
         welcome -> {
-          isOpen = true;
+          node = welcome.node();
           stream.establish(this, context.reactor().limits().messageBytes(), 0);
           forEachChannel(ResponseReceiver::onConnected);
         };
@@ -137,9 +139,14 @@ final class HostConnection implements MessageStream.Handler {
       connection.channels.put(channel, receiver);
       if (shared == null) {
         connection.open(context, Hello.ofClient(role));
-      } else if (shared.isOpen) {
+      } else if (shared.node != null) {
         receiver.onConnected();
       }
+    }
+
+    /** Returns the node at the other end of the open connection. */
+    NodeId node() {
+      return requireNonNull(connection().node);
     }
 
     private HostConnection connection() {

@@ -6,6 +6,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.Hello;
 import java.io.IOException;
@@ -37,6 +38,30 @@ class RaftAdminTest {
 
       assertThat(requests).containsExactly("b DeleteGroup", "a DiscardReplica");
       assertThat(node.transport.usage().clients()).isOne();
+    }
+  }
+
+  @Test
+  void requestForOneNodeReachesNoOther() throws IOException {
+    List<ClientRequest> requests = new CopyOnWriteArrayList<>();
+    try (TestNode node = TestNode.named("n1");
+        RaftAdmin admin = RaftAdmin.connectInsecure(node.address(), "a")) {
+      node.inbox.service =
+          (client, group, request, reply) -> {
+            requests.add(request);
+            reply.accept(new ClientResponse.Done());
+          };
+
+      for (String connection : List.of("new", "open")) {
+        assertThat(admin.onlyAt(new NodeId("n2")).group("b").discardReplica())
+            .as(connection)
+            .failsWithin(LONG)
+            .withThrowableThat()
+            .withCauseInstanceOf(NotExecutedException.class);
+      }
+      admin.onlyAt(node.id()).discardReplica().join();
+
+      assertThat(requests).hasSize(1);
     }
   }
 
@@ -87,7 +112,13 @@ class RaftAdminTest {
     assertThat(thread.isRunning()).isFalse();
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
     thread.call(
-        () -> connection.send("g", new ClientRequest.GetNodeStatus(), false, LONG, response));
+        () ->
+            connection.send(
+                new AdminConnection.Recipient("g", null),
+                new ClientRequest.GetNodeStatus(),
+                false,
+                LONG,
+                response));
     assertThat(response).isCompletedExceptionally();
     thread.close();
   }

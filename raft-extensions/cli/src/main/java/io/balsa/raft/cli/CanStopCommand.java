@@ -57,12 +57,13 @@ final class CanStopCommand implements Callable<Integer> {
     NodeId id = node == null ? first() : node;
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     NodeStatus.Check check = check(id);
-    while (!check.ok() && System.nanoTime() < end) {
+    while (!check.ok() && System.nanoTime() - end < 0) {
       Thread.sleep(PAUSE_MILLIS);
       check = check(id);
     }
+    String chosen = node == null ? " (checked " + id + ")" : "";
     output.print(
-        (check.ok() ? "yes: " : "no: ") + check.reason(),
+        (check.ok() ? "yes: " : "no: ") + check.reason() + chosen,
         Map.of("node", id.value(), "canStop", check.ok(), "reason", check.reason()));
     return check.ok() ? ExitCode.OK : ExitCode.NO;
   }
@@ -88,16 +89,15 @@ final class CanStopCommand implements Callable<Integer> {
     if (overview != null) {
       return overview.canStop(id);
     }
-    ClusterView cluster = ClusterReader.read(connection);
-    NodeStatus.Check check = checkCluster(id, cluster);
-    if (!check.ok() || connection.namedGroup() != null) {
-      return check;
-    }
-    // The node may be missing in --nodes, and run further groups.
-    List<String> members = List.copyOf(cluster.addresses().values());
-    try (HostConnections hosts = new HostConnections(members, connection::open)) {
-      HostsView all = hosts.read();
-      return all.onlyGroup() == null ? all.canStop(id) : check;
+    try (HostConnections hosts = connection.openHosts()) {
+      ClusterView cluster = ClusterReader.read(connection, hosts);
+      NodeStatus.Check check = checkCluster(id, cluster);
+      if (!check.ok() || connection.namedGroup() != null) {
+        return check;
+      }
+      // The node may be missing in --nodes, and run further groups.
+      HostsView all = hosts.read(List.copyOf(cluster.addresses().values()));
+      return all.onlyGroup() != null && all.responds(id) ? check : all.canStop(id);
     }
   }
 

@@ -4,6 +4,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.view.ClusterView;
 import io.balsa.raft.cli.view.Clusters;
 import io.balsa.raft.cli.view.Failures;
+import io.balsa.raft.cli.view.HostConnections;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
@@ -32,11 +33,9 @@ import java.util.concurrent.CompletionException;
 final class ClusterReader {
   /** The responses of a node. */
   private record Responses(
-      RaftAdmin admin,
-      CompletableFuture<NodeStatus> status,
-      CompletableFuture<List<NodeEvent>> events) {}
+      CompletableFuture<NodeStatus> status, CompletableFuture<List<NodeEvent>> events) {}
 
-  private final Connection connection;
+  private final HostConnections hosts;
   private final String group;
   private final Map<NodeId, NodeStatus> nodes = new TreeMap<>();
   private final Map<NodeId, List<NodeEvent>> events = new TreeMap<>();
@@ -51,8 +50,8 @@ final class ClusterReader {
   /** The clusters with a leader. The view shows only the first one. */
   private final Set<UUID> led = new LinkedHashSet<>();
 
-  private ClusterReader(Connection connection, String group) {
-    this.connection = connection;
+  private ClusterReader(HostConnections hosts, String group) {
+    this.hosts = hosts;
     this.group = group;
   }
 
@@ -61,7 +60,14 @@ final class ClusterReader {
    * follows no leader may be left over from a former cluster, and is ignored.
    */
   static ClusterView read(Connection connection) {
-    ClusterReader reader = new ClusterReader(connection, connection.group());
+    try (HostConnections hosts = connection.openHosts()) {
+      return read(connection, hosts);
+    }
+  }
+
+  /** Keeps the connections, because a second one to an address can lead to another node. */
+  static ClusterView read(Connection connection, HostConnections hosts) {
+    ClusterReader reader = new ClusterReader(hosts, connection.group());
     reader.ask(connection.nodes());
     if (reader.led.size() > 1) {
       throw new IllegalArgumentException(
@@ -73,9 +79,11 @@ final class ClusterReader {
 
   /** Reads a group. Several clusters with its name are among the problems of the view. */
   static ClusterView inspect(Connection connection, String group) {
-    ClusterReader reader = new ClusterReader(connection, group);
-    reader.ask(connection.nodes());
-    return reader.complete();
+    try (HostConnections hosts = connection.openHosts()) {
+      ClusterReader reader = new ClusterReader(hosts, group);
+      reader.ask(connection.nodes());
+      return reader.complete();
+    }
   }
 
   /** Asks the members that are not at the given addresses. */
@@ -147,16 +155,12 @@ final class ClusterReader {
 
   private void ask(Collection<String> asked) {
     Map<String, Responses> responses = new LinkedHashMap<>();
-    try {
-      for (String address : asked) {
-        RaftAdmin admin = connection.open(address, group);
-        responses.put(address, new Responses(admin, admin.status(), admin.events()));
-      }
-      responses.forEach(this::addCluster);
-      responses.forEach(this::add);
-    } finally {
-      responses.values().forEach(response -> response.admin.close());
+    for (String address : asked) {
+      RaftAdmin admin = hosts.group(address, group);
+      responses.put(address, new Responses(admin.status(), admin.events()));
     }
+    responses.forEach(this::addCluster);
+    responses.forEach(this::add);
   }
 
   private void addCluster(String address, Responses responses) {

@@ -107,7 +107,7 @@ final class DeleteGroupCommand implements Callable<Integer> {
       return;
     }
     try {
-      hosts.group(host.address(), name).purgeGroup().join();
+      hosts.group(host.address(), name).onlyAt(host.id()).purgeGroup().join();
       deleted.add(host.name());
     } catch (CompletionException e) {
       absent.put(host.name(), Failures.failure(e));

@@ -70,7 +70,7 @@ final class LeaderCommands implements Callable<Integer> {
         admin -> id == null ? admin.transferLeadership() : admin.transferLeadership(id.value()));
     view = ClusterReader.read(cluster);
     long end = System.nanoTime() + ELECTION_TIMEOUTS * view.electionTimeout().toNanos();
-    while (!view.agreesOnLeader() && System.nanoTime() < end) {
+    while (!view.agreesOnLeader() && System.nanoTime() - end < 0) {
       Thread.sleep(REPETITION_MILLIS);
       view = ClusterReader.read(cluster);
     }

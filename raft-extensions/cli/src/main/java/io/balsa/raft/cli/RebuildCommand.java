@@ -63,11 +63,12 @@ final class RebuildCommand implements Callable<Integer> {
             name);
         checkedOthers(hosts.read().existingGroup(name)); // the user may have taken minutes
       }
-      hosts.group(replica.address(), name).discardReplica().join();
+      RaftAdmin admin = hosts.group(replica.address(), name).onlyAt(host);
+      admin.discardReplica().join();
       output.print(
           "deleted the replica of group %s on %s".formatted(name, host),
           Map.of("group", name, "host", host.value(), "deleted", true));
-      return isMember ? awaitReplica(hosts.group(replica.address(), name)) : ExitCode.OK;
+      return isMember ? awaitReplica(admin) : ExitCode.OK;
     }
   }
 
@@ -112,7 +113,7 @@ final class RebuildCommand implements Callable<Integer> {
   private int awaitReplica(RaftAdmin admin) throws InterruptedException {
     long end = System.nanoTime() + LIMIT.toNanos();
     String obstacle = obstacle(admin);
-    while (obstacle != null && System.nanoTime() < end) {
+    while (obstacle != null && System.nanoTime() - end < 0) {
       Thread.sleep(PAUSE_MILLIS);
       obstacle = obstacle(admin);
     }

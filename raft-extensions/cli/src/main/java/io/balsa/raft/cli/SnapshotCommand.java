@@ -4,6 +4,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.output.ExitCode;
 import io.balsa.raft.cli.output.Output;
 import io.balsa.raft.cli.view.ClusterView;
+import io.balsa.raft.cli.view.HostConnections;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -35,13 +36,20 @@ final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ClusterView cluster = ClusterReader.read(connection);
+    try (HostConnections hosts = connection.openHosts()) {
+      return executeOnAll(hosts);
+    }
+  }
+
+  private int executeOnAll(HostConnections hosts) {
+    ClusterView cluster = ClusterReader.read(connection, hosts);
     Map<NodeId, String> failures = new TreeMap<>(cluster.unreachable());
     failures.putAll(cluster.hidden());
     for (Member member : cluster.configuration().members()) {
       String address = cluster.addresses().get(member.id());
       if (address != null) {
-        execute(member.id(), address, failures);
+        RaftAdmin admin = hosts.group(address, connection.group()).onlyAt(member.id());
+        execute(member.id(), admin, failures);
       }
     }
     failures.forEach(
@@ -50,8 +58,8 @@ final class SnapshotCommand implements Callable<Integer> {
     return failures.isEmpty() ? ExitCode.OK : ExitCode.NOT_EXECUTED;
   }
 
-  private void execute(NodeId id, String address, Map<NodeId, String> failures) {
-    try (RaftAdmin admin = connection.open(address)) {
+  private void execute(NodeId id, RaftAdmin admin, Map<NodeId, String> failures) {
+    try {
       if (maxRate != null) {
         admin.limitSnapshotRate(maxRate << 20).join();
         output.print(

@@ -54,7 +54,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    while (System.nanoTime() < end && !isHealthy()) {
+    while (System.nanoTime() - end < 0 && !isHealthy()) {
       Thread.sleep(REPETITION_MILLIS);
     }
     int exitCode = show();

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,46 @@ class HostsTest {
     hosts.balsa(OK, "groups delete bills --yes");
     assertThat(hosts.balsa(OK, "status --wait=60")).contains("COMMITTED");
     assertThat(hosts.balsa(OK, "members")).contains("h3");
+  }
+
+  private LoadBalancer balancerOf(String... ids) throws IOException {
+    return new LoadBalancer(Stream.of(ids).map(hosts::address).toList());
+  }
+
+  @Test
+  void snapshotReachesEachNodeBehindALoadBalancer() throws IOException {
+    RaftNode<?> bills = hosts.host("h1").group("bills");
+    bills.propose(new byte[1]).join();
+    long index = bills.token().index();
+
+    try (LoadBalancer balancer = balancerOf("h1", "h2", "h3")) {
+      hosts.balsa(OK, "snapshot --group=bills --nodes=" + balancer.address());
+    }
+
+    for (String host : List.of("h1", "h2", "h3")) {
+      await(() -> hosts.host(host).group("bills").status().snapshotIndex() >= index, host);
+    }
+  }
+
+  /** Only h1 runs a second group, and only the second connection leads to h1. */
+  @Test
+  void canStopSeesAllGroupsOfAHostBehindALoadBalancer() throws IOException {
+    hosts.balsa(OK, "groups delete bills --yes");
+    hosts.create("single", "h1");
+    hosts.balsa(OK, "can-stop h1 --group=orders --wait=60");
+
+    try (LoadBalancer balancer = balancerOf("h2", "h1", "h3")) {
+      assertThat(hosts.balsa(NO, "can-stop h1 --nodes=" + balancer.address())).contains("single");
+    }
+  }
+
+  @Test
+  void noCommandTakesAnEmptyHostForTheNamedOne() throws IOException {
+    hosts.start("h4");
+    String wrong = " --nodes=h1=" + hosts.address("h4");
+
+    hosts.balsa(NO, "can-stop h1" + wrong);
+    hosts.balsa(NOT_EXECUTED, "groups delete bills --yes" + wrong);
   }
 
   @Test

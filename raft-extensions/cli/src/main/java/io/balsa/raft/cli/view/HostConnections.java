@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.view;
 
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.GroupSummary;
 import java.util.HashMap;
 import java.util.List;
@@ -30,11 +31,24 @@ public final class HostConnections implements AutoCloseable {
 
   /** Asks all hosts for their groups. Throws if no host responds. */
   public HostsView read() {
-    return HostsView.read(nodes, this::groups);
+    return read(nodes);
   }
 
-  CompletableFuture<List<GroupSummary>> groups(String address) {
-    return host(address).groups();
+  /** Like {@link #read()}, for other items than those of the constructor. */
+  public HostsView read(List<String> others) {
+    return HostsView.read(others, this::groups);
+  }
+
+  /** A host without groups reports no id, so it must confirm the one that the user has given. */
+  CompletableFuture<List<GroupSummary>> groups(String node) {
+    RaftAdmin host = host(HostsView.address(node));
+    NodeId given = HostsView.givenId(node);
+    return host.groups()
+        .thenCompose(
+            groups ->
+                groups.isEmpty() && given != null
+                    ? host.onlyAt(given).groups()
+                    : CompletableFuture.completedFuture(groups));
   }
 
   /** Returns a view on the connection to a host. The caller must not close it. */

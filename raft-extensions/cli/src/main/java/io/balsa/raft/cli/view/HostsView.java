@@ -60,7 +60,7 @@ public final class HostsView {
     do { // the wait for a silent host makes the other responses old
       before = asked.size();
       Map<String, CompletableFuture<List<GroupSummary>>> responses = new LinkedHashMap<>();
-      asked.forEach(node -> responses.put(node, groupsAt.apply(address(node))));
+      asked.forEach(node -> responses.put(node, groupsAt.apply(node)));
       responses.forEach((node, response) -> hosts.put(node, await(node, response)));
       asked = asked.stream().filter(node -> hosts.get(node).responds()).toList();
     } while (asked.size() < before);
@@ -102,7 +102,7 @@ public final class HostsView {
 
   private static HostView await(String node, CompletableFuture<List<GroupSummary>> response) {
     String address = address(node);
-    NodeId given = node.contains("=") ? new NodeId(node.split("=")[0].strip()) : null;
+    NodeId given = givenId(node);
     try {
       List<GroupSummary> groups = response.join();
       return new HostView(groups.isEmpty() ? given : groups.get(0).node(), address, groups, null);
@@ -196,6 +196,10 @@ public final class HostsView {
     return failures().isEmpty() ? "All groups work." : "Not all hosts respond.";
   }
 
+  public boolean responds(NodeId id) {
+    return hosts.stream().anyMatch(host -> host.responds() && id.equals(host.id()));
+  }
+
   /** Returns the id of the first host that responds. */
   public NodeId first() {
     HostView first = hosts.stream().filter(HostView::responds).findFirst().orElseThrow();
@@ -211,7 +215,7 @@ public final class HostsView {
    * so all other voters of these groups must also respond, and be ready.
    */
   public NodeStatus.Check canStop(NodeId id) {
-    if (hosts.stream().noneMatch(host -> host.responds() && id.equals(host.id()))) {
+    if (!responds(id)) {
       if (failures().isEmpty()) {
         throw new IllegalArgumentException(
             "no host in --nodes runs a group as %s. Name all hosts in --nodes, as ID=HOST:PORT"
@@ -232,5 +236,10 @@ public final class HostsView {
   /** Returns the address in an item of {@code --nodes}, which may begin with an id. */
   public static String address(String node) {
     return node.substring(node.indexOf('=') + 1).strip();
+  }
+
+  /** Returns the id in an item of {@code --nodes}, or null. */
+  static NodeId givenId(String node) {
+    return node.contains("=") ? new NodeId(node.split("=")[0].strip()) : null;
   }
 }

@@ -48,8 +48,9 @@ public final class HostsWatch implements AutoCloseable {
     return view == null ? latest.join() : view;
   }
 
-  private CompletableFuture<List<GroupSummary>> groups(String address) {
-    CompletableFuture<List<GroupSummary>> groups = hosts.groups(address);
+  private CompletableFuture<List<GroupSummary>> groups(String node) {
+    String address = HostsView.address(node);
+    CompletableFuture<List<GroupSummary>> groups = hosts.groups(node);
     CompletableFuture.delayedExecutor(SILENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
         .execute(
             () ->
