@@ -10,8 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunnerPoolTest {
   /** A thread of the pool that polls when the test does. */
@@ -92,6 +95,24 @@ class RunnerPoolTest {
     runners.get(2).wake();
     polls.get(0).run();
     assertThat(polled).containsExactly(1, 2, 3, 3, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1L << 60, 0, Long.MAX_VALUE})
+  void pollsPeriodicallyAtAnyValueOfTheClock(long start) {
+    CountingEnvironment environment = new CountingEnvironment();
+    environment.now = start;
+    RunnerPool shifted = new RunnerPool(environment, number -> new Worker(), 1, () -> {});
+    shifted.start(1);
+    AtomicInteger polled = new AtomicInteger();
+    PooledRunner runner = new PooledRunner(shifted, 10);
+    runner.start(polled::incrementAndGet);
+    polls.get(0).run();
+
+    runner.tick(start + 10);
+    polls.get(0).run();
+
+    assertThat(polled).hasValue(2);
   }
 
   /** Beside a busy program, a yield could delay the request of a single group by milliseconds. */

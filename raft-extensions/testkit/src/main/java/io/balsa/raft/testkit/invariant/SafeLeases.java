@@ -52,13 +52,14 @@ public final class SafeLeases implements RaftObserver {
   public void decided(Decision decision, RaftView after) {
     if (!hasDecided
         && (after.persistedIndex() == 0 || after.configuration().members().size() < 2)) {
-      promisedUntil = Long.MIN_VALUE; // no earlier process can have made a promise
+      promisedUntil = clock.getAsLong(); // no earlier process can have made a promise
     }
     hasDecided = true;
     if (decision instanceof Decision.Heard heard) {
       onHeard(heard, after);
     } else if (supportsAnotherLeader(decision)) {
-      require(exactClock.getAsLong() >= promisedUntil, after, "breaks its promise: " + decision);
+      require(
+          exactClock.getAsLong() - promisedUntil >= 0, after, "breaks its promise: " + decision);
     } else if (decision instanceof Decision.Sent d && d.message() instanceof Message.TimeoutNow m) {
       transferredTerm = m.term();
     }

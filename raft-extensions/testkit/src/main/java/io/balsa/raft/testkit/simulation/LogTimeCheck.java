@@ -56,7 +56,7 @@ final class LogTimeCheck implements Invariant {
     long term = next.entry.term();
     latestTimeOfTerms.put(term, next.entry.time());
     Stamp before = references.get(term);
-    if (before == null || next.lead() < before.lead() || mayJump(before.entry)) {
+    if (before == null || next.lead() - before.lead() < 0 || mayJump(before.entry)) {
       references.put(term, next);
     } else if (next.lead() - before.lead() > RunParameters.MILLI + next.reading.error) {
       throw new Violated(
