@@ -3,6 +3,7 @@ package io.balsa.raft.internal.settings;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.session.RequestLimits;
 import io.balsa.raft.internal.support.ByteBudget;
+import io.balsa.raft.internal.support.ResultBudget;
 import java.util.function.IntSupplier;
 
 /**
@@ -35,7 +36,7 @@ public record Tuning(
     IntSupplier groups,
     RequestLimits sessionCommands,
     ByteBudget unsentResults,
-    ByteBudget callbackResults) {
+    ResultBudget callbackResults) {
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
@@ -49,7 +50,7 @@ public record Tuning(
         () -> 1,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()),
-        new ByteBudget(2 * limits.proposedBytes()));
+        new ResultBudget(2 * limits.proposedBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
@@ -65,7 +66,7 @@ public record Tuning(
         groups,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()),
-        new ByteBudget(2 * limits.proposedBytes()));
+        new ResultBudget(2 * limits.proposedBytes()));
   }
 
   private static long retainedOnDisk(Limits limits) {

@@ -318,6 +318,22 @@ class SessionTableTest {
   }
 
   @Test
+  void largeResultsDisplaceNoSmallResultOfAnotherSession() {
+    SessionKey bystander = open(TIMEOUT);
+    SessionKey flooding = open(TIMEOUT);
+    execute(bystander, 1, 1, "x");
+
+    for (int i = 1; i <= 10; i++) {
+      byte[] data = SessionEntry.of(new ClientRequest.Propose(flooding, i, 1, new byte[1]), 0);
+      table.apply(++index, data, (at, session, command) -> new byte[ROOM / 4]);
+    }
+
+    assertThat(table.resultBytes()).isLessThanOrEqualTo(ROOM);
+    assertThat(execute(bystander, 1, 1, "x")).containsExactly(1);
+    assertThat(execute(flooding, 8, 1, "x")).hasSize(ROOM / 4);
+  }
+
+  @Test
   void cl11_restoresSessionsWithoutRepeatingCommands() {
     SessionKey session = open(TIMEOUT);
     byte[] data = SessionEntry.of(new ClientRequest.Propose(session, 1, 1, new byte[] {1}), 0);

@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Small requests with results of 900 KiB flood three processes with heaps of 256 MiB. */
 class LargeResultsIT {
@@ -43,11 +43,12 @@ class LargeResultsIT {
     processes.forEach(process -> process.onExit().join());
   }
 
-  @Test
-  void allOf500ReadsSucceed() throws IOException {
+  @ParameterizedTest
+  @EnumSource(names = {"READS", "WAITING_QUERIES"})
+  void allOf500ReadsSucceed(Flood flood) throws IOException {
     start("node");
 
-    List<Outcome> outcomes = Flood.READS.run(List.of(client().withTimeout(MINUTE)), 500);
+    List<Outcome> outcomes = flood.run(List.of(client().withTimeout(MINUTE)), 500);
 
     assertThat(outcomes).containsOnly(Outcome.SUCCEEDED);
     assertAllWork();

@@ -1,5 +1,7 @@
 package io.balsa.raft.tests.requests;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftGroup;
@@ -101,9 +103,12 @@ final class LargeResultsProcess implements StateMachine {
         outcomes.add(Outcome.of(start(callers.get(i % callers.size()), next)));
       }
       if (this == WAITING_QUERIES) {
-        // These reads follow the queries. Like the command, they can meet a full queue of requests.
+        // These reads follow the queries. They can meet a full queue of requests.
         callers.forEach(caller -> Outcome.of(caller.read(request(SMALL, 0))).join());
-        Outcome.of(callers.get(0).propose(request(LARGE, 0))).join();
+        RaftGroup waker = callers.get(0).withTimeout(LargeResultsIT.MINUTE);
+        assertThat(Outcome.of(waker.propose(request(LARGE, 0))).join())
+            .as("the command that wakes the queries")
+            .isNotEqualTo(Outcome.NOT_EXECUTED);
       }
       return outcomes.stream().map(CompletableFuture::join).toList();
     }
@@ -113,7 +118,8 @@ final class LargeResultsProcess implements StateMachine {
       return switch (this) {
         case READS -> caller.read(request);
         case STALE_READS -> caller.staleRead(Staleness.any(), request);
-        case WAITING_QUERIES -> caller.readWhen("executed", request(LARGE, next));
+        case WAITING_QUERIES ->
+            caller.withTimeout(LargeResultsIT.MINUTE).readWhen("executed", request(LARGE, next));
         case COMMANDS -> caller.propose(request);
         case COMMANDS_WITHOUT_SESSION -> ((RaftNode<?>) caller).proposeAtMostOnce(request);
       };

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.internal.protocol.ClientRequest;
@@ -17,8 +18,8 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ class LargeResultsTest {
 
   private final TurnEnvironment turns = new TurnEnvironment();
   private final int limit = (int) (2 * turns.limits().proposedBytes());
-  private final Queue<Runnable> callbacks = new ArrayDeque<>();
+  private final Deque<Runnable> callbacks = new ArrayDeque<>();
   private final ForwardingTransport transport =
       new ForwardingTransport(new MemoryNetwork().transport());
   private Supplier<byte[]> results = () -> null;
@@ -137,6 +138,36 @@ class LargeResultsTest {
     runCallbacks();
 
     assertThat(commands).allSatisfy(command -> assertThat(command).isCompleted());
+  }
+
+  @Test
+  void backlogOfOneGroupTakesNoResultsFromAnother() throws IOException {
+    node.close();
+    runCallbacks();
+    try (RaftHost<Machine> host =
+        RaftHost.builder("h1", name -> new Machine())
+            .configure(group -> group.callbackExecutor(callbacks::add))
+            .storage(TestStorage.openHost(TestStorage.newDisk().resolve("h1"), 1 << 20))
+            .transport(new MemoryNetwork().transport())
+            .environment(turns)
+            .start()) {
+      RaftNode<?> busy = host.createGroup("busy", "h1=memory:1");
+      RaftNode<?> quiet = host.createGroup("quiet", "h1=memory:1");
+      turns.runUntil(() -> busy.status().ready().ok() && quiet.status().ready().ok());
+      runCallbacks();
+      node = busy;
+      List<CompletableFuture<?>> backlog = execute(Flood.COMMANDS, 32, limit / 16);
+
+      node = quiet;
+      for (Flood flood : Flood.values()) {
+        CompletableFuture<?> single = execute(flood, 1, limit / 16).get(0);
+        callbacks.removeLast().run();
+        assertThat(single).as("%s", flood).isCompleted();
+      }
+
+      runCallbacks();
+      assertThat(backlog.get(16)).isCompletedExceptionally();
+    }
   }
 
   @Test
