@@ -16,6 +16,9 @@ final class RetryPause {
 
   /** Starts a pause, unless the previous one continues. */
   void start(long now) {
+    if (now - end >= TimeLimit.MEMORY.toNanos()) {
+      reset();
+    }
     if (isOver(now)) {
       end = now + backoff.next();
     }

@@ -28,13 +28,16 @@ class LeaderFinderTest {
             Configuration.of(list)),
         address,
         now);
+    if (leader != null && !leaderFinder.hasLeader()) {
+      leaderFinder.onReady(address);
+    }
   }
 
   /** Returns the next addresses if no node can be reached. */
   private List<String> attempts(int count) {
     List<String> attempts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      attempts.add(leaderFinder.next());
+      attempts.add(leaderFinder.next(now));
       leaderFinder.left(attempts.get(i), false, now++);
     }
     return attempts;
@@ -59,23 +62,57 @@ class LeaderFinderTest {
   void contactsNodeWhereItHasResponded() {
     report("out:1", "b", null, 4, "a", "b");
     report("a:1", "a", "b", 4, "a", "b");
-    assertThat(leaderFinder.next()).isEqualTo("out:1");
+    assertThat(leaderFinder.next(now)).isEqualTo("out:1");
     report("out:1", "a", "b", 4, "a", "b");
-    assertThat(leaderFinder.next()).as("another node has the address now").isEqualTo("b:1");
+    assertThat(leaderFinder.next(now)).as("another node has the address now").isEqualTo("b:1");
   }
 
   @Test
-  void returnsOnlyToAddressesWhereANodeHasResponded() {
+  void followsNodesOnceToEachAddressOfAnUnreachableLeader() {
     report("out:1", "b", "b", 4, "a", "b", "c");
     leaderFinder.left("out:1", true, now);
-    leaderFinder.left("c:1", false, now);
-    report("a:1", "a", "b", 4, "a", "b", "c");
-    assertThat(leaderFinder.hasLeader()).isFalse();
+    for (String address : List.of("b:1", "out:1")) {
+      report("a:1", "a", "b", 4, "a", "b", "c");
+      assertThat(leaderFinder.hasLeader()).isFalse();
+      now += LeaderFinder.AVOIDANCE.toNanos();
+      report("a:1", "a", "b", 4, "a", "b", "c");
+      assertThat(attempts(1)).containsExactly(address);
+    }
     now += LeaderFinder.AVOIDANCE.toNanos();
-    report("a:1", "a", "c", 4, "a", "b", "c");
-    assertThat(leaderFinder.hasLeader()).isFalse();
     report("a:1", "a", "b", 4, "a", "b", "c");
-    assertThat(leaderFinder.next()).isEqualTo("out:1");
+    assertThat(leaderFinder.hasLeader()).isFalse();
+  }
+
+  /** The node may have moved. */
+  @Test
+  void triesTheOwnAddressOfANodeThatHasRespondedElsewhere() {
+    report("out:1", "b", "b", 4, "b");
+    assertThat(attempts(4)).containsExactly("a:1", "out:1", "a:1", "out:1");
+    now += LeaderFinder.ELECTION_TIME.toNanos();
+    assertThat(attempts(3)).contains("b:1");
+  }
+
+  @Test
+  void givesAnUnlikelyAddressMuchTimeOnlyInALongOutage() {
+    long wait = TimeLimit.MAXIMUM.toNanos() / 2;
+    report("a:1", "a", "a", 4, "a");
+    attempts(1);
+    assertThat(leaderFinder.delaysOthers("a:1", now, now + wait)).isFalse();
+    assertThat(leaderFinder.delaysOthers("out:1", now, now + wait)).isTrue();
+    now += 100 * wait;
+    assertThat(leaderFinder.delaysOthers("out:1", now, now + wait)).isFalse();
+  }
+
+  @Test
+  void triesUnlikelyAddressesIfTheMembersElectNoLeader() {
+    report("a:1", "a", "a", 4, "a");
+    for (int i = 0; i < 4; i++) {
+      assertThat(leaderFinder.next(now)).isEqualTo("a:1");
+      report("a:1", "a", null, 4, "a");
+      now += LeaderFinder.ELECTION_TIME.toNanos() / 4 + 1;
+      leaderFinder.left("a:1", true, now);
+    }
+    assertThat(leaderFinder.next(now)).isEqualTo("out:1");
   }
 
   @Test
