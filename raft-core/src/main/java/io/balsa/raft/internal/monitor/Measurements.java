@@ -33,6 +33,11 @@ public final class Measurements {
   /** The pause between two reports, in election timeouts. */
   private static final int PAUSE = 10;
 
+  private static final long SLOW_DIGEST_MILLIS = 10;
+
+  /** A GC or a busy machine also delays a fast digest, but not so often in a row. */
+  private static final int SLOW_DIGESTS_IN_A_ROW = 10;
+
   private final AtomicLong elections = new AtomicLong();
   private final AtomicLongArray leaderChanges = new AtomicLongArray(LeaderLoss.values().length);
   private final AtomicLong storageFailures = new AtomicLong();
@@ -61,6 +66,8 @@ public final class Measurements {
 
   /** The time at which the node was first ready, or null. */
   private volatile Long readyAt;
+
+  private int slowDigests; // confined to the apply thread
 
   /** Why this node has no leader. */
   private LeaderLoss whyNoLeader = LeaderLoss.START;
@@ -232,6 +239,22 @@ public final class Measurements {
 
   public void wroteSnapshot(long startedAt) {
     snapshot.record(now() - startedAt);
+  }
+
+  /** Warns once if the digests are slow. */
+  public void computedDigest(long startedAt) {
+    if (slowDigests == SLOW_DIGESTS_IN_A_ROW) {
+      return;
+    }
+    long millis = millis(now() - startedAt);
+    slowDigests = millis < SLOW_DIGEST_MILLIS ? 0 : slowDigests + 1;
+    if (slowDigests == SLOW_DIGESTS_IN_A_ROW) {
+      events.warn(
+          Kind.STATE_MACHINE,
+          ("digest() takes %d ms. Commands and reads wait for each call, and a restart repeats the"
+                  + " calls. Keep a running sum of hashes, as in docs/guides/state-machines.md")
+              .formatted(millis));
+    }
   }
 
   public void onReady() {

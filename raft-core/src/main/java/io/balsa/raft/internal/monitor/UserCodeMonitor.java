@@ -61,6 +61,13 @@ public final class UserCodeMonitor {
     running = call;
   }
 
+  /** Gives the running call the name of another method, and returns its previous name. */
+  public String rename(String call) {
+    String previous = running;
+    running = call;
+    return previous;
+  }
+
   public void end() {
     running = null;
     finished = finished + 1;
