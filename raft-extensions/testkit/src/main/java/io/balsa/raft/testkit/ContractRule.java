@@ -11,6 +11,8 @@ enum ContractRule {
       "a state machine must be deterministic: use no clock, random number, default locale, identity hash code or static field"),
   SNAPSHOT(
       "snapshot() must capture a copy of the whole state, and restore() must replace the whole state"),
+  RESTORED_DIGEST(
+      "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore(), and let snapshot() capture a copy of the whole state"),
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   REJECTION("a rejected command must change nothing"),
   POISON("a state machine must execute each command, or reject it before any change"),

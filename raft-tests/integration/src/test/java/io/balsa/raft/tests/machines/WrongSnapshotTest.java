@@ -12,10 +12,13 @@ import io.balsa.raft.tests.support.TurnCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Follows the runbook "Wrong snapshots" after a shallow copy in {@code snapshot()}. */
+/** Follows the runbooks "Wrong snapshots" and "Wrong digest". */
 class WrongSnapshotTest {
   @AutoClose private final TurnCluster cluster = new TurnCluster(THREE);
 
@@ -55,6 +58,29 @@ class WrongSnapshotTest {
     }
   }
 
+  /** A deposit does not update the running sum. */
+  private static class ForgetfulAccount extends Account {
+    private long sum;
+
+    @Override
+    public long digest() {
+      return sum;
+    }
+
+    @Override
+    public void restore(InputStream snapshot) throws IOException {
+      super.restore(snapshot);
+      sum = balance;
+    }
+  }
+
+  private static class AccountWithoutDigest extends Account {
+    @Override
+    public long digest() {
+      return NO_DIGEST;
+    }
+  }
+
   private void depositTen() {
     for (int i = 0; i < 10; i++) {
       cluster.result(cluster.node("n2").propose(new byte[1]));
@@ -83,15 +109,50 @@ class WrongSnapshotTest {
     List.of("n2", "n3").forEach(id -> cluster.result(cluster.node(id).snapshot()));
     cluster.loseDirectory("n1");
     restart("n1", new ShallowAccount());
-    for (String id : THREE) {
-      cluster.runUntil(() -> cluster.node(id).status().safeToStop().ok());
-      restart(id, new Account());
-    }
+    deploy(THREE, Account::new);
 
+    assertBalance(20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+  void runbookReplacesAWrongSum(int restarted, boolean writesMeanwhile) {
+    THREE.forEach(id -> cluster.start(id, new ForgetfulAccount()));
+    depositTen();
+    THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    if (writesMeanwhile) {
+      depositTen();
+    }
+    List<String> diverged = THREE.subList(0, restarted);
+    diverged.forEach(id -> restart(id, new ForgetfulAccount()));
+    assertThat(cluster.health("n1").problem()).contains("running sum", "Wrong digest");
+    restart("n1", new Account());
+    assertThat(cluster.health("n1").state()).as("with the fix alone").isEqualTo(DIVERGED);
+
+    diverged.forEach(id -> restart(id, new AccountWithoutDigest()));
+    deploy(THREE.subList(restarted, THREE.size()), AccountWithoutDigest::new);
+    THREE.forEach(id -> cluster.result(cluster.node(id).snapshot()));
+    if (writesMeanwhile) {
+      depositTen();
+    }
+    deploy(THREE, Account::new);
+
+    depositTen();
+    assertBalance(writesMeanwhile ? 40 : 20);
+  }
+
+  private void deploy(List<String> ids, Supplier<Account> release) {
+    for (String id : ids) {
+      cluster.runUntil(() -> cluster.node(id).status().safeToStop().ok());
+      restart(id, release.get());
+    }
+  }
+
+  private void assertBalance(int expected) {
     assertThat(cluster.states()).containsOnly(OK);
     for (String id : THREE) {
       int balance = cluster.result(cluster.<Account>node(id).read(account -> account.balance));
-      assertThat(balance).isEqualTo(20);
+      assertThat(balance).isEqualTo(expected);
     }
   }
 }
