@@ -110,7 +110,9 @@ public interface StateMachine {
    *
    * <p>The node calls this method first at its start, with each snapshot, and about twice in an
    * election timeout while the cluster executes commands. It repeats these calls without a pause
-   * when it applies its log after a restart. The method must return quickly.
+   * when it applies its log after a restart. Commands and reads wait for each call, so keep a
+   * running sum of hashes: update it with every change, and compute it anew in {@link #restore}.
+   * The node logs one warning if ten calls in a row take 10 ms or more.
    *
    * <p>The hash must not depend on the iteration order of a {@code HashMap}, or on the {@code
    * hashCode} of an enum. Each release must return the hashes of the previous one, until a command
@@ -147,6 +149,7 @@ public interface StateMachine {
    *
    * @param snapshot the bytes that the {@link SnapshotWriter} wrote; need not be closed. If other
    *     threads read the state, read the snapshot to its end before you change the state.
+   *     Otherwise, drop a state in memory first, so that the heap need not hold two states.
    * @throws IOException if {@code snapshot} throws it or has an unknown format. The exception stops
    *     the node, because its state is not known any more. A failed read also stops the node if
    *     this method ignores it, as {@link java.util.Scanner} does.

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A small replicated map, for example for settings, feature flags and the addresses of processes.
- * All maps of a cluster can have 64 MiB together. A map without entries needs no memory.
+ * All maps of a cluster can have 64 MiB together, and each entry counts 250 extra bytes. A map
+ * without entries needs no memory.
  *
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
  * {@link RaftNode#read}. A {@link NotExecutedException} also reports a write that needs more memory

@@ -38,7 +38,8 @@ class JsonUpgradeTest {
 
     static final RequestCodec<Reserve, Booking> CODEC = JsonCodec.of(Reserve.class, Booking.class);
 
-    Map<String, Booking> bookings = new TreeMap<>();
+    final Map<String, Booking> bookings = new TreeMap<>();
+    long digest;
 
     @Override
     public RequestCodec<Reserve, Booking> codec() {
@@ -51,17 +52,20 @@ class JsonUpgradeTest {
         throw new CommandRejectedException("seat and user are required: " + command);
       }
       Integer price = context.version() >= 2 ? command.price : null; // as the first release does
-      return bookings.computeIfAbsent(command.seat, seat -> new Booking(command.user, price));
+      book(command.seat, new Booking(command.user, price));
+      return bookings.get(command.seat);
+    }
+
+    void book(String seat, Booking booking) {
+      if (bookings.putIfAbsent(seat, booking) == null) {
+        digest += Objects.hash(seat, booking.user);
+        digest += Objects.hashCode(booking.price); // 0 for null, so old digests stay
+      }
     }
 
     @Override
     public long digest() {
-      long sum = 0;
-      for (var entry : bookings.entrySet()) {
-        sum += Objects.hash(entry.getKey(), entry.getValue().user);
-        sum += Objects.hashCode(entry.getValue().price); // 0 for null, so old digests stay
-      }
-      return sum;
+      return digest;
     }
 
     @Override
@@ -71,7 +75,9 @@ class JsonUpgradeTest {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-      bookings = new TreeMap<>(JsonCodec.restore(snapshot, Image.class).bookings);
+      bookings.clear();
+      digest = 0;
+      JsonCodec.restore(snapshot, Image.class).bookings.forEach(this::book);
     }
   }
 
