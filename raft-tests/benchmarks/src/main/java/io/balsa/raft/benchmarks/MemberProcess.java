@@ -11,19 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Controls the process of a {@link MemberMain}. One thread at a time uses it. */
+/**
+ * Controls the process of a {@link MemberMain} or {@link StoreMember}. One thread at a time uses
+ * it.
+ */
 final class MemberProcess {
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xms1g",
           "-Xmx1g",
-          "-XX:+AlwaysPreTouch",
           "-XX:+UseG1GC",
-          // Keeps the pauses short and even, although each new value survives.
-          "-Xmn128m",
-          "-XX:MaxTenuringThreshold=1",
-          // Collects old garbage early, so that the heap after a GC is close to the live heap.
-          "-XX:-G1UseAdaptiveIHOP",
           "-XX:+ExitOnOutOfMemoryError",
           "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
 
@@ -33,13 +29,15 @@ final class MemberProcess {
   private volatile Process process;
 
   /** Starts the process. */
-  MemberProcess(String id, Path data, List<String> arguments) throws IOException {
+  MemberProcess(
+      String id, Path data, List<String> jvmOptions, Class<?> main, List<String> arguments)
+      throws IOException {
     this.id = id;
     this.data = data;
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(JVM_OPTIONS);
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), MemberMain.class.getName()));
+    command.addAll(jvmOptions);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);
     start();
   }
@@ -48,7 +46,7 @@ final class MemberProcess {
     process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
-  long ask(MemberMain.Request request, int... arguments) {
+  long ask(Enum<?> request, int... arguments) {
     PrintWriter input = new PrintWriter(process.outputWriter(), true);
     input.println(
         request + IntStream.of(arguments).mapToObj(n -> " " + n).collect(Collectors.joining()));

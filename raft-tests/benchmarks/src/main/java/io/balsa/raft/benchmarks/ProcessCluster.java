@@ -12,6 +12,16 @@ import java.util.List;
 final class ProcessCluster implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+  private static final List<String> GC_OPTIONS =
+      List.of(
+          "-Xms1g",
+          "-XX:+AlwaysPreTouch",
+          // Keeps the pauses short and even, although each new value survives.
+          "-Xmn128m",
+          "-XX:MaxTenuringThreshold=1",
+          // Collects old garbage early, so that the heap after a GC is close to the live heap.
+          "-XX:-G1UseAdaptiveIHOP");
+
   final List<MemberProcess> members = new ArrayList<>();
 
   /** The view of the client for each group. */
@@ -48,7 +58,7 @@ final class ProcessCluster implements AutoCloseable {
       List<String> arguments =
           new ArrayList<>(List.of(member, dir.toString(), "" + groupCount, "" + mebibytes));
       arguments.addAll(all);
-      members.add(new MemberProcess(id, dir.resolve(id), arguments));
+      members.add(new MemberProcess(id, dir.resolve(id), GC_OPTIONS, MemberMain.class, arguments));
     }
     members.forEach(member -> member.ask(MemberMain.Request.READY));
     String[] addresses = all.stream().map(member -> member.split("=")[1]).toArray(String[]::new);

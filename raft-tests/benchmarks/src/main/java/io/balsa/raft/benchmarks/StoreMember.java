@@ -1,0 +1,155 @@
+package io.balsa.raft.benchmarks;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.model.Role;
+import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Scanner;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Runs a member of the {@link StoreBenchmark}. It responds to each request on the standard input
+ * with a number, and shuts down when the input ends.
+ *
+ * <p>Arguments: {@code ID=ADDRESS DIRECTORY ENTRIES MEMBER...}.
+ */
+public final class StoreMember {
+  /** The first word of a line. The seconds follow after each request that writes. */
+  enum Request {
+    /** Waits until this member has caught up, and returns the number of its entries. */
+    READY,
+    /** Creates all entries, and overwrites them for the rest of the time. */
+    FILL,
+    /** The writes per second with a fixed number in flight. */
+    THROUGHPUT,
+    /** Writes at a fixed rate, with a snapshot halfway, and returns the median latency. */
+    MEDIAN_NANOS,
+    /** The longest of the writes at a fixed rate. */
+    LONGEST_NANOS,
+    /** The duration of the latest call of {@code snapshot()}. */
+    PAUSE_NANOS,
+    LIVE_BYTES
+  }
+
+  static final int OUTSTANDING = 64;
+  static final int RATE = 500;
+
+  private static final int OUTSTANDING_IN_FILL = 512;
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+  private static final String VALUE = "v".repeat(64);
+
+  private static final class TimedStore extends Store {
+    private long pauseNanos;
+
+    @Override
+    public SnapshotWriter snapshot() {
+      long start = System.nanoTime();
+      SnapshotWriter writer = super.snapshot();
+      pauseNanos = System.nanoTime() - start;
+      return writer;
+    }
+  }
+
+  private final RaftNode<TimedStore> node;
+  private final int entries;
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final Histogram latencies = new ConcurrentHistogram(3);
+  private int created;
+
+  private StoreMember(RaftNode<TimedStore> node, int entries) {
+    this.node = node;
+    this.entries = entries;
+  }
+
+  /**
+   * Runs the member.
+   *
+   * @param args see the class
+   * @throws IOException if storage or network fail
+   */
+  public static void main(String[] args) throws IOException {
+    String[] idAndAddress = args[0].split("=");
+    try (RaftNode<TimedStore> node =
+        RaftNode.builder(idAndAddress[0], new TimedStore())
+            .members(List.of(args).subList(3, args.length))
+            .storage(FileStorage.open(Path.of(args[1])))
+            .transport(NettyTransport.insecure(idAndAddress[1]))
+            .requestTimeout(ProcessCluster.TIMEOUT)
+            .start()) {
+      StoreMember member = new StoreMember(node, Integer.parseInt(args[2]));
+      Scanner input = new Scanner(System.in, StandardCharsets.UTF_8);
+      while (input.hasNext()) {
+        System.out.println(member.respond(input));
+      }
+    }
+  }
+
+  private long respond(Scanner input) {
+    return switch (Request.valueOf(input.next())) {
+      case READY -> node.read(store -> store.entries.size()).join();
+      case FILL -> fill(input.nextInt());
+      case THROUGHPUT -> throughput(input.nextInt());
+      case MEDIAN_NANOS -> writeAtFixedRate(input.nextInt());
+      case LONGEST_NANOS -> latencies.getMaxValue();
+      case PAUSE_NANOS -> node.read(store -> store.pauseNanos).join();
+      case LIVE_BYTES -> new ResourceProbe().liveBytes();
+    };
+  }
+
+  private void lead() {
+    if (node.status().role() != Role.LEADER) {
+      node.transferLeadership(node.status().id().value()).join();
+    }
+  }
+
+  /** Creates the next entry, or overwrites a random one once all exist. */
+  private CompletableFuture<?> write() {
+    int number = created < entries ? created++ : random.nextInt(entries);
+    return Store.CODEC.send(new Store.Put("user-" + (100_000_000 + number), VALUE), node::propose);
+  }
+
+  private long fill(int seconds) {
+    lead();
+    for (int i = 0; i < seconds || created < entries; i++) {
+      ClosedLoop.run(this::write, OUTSTANDING_IN_FILL, 1);
+    }
+    node.snapshot().join(); // the first one loads classes
+    return created;
+  }
+
+  private long throughput(int seconds) {
+    lead();
+    return ClosedLoop.run(this::write, OUTSTANDING, seconds) / seconds;
+  }
+
+  /** Latency counts from the planned time, so a pause shows in each write that it has delayed. */
+  private long writeAtFixedRate(int seconds) {
+    lead();
+    int writes = seconds * RATE;
+    List<CompletableFuture<?>> requests = new ArrayList<>();
+    long start = System.nanoTime();
+    for (int i = 0; i < writes; i++) {
+      long planned = start + i * SECOND / RATE;
+      while (System.nanoTime() < planned) {
+        LockSupport.parkNanos(planned - System.nanoTime());
+      }
+      requests.add(write().thenRun(() -> latencies.recordValue(System.nanoTime() - planned)));
+      if (i == writes / 2) {
+        requests.add(node.snapshot());
+      }
+    }
+    requests.forEach(CompletableFuture::join);
+    return latencies.getValueAtPercentile(50);
+  }
+}
