@@ -38,12 +38,6 @@
       <artifactId>raft-storage</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>raft-transport-netty</artifactId>
-      <!-- Only NetworkContract needs it. -->
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>

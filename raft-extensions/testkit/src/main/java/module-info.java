@@ -6,7 +6,6 @@ module io.balsa.raft.testkit {
   requires transitive org.junit.jupiter.api;
   requires transitive org.junit.jupiter.params;
   requires org.slf4j;
-  requires static io.balsa.raft.transport.netty; // for NetworkContract
   requires static org.jspecify;
 
   exports io.balsa.raft.testkit;

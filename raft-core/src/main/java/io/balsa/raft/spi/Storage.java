@@ -10,7 +10,7 @@ import java.io.IOException;
 
 /**
  * The durable storage of a node. A service gets one from {@code FileStorage}, and passes it to the
- * builder of the node. Do not implement this interface: a custom log implements {@code LogStorage}.
+ * builder of the node. Do not implement this interface: a custom log implements {@link LogStorage}.
  */
 public interface Storage extends AutoCloseable {
 

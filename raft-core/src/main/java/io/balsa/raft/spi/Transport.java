@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /**
  * The network of a node or host. A service gets one from {@code NettyTransport}, and passes it to
- * the builder. Do not implement this interface: a custom network implements {@code Network}.
+ * the builder. Do not implement this interface: a custom network implements {@link Network}.
  */
 public interface Transport extends AutoCloseable {
   /**

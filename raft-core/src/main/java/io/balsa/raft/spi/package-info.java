@@ -1,7 +1,10 @@
 /**
- * The parts that a service passes to its node: a {@link io.balsa.raft.spi.Storage} and a {@link
- * io.balsa.raft.spi.Transport}. Plug-ins implement {@code LogStorage} of raft-storage or {@code
- * Network} of raft-transport-netty instead.
+ * The interfaces for plug-ins: implement {@link io.balsa.raft.spi.LogStorage} for your own log, or
+ * {@link io.balsa.raft.spi.Network} for your own network. Both need only raft-core to compile.
+ *
+ * <p>{@code FileStorage} of raft-storage turns a log into a {@link io.balsa.raft.spi.Storage}.
+ * {@code NetworkTransport} of raft-transport-netty turns a network into a {@link
+ * io.balsa.raft.spi.Transport}. A service passes these to its node, and does not implement them.
  */
 @NullMarked
 package io.balsa.raft.spi;

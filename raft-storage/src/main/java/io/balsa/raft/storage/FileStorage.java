@@ -6,6 +6,7 @@ import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.support.Interrupts;
 import io.balsa.raft.model.Unstable;
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupStore;

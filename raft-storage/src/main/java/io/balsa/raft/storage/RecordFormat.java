@@ -6,7 +6,7 @@ import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.LogPosition;
-import io.balsa.raft.storage.LogStorage.Key;
+import io.balsa.raft.spi.LogStorage.Key;
 import io.balsa.raft.storage.file.FileIo;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.wal.WalFormat;

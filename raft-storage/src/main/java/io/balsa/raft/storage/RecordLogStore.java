@@ -9,7 +9,7 @@ import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.storage.LogStorage.Key;
+import io.balsa.raft.spi.LogStorage.Key;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupLogValidator;
 import io.balsa.raft.storage.wal.GroupStore;

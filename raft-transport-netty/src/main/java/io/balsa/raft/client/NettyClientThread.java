@@ -2,7 +2,7 @@ package io.balsa.raft.client;
 
 import io.balsa.raft.internal.environment.CallbackExecutor;
 import io.balsa.raft.internal.support.BackgroundLogger;
-import io.balsa.raft.transport.netty.Network;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.TransportLimits;

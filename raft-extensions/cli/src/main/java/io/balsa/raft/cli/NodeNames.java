@@ -1,8 +1,8 @@
 package io.balsa.raft.cli;
 
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.IdentityMapper;
-import io.balsa.raft.transport.netty.Principal;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;

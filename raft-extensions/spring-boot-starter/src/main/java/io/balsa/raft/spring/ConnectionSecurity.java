@@ -1,10 +1,10 @@
 package io.balsa.raft.spring;
 
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.spring.BalsaProperties.Keys;
 import io.balsa.raft.transport.netty.Authorizer;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.IdentityMapper;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.IdentityMapper;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import java.io.IOException;

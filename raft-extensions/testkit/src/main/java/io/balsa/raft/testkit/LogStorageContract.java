@@ -3,8 +3,8 @@ package io.balsa.raft.testkit;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.storage.LogStorage;
-import io.balsa.raft.storage.LogStorage.Key;
+import io.balsa.raft.spi.LogStorage;
+import io.balsa.raft.spi.LogStorage.Key;
 import java.io.File;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.testkit.internal.Await;
-import io.balsa.raft.transport.netty.Network;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a {@link Network}. Needs {@code raft-transport-netty}. Extend this class in your tests:
+ * Tests a {@link Network}. Extend this class in your tests:
  *
  * <pre>{@code
  * class GrpcNetworkTest extends NetworkContract {

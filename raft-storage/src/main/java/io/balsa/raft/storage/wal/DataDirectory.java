@@ -3,7 +3,7 @@ package io.balsa.raft.storage.wal;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.support.BackgroundLogger;
-import io.balsa.raft.storage.LogStorage;
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.FileIo;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.FileIo;
 import io.balsa.raft.storage.wal.DataDirectory;
 import java.io.ByteArrayOutputStream;

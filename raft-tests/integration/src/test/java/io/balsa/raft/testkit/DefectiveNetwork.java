@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit;
 
-import io.balsa.raft.transport.netty.Network;
+import io.balsa.raft.spi.Network;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.DefectiveNetwork.Defect;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.NetworkTransport;
 import java.io.IOException;
 import java.nio.ByteBuffer;

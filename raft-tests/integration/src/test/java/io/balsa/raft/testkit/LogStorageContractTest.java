@@ -2,8 +2,8 @@ package io.balsa.raft.testkit;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.Journal;
-import io.balsa.raft.storage.LogStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -8,6 +8,8 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Unstable;
+import io.balsa.raft.spi.Network;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.status.UnreachablePeer;

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.spi.Principal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 /**
  * The transport over TCP and TLS: {@link io.balsa.raft.transport.netty.NettyTransport}, its TLS
- * settings and its authorization. {@link io.balsa.raft.transport.netty.Network} is the interface
- * for other networks.
+ * settings and its authorization. {@link io.balsa.raft.spi.Network} is the interface for other
+ * networks.
  */
 @NullMarked
 package io.balsa.raft.transport.netty;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.core.AdminOperation;
 import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;

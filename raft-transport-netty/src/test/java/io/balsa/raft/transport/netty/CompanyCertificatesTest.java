@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.certificates.Authority.Issued;
 import io.balsa.raft.transport.netty.codec.Hello;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.internal.NameLookup;
 import io.balsa.raft.transport.netty.tls.Security;

@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.spi.Network;
+import io.balsa.raft.spi.Principal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -9,6 +9,8 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Network;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.codec.FrameSequence;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.records.RandomRecords;

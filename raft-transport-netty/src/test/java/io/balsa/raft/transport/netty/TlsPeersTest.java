@@ -7,6 +7,7 @@ import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Authorizer.Action;
 import io.balsa.raft.transport.netty.certificates.Authority;

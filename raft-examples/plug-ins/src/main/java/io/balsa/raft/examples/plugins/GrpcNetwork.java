@@ -2,7 +2,7 @@ package io.balsa.raft.examples.plugins;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.balsa.raft.transport.netty.Network;
+import io.balsa.raft.spi.Network;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;

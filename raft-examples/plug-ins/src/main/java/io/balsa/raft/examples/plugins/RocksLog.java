@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.plugins;
 
-import io.balsa.raft.storage.LogStorage;
+import io.balsa.raft.spi.LogStorage;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.balsa.raft.examples.plugins;
 
 import io.balsa.raft.examples.demo.FreePorts;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.testkit.NetworkContract;
-import io.balsa.raft.transport.netty.Network;
 import java.io.IOException;
 
 class GrpcNetworkTest extends NetworkContract {

@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.plugins;
 
-import io.balsa.raft.storage.LogStorage;
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.testkit.LogStorageContract;
 import java.nio.file.Path;
 

@@ -2,9 +2,9 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Authorizer.Action;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.balsa.raft.transport.netty.tls.AccessRules;

@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
-import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.Authorizer;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.Lane;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;

@@ -1,8 +1,8 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
-import io.balsa.raft.transport.netty.Network;
 import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.Wire;
 import io.balsa.raft.transport.netty.tls.Security;

@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
-import io.balsa.raft.transport.netty.Network;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.transport.netty.tls.AccessRules;
 
 /**

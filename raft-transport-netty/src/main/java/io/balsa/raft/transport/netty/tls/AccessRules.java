@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Network;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.Authorizer;
-import io.balsa.raft.transport.netty.Network;
-import io.balsa.raft.transport.netty.Principal;
 import java.security.GeneralSecurityException;
 
 /**

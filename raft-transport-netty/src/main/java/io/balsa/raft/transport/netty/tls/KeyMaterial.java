@@ -1,6 +1,6 @@
 package io.balsa.raft.transport.netty.tls;
 
-import io.balsa.raft.transport.netty.Principal;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.codec.Wire;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Problem;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.Tls;
 import io.netty.channel.Channel;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Authorizer;
-import io.balsa.raft.transport.netty.Principal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.nio.channels.spi.AbstractInterruptibleChannel;

@@ -1,4 +1,4 @@
-package io.balsa.raft.transport.netty;
+package io.balsa.raft.spi;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries frames between processes, for example over gRPC or WebSocket. {@link NetworkTransport#of}
+ * Carries frames between processes, for example over gRPC or WebSocket. {@code NetworkTransport.of}
  * turns a network into the transport of a node or host.
  *
  * <p>A network only moves bytes. The transport encodes packets, shakes hands, reconnects, sends
@@ -78,7 +78,7 @@ public interface Network extends Closeable {
     void close();
 
     /**
-     * Returns the authenticated identity of the other side. Only a transport with an {@link
+     * Returns the authenticated identity of the other side. Only a transport with an {@code
      * Authorizer} asks for it, after {@link Listener#opened} or the first frame.
      *
      * @return the identity; by default an anonymous one, which such a transport refuses

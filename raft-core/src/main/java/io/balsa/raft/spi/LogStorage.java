@@ -1,12 +1,11 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.spi;
 
-import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the Raft log as opaque records, for example in RocksDB or in an SQL table. Pass it to
- * {@link FileStorage#open(Path, LogStorage)} or {@link FileHostStorage#open(Path, LogStorage)}, and
+ * {@code FileStorage.open(Path, LogStorage)} or {@code FileHostStorage.open(Path, LogStorage)}, and
  * test it with {@code LogStorageContract} of the test kit.
  *
  * <p>The records contain the persistent state of figure 3.1 of the dissertation: term, vote and

@@ -1,9 +1,9 @@
-package io.balsa.raft.transport.netty;
+package io.balsa.raft.spi;
 
 import io.balsa.raft.model.NodeId;
 
 /**
- * The authenticated identity at the other end of a connection. An {@link IdentityMapper} finds it
+ * The authenticated identity at the other end of a connection. An {@code IdentityMapper} finds it
  * in the certificate.
  */
 public sealed interface Principal {
