@@ -4,12 +4,14 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.model.Unstable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a group in one process. {@link RaftNode#status} has the details. Only the library
  * implements this interface, and later releases add methods.
  */
+@Unstable
 public interface GroupSummary {
   /** Returns the name of the group. */
   String name();

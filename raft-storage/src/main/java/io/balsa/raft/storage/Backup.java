@@ -14,6 +14,7 @@ import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.FileIo;
@@ -253,6 +254,7 @@ public final class Backup {
    *     or is not writable
    * @throws IOException if the file system fails
    */
+  @Unstable
   public static void restoreAll(
       List<Backup> backups,
       Path directory,

@@ -3,6 +3,7 @@ package io.balsa.raft.micrometer;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.NodeMetrics;
 import io.balsa.raft.status.NodeStatus;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -28,6 +29,7 @@ import java.util.function.ToLongFunction;
  * <p>For the details of a single important group, also bind a {@link RaftMetrics} of its node, with
  * a tag for the group.
  */
+@Unstable
 public final class HostMetrics implements MeterBinder {
   private static final String PREFIX = "balsa.host.";
 
