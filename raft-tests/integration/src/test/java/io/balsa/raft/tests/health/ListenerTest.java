@@ -237,7 +237,7 @@ class ListenerTest {
       }
       assertThat(events.poll(2, TimeUnit.MINUTES)).isEqualTo(first);
       cluster.stop(first);
-      Await.until("the task runs on another node", () -> !first.equals(events.poll()));
+      assertThat(events.poll(2, TimeUnit.MINUTES)).isNotNull().isNotEqualTo(first);
     }
   }
 }
