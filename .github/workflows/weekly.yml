@@ -12,12 +12,15 @@ jobs:
   # A search takes at most five minutes, so a shard of up to 40 mutants fits GitHub's six hours.
   mutants:
     runs-on: ubuntu-latest
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
         shard: [1, 2, 3, 4]
     steps:
       - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
