@@ -24,8 +24,14 @@ final class Candidate extends RoleState {
   private final long round;
   private final Set<NodeId> granted = new HashSet<>();
   private final Set<NodeId> denied = new HashSet<>();
+
+  /** The ticks since this pre-vote or election began. */
   private long ticks;
+
+  /** The ticks until this pre-vote or election times out. */
   private long ticksLeft;
+
+  /** Whether a response to this pre-vote has reported a leader. */
   private boolean hasHeardOfLeader;
 
   private Candidate(Raft raft, boolean pre, boolean transfer, long round) {

@@ -63,8 +63,14 @@ final class EffectsBuilder {
   private final Deque<PendingSave> pendingSaves = new ArrayDeque<>();
   private final Deque<HeldBack> heldBack = new ArrayDeque<>();
   private final DecisionReporter reporter;
+
+  /** The token of the latest save that the driver has taken. */
   private long issuedToken;
+
+  /** The token of the latest save that is durable. */
   private long persistedToken;
+
+  /** The token of the save with the current term and vote, which may not be issued yet. */
   private long hardStateToken;
 
   EffectsBuilder(DecisionReporter reporter) {

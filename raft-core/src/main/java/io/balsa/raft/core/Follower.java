@@ -26,9 +26,17 @@ final class Follower extends RoleState {
   private record ForwardedRead(long round, long id, long askedAt) {}
 
   private @Nullable NodeId leader;
+
+  /** The highest round received from the leader. */
   private long lastRound;
+
+  /** The ticks since this role began. */
   private long now;
+
+  /** The tick at which the election timer last restarted, usually for a new round of the leader. */
   private long contact;
+
+  /** The ticks from {@link #contact} to the next election. */
   private long timeout;
 
   /** The reason to report if the timeout ends. */

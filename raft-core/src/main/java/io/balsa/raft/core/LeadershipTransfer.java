@@ -27,14 +27,19 @@ final class LeadershipTransfer {
   private final Raft raft;
   private final Leader leader;
   private final long term;
+
+  /** The id of the request for this transfer, or {@link #BY_PRIORITY}. */
   private long id;
 
   /** The next leader, or null while no transfer is under way. */
   private @Nullable NodeId target;
 
+  /** The tick at which the transfer began, or at which TimeoutNow was sent. */
   private long since;
+
   private boolean timeoutNowSent;
 
+  /** The tick at which the pause after a failed transfer ends. */
   private long refusedUntil;
 
   /**

@@ -17,8 +17,14 @@ final class LeaseRounds {
   private static final int REQUEST_TIMEOUTS = 4;
 
   private final int electionTicks;
+
+  /** The tick from which new rounds no longer request the promise. */
   private long requestUntil;
+
+  /** The first round that can give a lease, or 0 while no promise is requested. */
   private long since;
+
+  /** Whether this term can have no further lease. */
   private boolean ended;
 
   LeaseRounds(RaftOptions options) {

@@ -20,6 +20,8 @@ final class PriorityPause {
   private final RaftOptions options;
   private final RandomSource random;
   private final int shortest;
+
+  /** The length of the current pause, in ticks. */
   private long pause;
 
   /** The ticks since the latest transfer by priority, or since the latest {@link #start}. */

@@ -16,26 +16,60 @@ package io.balsa.raft.core;
  */
 final class Progress {
   private static final long NEVER = -1;
+
+  /** Limits {@link #timeout} to this multiple of the shortest timeout for streamed messages. */
   private static final long MAX_TIMEOUT_FACTOR = 4;
+
+  /** The value of {@link #resentUpTo} while the last index of a resent message is unknown. */
   private static final long UNTIL_NEXT_MATCH = Long.MAX_VALUE;
 
+  /** A ring buffer with the last index of each streamed message in flight. */
   private final long[] sentIndexes;
+
   private final long[] sentBytes;
   private final long maxBytes;
+
+  /** The slot of the oldest message in {@link #sentIndexes} and {@link #sentBytes}. */
   private int oldest;
+
+  /** The number of streamed messages that the follower has not acknowledged. */
   private int inFlight;
+
   private long bytesInFlight;
 
+  /** The highest index up to which the follower's log is known to match. */
   private long matchIndex;
+
+  /** The index of the next entry to send. */
   private long nextIndex;
+
+  /** Whether entries are streamed. Otherwise, the follower is probed. */
   private boolean streaming;
+
+  /** Whether a message in flight must be acknowledged before the next one is sent. */
   private boolean waiting;
+
+  /** The highest round that the follower has acknowledged. */
   private long ackedRound;
+
+  /** The latest tick at which the match advanced, or a message was sent with none in flight. */
   private long progressedAt;
+
+  /** The tick at which {@link #ackedRound} last rose. */
   private long ackedAt = NEVER;
+
+  /** Whether a connection has ended since {@link #ackedAt}. */
   private boolean isDisconnected;
+
   private boolean lags;
+
+  /**
+   * The ticks without progress after which messages count as lost, within the bounds of {@link
+   * #expireOverdue}. Twice the latest wait for a match, or twice the timeout that has expired.
+   */
   private long timeout;
+
+  /** How often the last entry in flight was sent again since the latest match or probe. */
   private int tailRepetitions;
 
   /** Entries up to this index may be in flight more than once. */

@@ -26,7 +26,11 @@ final class ReadIndexQueue {
   private List<Request> arrived = new ArrayList<>();
   private List<Request> byLease = new ArrayList<>();
   private List<Request> confirming = List.of();
+
+  /** The round that confirms the reads in {@link #confirming}. */
   private long round;
+
+  /** The commit index at the start of {@link #round}. */
   private long readIndex;
 
   ReadIndexQueue(Raft raft) {

@@ -69,10 +69,15 @@ final class Reconfiguration {
   /** The commit index at the start of the current round of catching up. */
   private long requiredIndex;
 
+  /** The tick at which the current catch-up round began. */
   private long roundSince;
+
+  /** The number of catch-up rounds, including the current one. */
   private int rounds;
 
+  /** The latest tick at which the new configuration had a ready quorum, or the catch-up began. */
   private long quorumActiveAt;
+
   private @Nullable Long request;
   private @Nullable String failure;
 

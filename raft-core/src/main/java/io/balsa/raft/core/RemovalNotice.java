@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class RemovalNotice {
+  /** Election timeouts after which the notice is overdue. */
   private static final int MAX_TIMEOUTS = 3;
 
   private final long index;

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoteHandler {
   private final Raft raft;
+
+  /** The ticks for which a leader's lease may still rely on this node. */
   private long promiseTicksLeft;
 
   VoteHandler(Raft raft) {
