@@ -72,7 +72,9 @@ public interface StateMachine {
    * @param query the query as the client sent it; must not be changed
    * @return the result. Null makes {@link RaftGroup#readWhen} wait, and is an empty result for all
    *     other reads. Do not change the array afterwards.
-   * @throws RuntimeException if the query fails; the client gets the message of the exception
+   * @throws RuntimeException if the query fails; the client gets the message of the exception. The
+   *     node logs one stack trace of each class in ten election timeouts. Throw a {@link
+   *     CommandRejectedException} to refuse a query without a log line
    */
   default byte @Nullable [] query(byte[] query) {
     throw new UnsupportedOperationException(

@@ -4,7 +4,6 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
@@ -24,18 +23,16 @@ import java.util.function.Supplier;
  * Executes the queries and the administrative requests of clients. Every node accepts them.
  *
  * @param runtime the node
- * @param stateMachine executes the queries
  * @param context for requests whose results the node itself processes
  */
-record ClientRequestExecutor(
-    NodeRuntime runtime, StateMachine stateMachine, RequestContext context) {
+record ClientRequestExecutor(NodeRuntime runtime, RequestContext context) {
   private static final ClientResponse DONE = new ClientResponse.Done();
   private static final byte[] NOTHING = {};
 
   /** Executes a request. An invalid request fails the future, or causes an exception. */
   CompletableFuture<ClientResponse> execute(String client, ClientRequest request) {
     if (request instanceof ClientRequest.Read read) {
-      return read(read, () -> stateMachine.query(read.query()));
+      return read(read, () -> runtime.queryAndLog(read.query()));
     } else if (request instanceof ClientRequest.GetNodeStatus) {
       return now(new ClientResponse.Report(runtime.status.current()));
     } else if (request instanceof ClientRequest.Events) {

@@ -5,6 +5,7 @@ import static io.balsa.raft.internal.monitor.LatencyRecorder.histogram;
 import io.balsa.raft.internal.protocol.LinkUsage;
 import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.internal.support.LogLimiter;
+import io.balsa.raft.internal.support.Throwables;
 import io.balsa.raft.internal.value.NodeMetricsRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord.LeaderChangesRecord;
 import io.balsa.raft.internal.value.NodeMetricsRecord.SendQueue;
@@ -130,6 +131,14 @@ public final class Measurements {
   /** A valid request has failed for another reason than its timeout. Thread-safe. */
   public void failed(String reason) {
     report(Kind.NO_RESULT, 0, () -> "a request failed: " + reason);
+  }
+
+  /** Reports some exceptions of each class, so that invalid queries do not hide a bug. */
+  public void queryFailed(Throwable thrown) {
+    if (limiter.permits(thrown.getClass())) {
+      String text = "StateMachine.query threw " + thrown.getClass().getName();
+      events.warn(Kind.NO_RESULT, text, Throwables.briefCopy(thrown));
+    }
   }
 
   /** The connection to the leader broke before it responded to forwarded requests. */
