@@ -12,7 +12,6 @@ import io.balsa.raft.spi.Storage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
@@ -51,7 +50,7 @@ public record NodeSettings(
     long initialDigest,
     List<StateModule> modules,
     int version,
-    Set<Call> skipped,
+    SkipOption skipped,
     Storage storage,
     Endpoint endpoint,
     Tuning tuning,

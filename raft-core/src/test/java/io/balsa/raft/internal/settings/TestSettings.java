@@ -15,7 +15,6 @@ import io.balsa.raft.spi.Storage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -121,7 +120,7 @@ public final class TestSettings {
         0,
         List.of(),
         1,
-        Set.of(),
+        SkipOption.parse("", "default"),
         storage,
         null,
         Tuning.ofNode(Limits.forHeap(1 << 30)),

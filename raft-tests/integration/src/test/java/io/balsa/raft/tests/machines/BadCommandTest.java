@@ -47,6 +47,10 @@ class BadCommandTest {
           context.timers().schedule("b", context.logTime(), command("throws"));
           context.timers().schedule("c", context.logTime(), command("row"));
         }
+        case "two bad timers" -> {
+          context.timers().schedule("a", context.logTime(), command("throws"));
+          context.timers().schedule("b", context.logTime(), command("throws"));
+        }
         default -> {}
       }
       return super.apply(context, command);
@@ -159,6 +163,20 @@ class BadCommandTest {
     cluster.settle();
     startAll(advisedSkip());
     assertRows(3);
+  }
+
+  /** The groups of a host share the option, so the advice also keeps the items of other groups. */
+  @Test
+  void adviceIncludesTheCallsThatAreSkippedAlready() {
+    startAll("other:1, other:2");
+    cluster.makeLeader("n1");
+    cluster.result(cluster.node("n1").propose(command("two bad timers")));
+    cluster.settle();
+    startAll(advisedSkip());
+    String second = advisedSkip();
+    startAll(second);
+    assertRows(1);
+    assertThat(second.split(",")).hasSize(4).contains("other:1", "other:2");
   }
 
   @Test
