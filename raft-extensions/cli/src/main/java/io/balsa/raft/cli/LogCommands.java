@@ -74,7 +74,8 @@ final class LogCommands implements Runnable {
           long to,
       @Option(
               names = "--payload",
-              description = "Also show the data, which can contain secrets, in hexadecimal digits.")
+              description =
+                  "Also show the data, which can contain secrets: text, and other bytes as \\xNN.")
           boolean payload) {
     return run(offline, target, printer -> printer.printEntries(from, to, payload));
   }

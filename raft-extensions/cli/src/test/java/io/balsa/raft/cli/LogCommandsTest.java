@@ -55,7 +55,7 @@ class LogCommandsTest {
         .first()
         .asString()
         .startsWith("{\"line\":\"entry\",\"index\":5,\"term\":6,\"type\":\"COMMAND\",\"bytes\":1,")
-        .endsWith(",\"payload\":\"05\"}");
+        .endsWith(",\"payload\":\"\\\\x05\"}");
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.balsa.raft.storage.InspectedGroup;
 import io.balsa.raft.storage.Inspection;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Prints the content of the data directory of a stopped node. */
@@ -166,7 +165,7 @@ public final class DirectoryPrinter {
         "offset",
         offset,
         "payload",
-        payload ? HexFormat.of().formatHex(entry.data()) : null);
+        payload ? PayloadText.of(entry.data()) : null);
   }
 
   /** Prints the verdict. Returns whether the directory is valid. */

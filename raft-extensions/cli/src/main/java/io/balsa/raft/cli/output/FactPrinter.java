@@ -33,6 +33,6 @@ public record FactPrinter(PrintStream out, boolean json) {
 
   /** Removes control characters: the values come from files and must not control the terminal. */
   public static String printable(Object value) {
-    return value.toString().replaceAll("\\p{Cntrl}", "?");
+    return value.toString().replaceAll("\\p{Cc}", "?");
   }
 }
