@@ -28,13 +28,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces one value of a command at a time by a boundary value. */
+/** Replaces one value of a command at a time by a boundary value, or equates or swaps two. */
 final class CommandVariants {
   /** Around the limit for the name of a timer, and above that of {@code writeUTF}. */
   private static final List<Integer> LENGTHS = List.of(1_000, 1_001, 70_000);
 
   private static final int MANY = 1_000;
   private static final int VARIED_ELEMENTS = 5;
+
+  /** A field is paired with so many later fields of its type, so that wide records stay cheap. */
+  private static final int PAIRED_FIELDS = 4;
 
   /** The number of places in a recursive record grows exponentially with its depth. */
   private static final int MAX_NESTED_RECORDS = 6;
@@ -82,8 +85,29 @@ final class CommandVariants {
       values.add(accessor.invoke(valid));
       String place = prefix + valid.getClass().getSimpleName() + "." + fields[i].getName();
       vary(place, types[i], values.get(i), replacing(values, i, whole));
+      varyPairs(place, fields, i, values, whole);
     }
     depth--;
+  }
+
+  private void varyPairs(
+      String place, RecordComponent[] fields, int i, List<?> values, PartsBuilder whole) {
+    int[] others =
+        IntStream.range(i + 1, fields.length)
+            .filter(other -> fields[other].getGenericType().equals(fields[i].getGenericType()))
+            .limit(PAIRED_FIELDS)
+            .toArray();
+    for (int other : others) {
+      String name = fields[other].getName();
+      add(place, name, () -> replacing(values, i, whole).with(values.get(other)));
+      add(place, name + ", and vice versa", () -> whole.with(swapped(values, i, other)));
+    }
+  }
+
+  private static List<?> swapped(List<?> values, int i, int j) {
+    List<?> copy = new ArrayList<>(values);
+    Collections.swap(copy, i, j);
+    return copy;
   }
 
   private void vary(String place, Class<?> declared, @Nullable Object valid, Builder command)

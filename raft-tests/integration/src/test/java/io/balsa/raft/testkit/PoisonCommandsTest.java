@@ -347,6 +347,20 @@ class PoisonCommandsTest {
         .anyMatch(v -> Instant.MAX.equals(v.absent));
   }
 
+  private record Area(int left, int top, int right, int bottom, long color) {}
+
+  @Test
+  void triesEqualAndSwappedValuesInTwoFieldsOfOneType() throws Exception {
+    List<Object> variants = new ArrayList<>();
+    Box<Area> valid = new Box<>(new Area(11, 12, 13, 14, 15));
+    for (var variant : new CommandVariants(valid).byName().values()) {
+      variants.add(((Box<?>) variant.call()).value);
+    }
+    assertThat(variants)
+        .contains(new Area(13, 12, 13, 14, 15), new Area(13, 12, 11, 14, 15))
+        .contains(new Area(11, 14, 13, 14, 15), new Area(11, 14, 13, 12, 15));
+  }
+
   @Test
   void hasBoundaryValuesForTheTypesOfJsonCodec() throws Exception {
     Map<String, String> types =
