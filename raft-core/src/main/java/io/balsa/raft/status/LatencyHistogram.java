@@ -2,6 +2,7 @@ package io.balsa.raft.status;
 
 import io.balsa.raft.model.Unstable;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,9 +12,9 @@ import java.util.TreeMap;
  * by at most 64 nanoseconds if they are below one microsecond.
  *
  * @param buckets the buckets that contain durations, the shortest durations first
- * @param totalNanos the sum of all durations in nanoseconds, without rounding
+ * @param totalMicros the sum of all durations in microseconds
  */
-public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalNanos) {
+public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalMicros) {
 
   /**
    * The number of durations in a range. The range begins at the upper bound of the bucket before.
@@ -45,10 +46,10 @@ public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalNanos) 
   /**
    * Returns the sum of all durations.
    *
-   * @return the sum, without rounding
+   * @return the sum, in whole microseconds
    */
   public Duration total() {
-    return Duration.ofNanos(totalNanos);
+    return Duration.of(totalMicros, ChronoUnit.MICROS);
   }
 
   /**
@@ -58,7 +59,7 @@ public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalNanos) 
    */
   public Duration mean() {
     long count = count();
-    return Duration.ofNanos(count == 0 ? 0 : totalNanos / count);
+    return count == 0 ? Duration.ZERO : total().dividedBy(count);
   }
 
   /**
@@ -110,7 +111,7 @@ public record LatencyHistogram(@Unstable List<Bucket> buckets, long totalNanos) 
     counts.values().removeIf(count -> count == 0);
     return new LatencyHistogram(
         counts.entrySet().stream().map(e -> new Bucket(e.getKey(), e.getValue())).toList(),
-        totalNanos + sign * other.totalNanos);
+        totalMicros + sign * other.totalMicros);
   }
 
   /**

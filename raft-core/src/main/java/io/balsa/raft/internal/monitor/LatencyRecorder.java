@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>One thread at a time records, which is faster than atomic additions. Any thread reads.
  *   <li>The buckets are 64 ns wide below 1 µs. Above, each power of two has 16 buckets of the same
  *       width. The last bucket also contains everything above an hour.
+ *   <li>The sum counts microseconds. Nanoseconds would overflow after 208 days with 512 requests in
+ *       flight.
  * </ul>
  */
 public final class LatencyRecorder {
@@ -28,6 +30,9 @@ public final class LatencyRecorder {
    * without any.
    */
   private volatile @Nullable AtomicLongArray counts;
+
+  /** The part of the sum below a microsecond. Only the recording thread uses it. */
+  private long remainderNanos;
 
   private static long[] upperBounds() {
     long[] bounds = new long[BUCKETS];
@@ -46,7 +51,9 @@ public final class LatencyRecorder {
       present = new AtomicLongArray(BUCKETS + 1);
       counts = present;
     }
-    add(present, 0, duration);
+    long uncounted = remainderNanos + duration;
+    remainderNanos = uncounted % 1_000;
+    add(present, 0, uncounted / 1_000);
     add(present, 1 + bucket(duration), 1);
   }
 

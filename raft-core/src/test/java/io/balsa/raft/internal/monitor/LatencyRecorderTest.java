@@ -36,7 +36,26 @@ class LatencyRecorderTest {
         .as("upper bound of %d ns", nanos)
         .isGreaterThan(nanos)
         .isLessThanOrEqualTo(nanos + Math.max(64, nanos / 16));
-    assertThat(LatencyRecorder.histogram(one).total()).isEqualTo(Duration.ofNanos(nanos));
+    assertThat(LatencyRecorder.histogram(one).totalMicros()).isEqualTo(nanos / 1_000);
+  }
+
+  @Test
+  void sumLosesNoShortDurations() {
+    for (int i = 0; i < 1_000; i++) {
+      recorder.record(333);
+    }
+    assertThat(LatencyRecorder.histogram(recorder).mean()).isEqualTo(Duration.ofNanos(333));
+  }
+
+  @Test
+  void sumSurvivesYearsWithManyRequestsInFlight() {
+    Duration decade = Duration.ofDays(3_650);
+    for (int i = 0; i < 512; i++) {
+      recorder.record(decade.toNanos());
+    }
+    LatencyHistogram all = LatencyRecorder.histogram(recorder);
+    assertThat(all.total()).isEqualTo(decade.multipliedBy(512));
+    assertThat(all.plus(all).mean()).isEqualTo(decade);
   }
 
   @Test

@@ -92,13 +92,13 @@ public final class HostMetrics implements MeterBinder {
         "Checkpoints at which a leader of this host found other results on another node",
         NodeMetrics::differentResults);
     GroupTotal commands = new GroupTotal(host, metrics -> metrics.commit().count());
-    GroupTotal nanos = new GroupTotal(host, metrics -> metrics.commit().total().toNanos());
+    GroupTotal micros = new GroupTotal(host, metrics -> metrics.commit().totalMicros());
     FunctionTimer.builder(
             PREFIX + "commit.time",
             host,
             h -> commands.get(),
-            h -> nanos.get(),
-            TimeUnit.NANOSECONDS)
+            h -> micros.get(),
+            TimeUnit.MICROSECONDS)
         .description("The time from the proposal of a command to its result")
         .tags(tags)
         .register(registry);

@@ -347,8 +347,8 @@ public final class RaftMetrics implements MeterBinder {
             PREFIX + name,
             node,
             n -> histogram.apply(n.metrics()).count(),
-            n -> histogram.apply(n.metrics()).total().toNanos(),
-            TimeUnit.NANOSECONDS)
+            n -> histogram.apply(n.metrics()).totalMicros(),
+            TimeUnit.MICROSECONDS)
         .description(description)
         .tags(all)
         .register(registry);

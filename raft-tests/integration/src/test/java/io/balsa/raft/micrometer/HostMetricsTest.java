@@ -70,6 +70,9 @@ class HostMetricsTest {
     RaftNode<?> deleted = startGroup("deleted", "h1=memory:1");
     propose(deleted);
     assertThat(commands()).isEqualTo(1);
+    assertThat(
+            registry.get("balsa.host.commit.time").functionTimer().totalTime(TimeUnit.NANOSECONDS))
+        .isEqualTo((double) deleted.metrics().commit().total().toNanos());
     propose(deleted);
     host.deleteGroup("deleted");
     propose(startGroup("next", "h1=memory:1"));

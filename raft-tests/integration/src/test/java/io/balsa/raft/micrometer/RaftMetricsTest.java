@@ -150,6 +150,9 @@ class RaftMetricsTest {
     assertThat(p99("commit.time")).isZero();
     propose();
     assertThat(registry.get("balsa.raft.commit.time").functionTimer().count()).isEqualTo(1);
+    assertThat(
+            registry.get("balsa.raft.commit.time").functionTimer().totalTime(TimeUnit.NANOSECONDS))
+        .isEqualTo((double) node.metrics().commit().total().toNanos());
     assertThat(p99("commit.time")).isPositive();
     clock.add(Duration.ofMinutes(1));
     assertThat(p99("commit.time")).as("between one and two minutes").isPositive();
