@@ -15,6 +15,9 @@ package io.balsa.raft.core;
  * </ul>
  */
 final class Progress {
+  /** Limits the cost for a busy writer, whose next entry carries the commit index anyway. */
+  static final int ANNOUNCEMENTS_PER_TICK = 4;
+
   private static final long NEVER = -1;
 
   /** Limits {@link #timeout} to this multiple of the shortest timeout for streamed messages. */
@@ -74,6 +77,11 @@ final class Progress {
 
   /** Entries up to this index may be in flight more than once. */
   private long resentUpTo = NEVER;
+
+  /** The commit index that the follower learns from the latest heartbeat. */
+  private long announcedIndex;
+
+  private int announcementsLeft = ANNOUNCEMENTS_PER_TICK;
 
   Progress(RaftOptions options, long nextIndex) {
     sentIndexes = new long[options.maxInFlightMessages()];
@@ -158,6 +166,24 @@ final class Progress {
   void sentAndWaits(long now) {
     progressedAt = hasMessagesInFlight() ? progressedAt : now;
     waiting = true;
+  }
+
+  /** Records a heartbeat. It lets the follower commit only the entries that it has confirmed. */
+  void sentHeartbeat(long commitIndex) {
+    announcedIndex = Math.min(commitIndex, matchIndex);
+  }
+
+  /** Returns whether to announce a commit index now, and counts it against the limit of a tick. */
+  boolean takeAnnouncement(long commitIndex) {
+    if (matchIndex < commitIndex || announcedIndex >= commitIndex || announcementsLeft == 0) {
+      return false;
+    }
+    announcementsLeft--;
+    return true;
+  }
+
+  void renewAnnouncements() {
+    announcementsLeft = ANNOUNCEMENTS_PER_TICK;
   }
 
   /**

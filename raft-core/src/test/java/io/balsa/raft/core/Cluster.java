@@ -59,6 +59,7 @@ public final class Cluster {
   private final List<Effects.Completed> completed = new ArrayList<>();
   private BiConsumer<Packet, Boolean> listener = (packet, leaves) -> {};
   private long lastId;
+  private boolean losesAnnouncements;
 
   public Cluster(
       RaftOptions options,
@@ -204,13 +205,14 @@ public final class Cluster {
   }
 
   public Effects step(TestNode node, Event event) {
+    long round = node.raft().round();
     node.raft().step(event);
     Effects effects = node.takeEffects();
     safety.check(node, effects, true);
     assertThat(effects.failure()).as("failure of %s after %s", node, event).isNull();
     for (Effects.Replication replication : effects.replications()) {
       Message.AppendEntries filled = node.fill(replication, options.maxBatchBytes());
-      if (filled != null) {
+      if (filled != null && !(losesAnnouncements && isAnnouncement(filled, round, effects))) {
         send(node, replication.to(), filled);
       }
     }
@@ -224,6 +226,15 @@ public final class Cluster {
       persist(node);
     }
     return effects;
+  }
+
+  /** Each other heartbeat starts a round, or accompanies a read index. */
+  private static boolean isAnnouncement(
+      Message.AppendEntries m, long roundBefore, Effects effects) {
+    return m.entries().isEmpty()
+        && m.round() == roundBefore
+        && effects.messages().stream()
+            .noneMatch(e -> e.message() instanceof Message.ReadIndexReply);
   }
 
   private void send(TestNode from, NodeId to, Message message) {
@@ -370,6 +381,12 @@ public final class Cluster {
         }
       }
     }
+    return this;
+  }
+
+  /** Drops announcements without a record: only an entry, a round or a read reports a commit. */
+  public Cluster loseAnnouncements() {
+    losesAnnouncements = true;
     return this;
   }
 

@@ -9,7 +9,8 @@ import java.util.Map;
  *   <li>A timeout may occur at any moment, so the remaining time does not matter for safety. Only
  *       whether a leader's messages are overdue is kept.
  *   <li>Unless rounds are exact, they are removed. Then all heartbeats are equal, and
- *       acknowledgements cannot be matched to them; only reads would need that.
+ *       acknowledgements cannot be matched to them; only reads would need that. A leader then
+ *       announces no commits either, because an announcement equals any other heartbeat.
  * </ul>
  */
 final class TimeEraser {
@@ -70,6 +71,8 @@ final class TimeEraser {
       PrivateFields.set(progress, "ackedAt", acknowledged ? 0L : -1L);
       if (!rounds) {
         PrivateFields.set(progress, "ackedRound", 0L);
+        PrivateFields.set(progress, "announcedIndex", 0L);
+        PrivateFields.set(progress, "announcementsLeft", 0);
       }
     }
   }

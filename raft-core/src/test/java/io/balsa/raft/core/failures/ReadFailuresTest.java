@@ -29,7 +29,7 @@ class ReadFailuresTest {
 
   @Test
   void rd01_readWaitsForFirstCommitOfTerm() {
-    Cluster cluster = led();
+    Cluster cluster = led().loseAnnouncements();
     cluster.propose("n1", "a");
     cluster.stabilize(); // committed, but n2 does not know it
     cluster.crash("n1").forgetLeader("n3").timeout("n2");
@@ -262,7 +262,7 @@ class ReadFailuresTest {
 
   @Test
   void followerReadSeesEntriesCommittedBefore() {
-    Cluster cluster = led();
+    Cluster cluster = led().loseAnnouncements();
     cluster.propose("n1", "a");
     cluster.stabilize();
     assertThat(cluster.raft("n2").commitIndex()).isEqualTo(1);

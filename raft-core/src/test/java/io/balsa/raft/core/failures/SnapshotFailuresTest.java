@@ -53,7 +53,7 @@ class SnapshotFailuresTest {
 
   @Test
   void sn01_keepsEntriesAfterSnapshot() {
-    cluster.elect("n1");
+    cluster.loseAnnouncements().elect("n1");
     cluster.propose("n1", "a", "b", "c");
     cluster.stabilize(); // n3 has all entries but knows of no commit
     Effects effects = offer(offered(new LogPosition(1, 3)));

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * Plays a scenario and records the decisions of the nodes.
  *
  * <pre>
- *   cluster n1 n2 n3 [leader=n1] [learners=n4] [spare=n5] [window=2] [batch=40]
+ *   cluster n1 n2 n3 [leader=n1] [learners=n4] [spare=n5] [window=2] [batch=40] [announcements=lost]
  *   log n1 1 1 2 [term=3] [commit=2]     sets the terms of a node's entries; first commands only
  *   tick n1 [5]        timeout n1        forget n2 n3      ticks until they have no leader
  *   propose n1 a b     read n1           lease-read n1     lease n1 holds|over   sets its lease clock
@@ -191,6 +191,9 @@ final class Transcript {
             false);
     cluster = new Cluster(o, Cluster::fixedRandom, this::decided);
     cluster.onSend(this::sent);
+    if ("lost".equals(options.get("announcements"))) {
+      cluster.loseAnnouncements();
+    }
     List<String> all = new ArrayList<>(words);
     List<String> learners = ids(options, "learners");
     all.addAll(learners);

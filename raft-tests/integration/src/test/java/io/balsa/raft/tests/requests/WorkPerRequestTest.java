@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <ul>
  *   <li>A command at the leader needs two AppendEntries messages with their responses, and an fsync
  *       on each disk. A forwarded command also needs a message to the leader, and one back.
+ *   <li>The writer is busy: no tick passes, and the warm-up uses up the commit announcements.
  *   <li>A poll is a turn of one of the node's threads, so it may need a context switch.
  *   <li>The heap includes the work of the simulated disks.
  *   <li>After an improvement, lower the limits. Raise them only for a good reason.

@@ -156,6 +156,11 @@ public final class TurnCluster implements AutoCloseable {
     runUntil(() -> turns.nanoTime() >= end);
   }
 
+  /** Lets the nodes work without letting time pass. */
+  public void runUntilIdle() {
+    turns.runUntilIdle();
+  }
+
   public Path directory(String id) {
     return directories.get(id).resolve(id);
   }
