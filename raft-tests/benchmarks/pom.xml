@@ -85,7 +85,13 @@
                 <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/peer-bench/harness/src/main/java</compileSourceRoot>
                 <compileSourceRoot>${project.basedir}/peer-bench/balsa/src/main/java</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/servers/src/main/java</compileSourceRoot>
               </compileSourceRoots>
+              <excludes> <!-- these need the clients of ZooKeeper and etcd -->
+                <exclude>**/EtcdCluster.java</exclude>
+                <exclude>**/ZooKeeperCluster.java</exclude>
+                <exclude>**/ServerComparison.java</exclude>
+              </excludes>
             </configuration>
           </execution>
         </executions>
@@ -97,6 +103,7 @@
           <java>
             <includes combine.children="append">
               <include>peer-bench/*/src/**/*.java</include>
+              <include>servers/src/**/*.java</include>
             </includes>
           </java>
         </configuration>

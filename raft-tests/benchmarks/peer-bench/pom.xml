@@ -93,4 +93,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>servers</id>
+      <modules>
+        <module>../../../raft-extensions/coordination</module>
+        <module>../servers</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

@@ -124,14 +124,14 @@ public final class Comparison {
     Path docs = Path.of("../../../docs/reference");
     Files.writeString(docs.resolve("comparison.svg"), Plot.create(samples));
     String measured = "\n\nMeasured on " + LocalDate.now() + ": " + setup + ".\n\n";
-    replaceResults(docs.resolve("performance.md"), measured + Report.compact(samples));
-    replaceResults(docs.resolve("../../README.md"), summary);
+    replaceResults(docs.resolve("performance.md"), BEGIN, measured + Report.compact(samples));
+    replaceResults(docs.resolve("../../README.md"), BEGIN, summary);
   }
 
   /** Replaces the text between two comments. */
-  private static void replaceResults(Path page, String results) throws IOException {
+  static void replaceResults(Path page, String comment, String results) throws IOException {
     String text = Files.readString(page);
-    int begin = text.indexOf(BEGIN) + BEGIN.length();
+    int begin = text.indexOf(comment) + comment.length();
     int end = text.indexOf(END, begin);
     Files.writeString(page, text.substring(0, begin) + results + text.substring(end));
   }
@@ -208,7 +208,7 @@ public final class Comparison {
     delete(Setup.SHARED_MEMORY);
   }
 
-  private static void delete(Path directory) throws IOException {
+  static void delete(Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -50,14 +50,20 @@ record Options(Map<String, String> values) {
           Map.entry("--processes", "1"),
           Map.entry("--failovers", "0"));
 
-  static Options parse(String[] args) {
-    Map<String, String> values = new TreeMap<>(DEFAULTS);
+  /** Returns the defaults, with the values of the arguments in their place. */
+  static Map<String, String> override(Map<String, String> defaults, String[] args) {
+    Map<String, String> values = new TreeMap<>(defaults);
     for (int i = 0; i < args.length; i += 2) {
-      if (!DEFAULTS.containsKey(args[i]) || i + 1 == args.length) {
+      if (!defaults.containsKey(args[i]) || i + 1 == args.length) {
         throw new IllegalArgumentException("unknown option, or option without value: " + args[i]);
       }
       values.put(args[i], args[i + 1]);
     }
+    return values;
+  }
+
+  static Options parse(String[] args) {
+    Map<String, String> values = override(DEFAULTS, args);
     if (!values.get("--groups").equals("1") && !List.of(args).contains("--libraries")) {
       values.put("--libraries", WITH_MANY_GROUPS);
     }

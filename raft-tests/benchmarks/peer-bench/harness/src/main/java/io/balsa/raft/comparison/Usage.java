@@ -38,9 +38,9 @@ record Usage(
   private static final Path THREADS = Path.of("/proc/self/task");
   private static final String CHANGES = "voluntary_ctxt_switches:";
 
-  /** This process, and those that {@link Comparison} has started with it. */
+  /** This process, those that its parent has started with it, and their children. */
   private static final List<ProcessHandle> MEMBERS =
-      ProcessHandle.current().parent().orElseThrow().children().toList();
+      ProcessHandle.current().parent().orElseThrow().descendants().toList();
 
   /** The allocated bytes of each thread. Threads that have ended count, too. */
   private static final Map<Long, Long> HEAP_BYTES = new HashMap<>();
