@@ -28,7 +28,7 @@ public final class ServerComparison {
         --systems LIST  (default balsa,balsa-embedded,zookeeper,etcd). etcd 3.5 or later comes from the PATH
         --rounds N      runs of each system (default 3). With 0, only reports the earlier --results
         --seconds N     measured time for each rate (default 2)
-        --warmup N      seconds before the first rate of a run (default 55)
+        --warmup N      seconds before the first rate of a run (default 60)
         --results NAME  directory in target/results (default: the time). A run adds to its earlier results
         --publish       also updates README.md and docs/reference/performance.md
       """;
@@ -75,7 +75,7 @@ public final class ServerComparison {
             "--systems", String.join(",", SYSTEMS),
             "--rounds", "3",
             "--seconds", "2",
-            "--warmup", "55",
+            "--warmup", "60",
             "--results",
                 LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss")));
     return new Options(Options.override(defaults, arguments.toArray(String[]::new)));

@@ -23,6 +23,8 @@ final class ServerRun {
   private static final int CONTENDERS = 8;
   private static final String PADDING = "x".repeat(246);
   private static final double WARM_UP_TRIAL_SECONDS = 0.25;
+  private static final int MAX_SETTLE_SECONDS = 20;
+  private static final int SETTLED_CPU_PERCENT = 5;
 
   private interface Measurement {
     Map<String, Double> run(double seconds) throws Exception;
@@ -203,12 +205,19 @@ final class ServerRun {
   }
 
   private Map<String, Double> idle(int seconds) throws Exception {
-    SECONDS.sleep(2L * seconds); // lets the JIT and the GC finish
+    for (int i = 0; i < MAX_SETTLE_SECONDS; i++) {
+      if (cpuPercent(1) < SETTLED_CPU_PERCENT) {
+        break; // the JIT and the GC have finished
+      }
+    }
+    return Map.of("CPU %", cpuPercent(2 * seconds), "MiB", cluster.residentMebibytes());
+  }
+
+  private double cpuPercent(int seconds) throws InterruptedException {
     long start = System.nanoTime();
     double before = cluster.cpuNanos();
-    SECONDS.sleep(2L * seconds);
-    double share = (cluster.cpuNanos() - before) / (System.nanoTime() - start);
-    return Map.of("CPU %", 100 * share, "MiB", cluster.residentMebibytes());
+    SECONDS.sleep(seconds);
+    return 100 * (cluster.cpuNanos() - before) / (System.nanoTime() - start);
   }
 
   /** Starts a put every 10 ms, so that the timeout of a lost request does not count. */
