@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Session;
+import io.balsa.raft.Staleness;
 import io.balsa.raft.client.ScriptedCluster.Link;
 import io.balsa.raft.client.ScriptedCluster.Node;
 import java.time.Duration;
@@ -112,6 +113,37 @@ class OldClientTest {
       disturb(followers, fault, ofSeconds(5));
 
       assertThat(cluster.attempts()).isEqualTo(attempts);
+    }
+  }
+
+  @Test
+  void rollingRestartsBehindALoadBalancerDelayRequestsOnlyBriefly() {
+    cluster = new ScriptedCluster(random, 3, true);
+    cluster.silenceOwnAddresses();
+    old = open(List.of(ScriptedCluster.BALANCER));
+
+    for (int i = 0; i < 30; i++) {
+      work(ofSeconds(10));
+      Node node = cluster.nodes.get(i % 3);
+      handOver(node);
+      cluster.setLink(node, Link.REFUSES);
+      assertThat(await(timeOfRead(old))).isLessThan(ofSeconds(2));
+      cluster.setLink(node, Link.WORKS);
+    }
+  }
+
+  @Test
+  void staleReadsWithoutALeaderDoNotStallAtPrivateAddresses() {
+    cluster = new ScriptedCluster(random, 3, true);
+    cluster.silenceOwnAddresses();
+    old = open(cluster.addresses());
+    await(old.read(QUERY));
+    cluster.elect(null);
+
+    for (int i = 0; i < 200; i++) {
+      CompletableFuture<?> read = old.staleRead(Staleness.any(), QUERY);
+      cluster.run(ofMillis(300));
+      assertThat(read).isCompleted();
     }
   }
 

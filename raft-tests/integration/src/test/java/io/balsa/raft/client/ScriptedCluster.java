@@ -18,6 +18,9 @@ import java.util.function.Consumer;
 
 /** Nodes as their clients see them, in virtual time. A test decides their roles and addresses. */
 final class ScriptedCluster implements SimulatedClient.World {
+  /** An address that leads each new connection to any node that works. */
+  static final String BALANCER = "balancer:1";
+
   private static final Duration LATENCY = Duration.ofMillis(1);
 
   /** The treatment of packets. A silent link delivers them after its repair, like TCP. */
@@ -119,6 +122,11 @@ final class ScriptedCluster implements SimulatedClient.World {
     resume();
   }
 
+  void silenceOwnAddresses() {
+    nodes.forEach(node -> silent.add(node.member.address()));
+  }
+
+  /** Makes a node the leader, or none for null. */
   void elect(Node node) {
     leader = node;
     hasFailedLeader = false;
@@ -174,10 +182,18 @@ final class ScriptedCluster implements SimulatedClient.World {
   public SimulatedClient.Connection connect(
       String address, Runnable connected, Consumer<String> disconnected) {
     attempts++;
-    int place = addresses().indexOf(address);
-    var connection = new Connection(address, place < 0 ? null : nodes.get(place), disconnected);
+    var connection = new Connection(address, nodeAt(address), disconnected);
     after(LATENCY, () -> connection.deliver(connected));
     return connection;
+  }
+
+  private Node nodeAt(String address) {
+    if (address.equals(BALANCER)) {
+      List<Node> working = nodes.stream().filter(node -> node.link == Link.WORKS).toList();
+      return working.get(random.nextInt(working.size()));
+    }
+    int place = addresses().indexOf(address);
+    return place < 0 ? null : nodes.get(place);
   }
 
   private final class Connection implements SimulatedClient.Connection {
