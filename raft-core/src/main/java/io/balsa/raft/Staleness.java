@@ -20,7 +20,7 @@ public record Staleness(@Nullable Duration maxAge, long maxEntries) {
    *     are limited
    */
   public Staleness {
-    if (maxAge != null && maxAge.isNegative() || maxEntries < 0) {
+    if ((maxAge != null && maxAge.isNegative()) || maxEntries < 0) {
       throw new IllegalArgumentException(
           "staleness bound must not be negative: " + (maxEntries < 0 ? maxEntries : maxAge));
     }

@@ -57,7 +57,7 @@ class LeaderTaskTest {
             term -> {
               events.add("begin " + term);
               while (released.getCount() > 0
-                  || term == 1 && !Thread.currentThread().isInterrupted()) {
+                  || (term == 1 && !Thread.currentThread().isInterrupted())) {
                 Thread.onSpinWait(); // ignores the interrupt
               }
               events.add("end " + term + (Thread.interrupted() ? " interrupted" : ""));

@@ -40,7 +40,7 @@ final class EntrySizes {
     }
     long[] bigger = new long[2 * totals.length];
     for (long i = base; i <= last; i++) {
-      bigger[(int) (i & bigger.length - 1)] = totals[slot(i)];
+      bigger[(int) (i & (bigger.length - 1))] = totals[slot(i)];
     }
     totals = bigger;
   }
@@ -97,6 +97,6 @@ final class EntrySizes {
   }
 
   private int slot(long index) {
-    return (int) (index & totals.length - 1);
+    return (int) (index & (totals.length - 1));
   }
 }

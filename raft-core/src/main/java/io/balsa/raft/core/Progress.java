@@ -140,7 +140,7 @@ final class Progress {
   boolean hasRoom() {
     return !waiting
         && (!streaming
-            || inFlight < sentIndexes.length && (inFlight == 0 || bytesInFlight < maxBytes));
+            || (inFlight < sentIndexes.length && (inFlight == 0 || bytesInFlight < maxBytes)));
   }
 
   boolean isStreaming() {

@@ -100,7 +100,7 @@ final class RaftLog {
    */
   boolean contains(LogPosition position) {
     return position.index() < start.index()
-        || position.index() <= lastIndex && termAt(position.index()) == position.term();
+        || (position.index() <= lastIndex && termAt(position.index()) == position.term());
   }
 
   private void require(boolean isPossible, String operation, long index) {

@@ -392,7 +392,7 @@ final class Reconfiguration {
     Configuration target = Configurations.founded(current, this::hasCaughtUp);
     boolean acceptsMajority =
         !Configurations.awaitsAll(current) && leader.now() >= raft.options.electionTicks();
-    if (target.equals(complete) || acceptsMajority && complete.hasQuorum(target::isVoter)) {
+    if (target.equals(complete) || (acceptsMajority && complete.hasQuorum(target::isVoter))) {
       begin(target);
     }
   }

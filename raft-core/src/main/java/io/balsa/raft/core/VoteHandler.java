@@ -33,7 +33,7 @@ final class VoteHandler {
   /** Returns whether no other node can ever have led this one. */
   private boolean hasNeverHadPeers() {
     boolean neverChanged = raft.configurations.currentIndex() <= 1;
-    return raft.term() == 0 || neverChanged && raft.configuration().members().size() == 1;
+    return raft.term() == 0 || (neverChanged && raft.configuration().members().size() == 1);
   }
 
   void onTick() {

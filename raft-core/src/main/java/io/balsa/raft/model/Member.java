@@ -41,7 +41,7 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
     }
     String host = address.substring(0, colon);
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    if (host.equals("[]") || !bracketed && host.indexOf(':') >= 0) {
+    if (host.equals("[]") || (!bracketed && host.indexOf(':') >= 0)) {
       throw new IllegalArgumentException(
           subject + ": an IPv6 address needs brackets, as in [::1]:7000");
     }

@@ -27,11 +27,11 @@ record Action(Kind kind, int argument) {
   private static final Kind[] KINDS = Kind.values();
 
   int code() {
-    return kind.ordinal() << 26 | argument;
+    return (kind.ordinal() << 26) | argument;
   }
 
   static Action of(int code) {
-    return new Action(KINDS[code >>> 26], code & (1 << 26) - 1);
+    return new Action(KINDS[code >>> 26], code & ((1 << 26) - 1));
   }
 
   static Kind kind(int code) {

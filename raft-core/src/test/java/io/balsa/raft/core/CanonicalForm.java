@@ -61,9 +61,9 @@ final class CanonicalForm {
   }
 
   static long mix(long h) {
-    long x = (h ^ h >>> 33) * 0xff51afd7ed558ccdL;
-    x = (x ^ x >>> 33) * 0xc4ceb9fe1a85ec53L;
-    return x ^ x >>> 33;
+    long x = (h ^ (h >>> 33)) * 0xff51afd7ed558ccdL;
+    x = (x ^ (x >>> 33)) * 0xc4ceb9fe1a85ec53L;
+    return x ^ (x >>> 33);
   }
 
   private void write(Object o) {

@@ -61,8 +61,8 @@ public final class Disk {
   /** Whether this entry would survive a crash. */
   boolean holds(LogPosition position) {
     return position.index() == 0
-        || position.index() <= entries.size()
-            && entries.get((int) position.index() - 1).position().equals(position);
+        || (position.index() <= entries.size()
+            && entries.get((int) position.index() - 1).position().equals(position));
   }
 
   void write(Effects.Save save) {

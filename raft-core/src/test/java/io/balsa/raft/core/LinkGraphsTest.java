@@ -31,7 +31,7 @@ class LinkGraphsTest {
       int[] cuts = new int[5];
       for (int from = 0; from < 5; from++) {
         for (int to = from + 1; to < 5; to++) {
-          if ((pairs >> bit++ & 1) == 1) {
+          if (((pairs >> bit++) & 1) == 1) {
             graph |= bitOf(5, from, to) | bitOf(5, to, from);
             cuts[from]++;
             cuts[to]++;
@@ -55,7 +55,7 @@ class LinkGraphsTest {
   }
 
   private static int bitOf(int size, int from, int to) {
-    return 1 << from * (size - 1) + (to < from ? to : to - 1);
+    return 1 << (from * (size - 1) + (to < from ? to : to - 1));
   }
 
   private static void check(int size, int graph, long seed) {

@@ -48,9 +48,9 @@ final class LongIndex {
     if (key == 0) {
       throw new IllegalArgumentException("0 means that a slot is free");
     }
-    int slot = (int) CanonicalForm.mix(key) & keys.length - 1;
+    int slot = (int) CanonicalForm.mix(key) & (keys.length - 1);
     while (keys[slot] != 0 && keys[slot] != key) {
-      slot = slot + 1 & keys.length - 1;
+      slot = (slot + 1) & (keys.length - 1);
     }
     return slot;
   }

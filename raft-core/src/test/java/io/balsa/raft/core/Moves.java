@@ -114,7 +114,7 @@ final class Moves {
     for (int whole = 0; whole <= saves.size(); whole++) {
       int parts = whole == saves.size() ? 0 : 1 + saves.get(whole).entries().size();
       for (int part = 0; part <= parts; part++) {
-        actions.add(new Action(Action.Kind.CRASH, whole << 4 | part));
+        actions.add(new Action(Action.Kind.CRASH, (whole << 4) | part));
       }
     }
   }

@@ -95,7 +95,7 @@ class ProgressTest {
     boolean hadRoom = p.hasRoom();
     long next = p.nextIndex();
     p.expireOverdue(now, 6, 10);
-    return p.nextIndex() < next || !hadRoom && p.hasRoom();
+    return p.nextIndex() < next || (!hadRoom && p.hasRoom());
   }
 
   /**

@@ -27,7 +27,7 @@ class QuorumTwinTest {
   private static List<Member> members(int set) {
     List<Member> list = new ArrayList<>();
     for (int i = 0; i < MOST; i++) {
-      if ((set >> i & 1) == 1) {
+      if (((set >> i) & 1) == 1) {
         list.add(ALL.get(i));
       }
     }
@@ -68,7 +68,7 @@ class QuorumTwinTest {
     }
     // Values of non-voters must not matter.
     for (int i = 0; i < MOST; i++) {
-      if (((voters | outgoing) >> i & 1) == 0) {
+      if ((((voters | outgoing) >> i) & 1) == 0) {
         reached[i] = random.nextBoolean() ? 0 : 100;
       }
     }
@@ -90,7 +90,7 @@ class QuorumTwinTest {
       Configuration c = joint(voters, 0);
       for (int part = 0; part < 1 << MOST; part++) {
         int granted = part;
-        assertThat(c.hasQuorum(id -> (granted >> indexOf(id) & 1) == 1))
+        assertThat(c.hasQuorum(id -> ((granted >> indexOf(id)) & 1) == 1))
             .isEqualTo(modelHasQuorum(part, voters, 0));
       }
       check(c, voters, 0, random);
@@ -105,7 +105,7 @@ class QuorumTwinTest {
         Configuration c = joint(voters, outgoing);
         for (int part = 0; part < 32; part++) {
           int granted = part;
-          assertThat(c.hasQuorum(id -> (granted >> indexOf(id) & 1) == 1))
+          assertThat(c.hasQuorum(id -> ((granted >> indexOf(id)) & 1) == 1))
               .isEqualTo(modelHasQuorum(part, voters, outgoing));
         }
         for (int i = 0; i < 20; i++) {
@@ -123,7 +123,7 @@ class QuorumTwinTest {
       int outgoing = 1 + random.nextInt((1 << MOST) - 1);
       int granted = random.nextInt(1 << MOST);
       Configuration c = joint(voters, outgoing);
-      assertThat(c.hasQuorum(id -> (granted >> indexOf(id) & 1) == 1))
+      assertThat(c.hasQuorum(id -> ((granted >> indexOf(id)) & 1) == 1))
           .isEqualTo(modelHasQuorum(granted, voters, outgoing));
       check(c, voters, outgoing, random);
     }
@@ -135,7 +135,7 @@ class QuorumTwinTest {
   private static Configuration target(int voters, int outgoing, int gone) {
     List<Member> targetVoters = new ArrayList<>();
     List<Member> targetLearners = new ArrayList<>();
-    for (Member m : members(voters | outgoing & gone)) {
+    for (Member m : members(voters | (outgoing & gone))) {
       int bit = 1 << indexOf(m.id());
       boolean isGone = (gone & bit) != 0;
       Member now = m.withIncarnation(Cluster.incarnation(m.id().value(), isGone ? 2 : 1));
@@ -168,8 +168,8 @@ class QuorumTwinTest {
       boolean expected =
           isMajority(c.isJoint() ? part : part & ~gone, voters)
               && isMajority(part & ~gone, outgoing);
-      assertThat(c.hasQuorum(id -> (granted >> indexOf(id) & 1) == 1)).isEqualTo(expected);
-      long index = Configurations.quorumIndex(c, id -> granted >> indexOf(id) & 1);
+      assertThat(c.hasQuorum(id -> ((granted >> indexOf(id)) & 1) == 1)).isEqualTo(expected);
+      long index = Configurations.quorumIndex(c, id -> (granted >> indexOf(id)) & 1);
       assertThat(index == 1).isEqualTo(expected);
     }
   }

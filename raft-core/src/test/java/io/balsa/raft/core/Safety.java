@@ -170,7 +170,7 @@ final class Safety {
       TestNode node, Configuration before, Predicate<NodeId> isDurable) {
     boolean isNext = node.raft().configurationIndex() > node.raft().commitIndex();
     return node.raft().configuration().hasQuorum(isDurable)
-        || isNext && before != null && before.hasQuorum(isDurable);
+        || (isNext && before != null && before.hasQuorum(isDurable));
   }
 
   private boolean isDurable(NodeId id, LogPosition position) {

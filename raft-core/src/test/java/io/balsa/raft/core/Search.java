@@ -228,7 +228,7 @@ final class Search {
   }
 
   private static int used(int[] state, Action.Kind kind) {
-    return state[USED] >>> shift(kind) & 15;
+    return (state[USED] >>> shift(kind)) & 15;
   }
 
   private static int shift(Action.Kind kind) {
@@ -254,7 +254,7 @@ final class Search {
       return null;
     }
     taken++;
-    if (add(after, number, (long) place << 32 | code)) {
+    if (add(after, number, ((long) place << 32) | code)) {
       next.add(after);
       sight(state, after, place, code);
     }
@@ -304,7 +304,7 @@ final class Search {
 
   /** The number of the history afterwards. The result depends on the nodes, not on the packets. */
   private int checkState(int before, int[] after, int place, int code, Transition transition) {
-    long key = CanonicalForm.mix((long) before << 32 | transition.number);
+    long key = CanonicalForm.mix(((long) before << 32) | transition.number);
     for (int i = 0; i < Scope.NODES; i++) {
       key = CanonicalForm.mix(key * 31 + after[i]);
     }
@@ -381,7 +381,7 @@ final class Search {
   }
 
   private Transition transition(int node, int code) {
-    long key = (long) (node + 1) << 32 | code;
+    long key = ((long) (node + 1) << 32) | code;
     int number = known.get(key);
     if (number != LongIndex.ABSENT) {
       return transitions.get(number);

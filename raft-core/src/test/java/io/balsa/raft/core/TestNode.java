@@ -55,8 +55,8 @@ public final class TestNode {
 
   boolean holds(LogPosition position) {
     return position.index() == 0
-        || position.index() <= log.size()
-            && log.get((int) position.index() - 1).position().equals(position);
+        || (position.index() <= log.size()
+            && log.get((int) position.index() - 1).position().equals(position));
   }
 
   /** The snapshot that this node is downloading, or null. */

@@ -102,9 +102,9 @@ final class TimeEraser {
     if (last - base >= fewer.length) {
       throw new AssertionError("a search of logs as long as " + last);
     }
-    long start = totals[(int) (base & totals.length - 1)];
+    long start = totals[(int) (base & (totals.length - 1))];
     for (long i = base; i <= last; i++) {
-      fewer[(int) (i & fewer.length - 1)] = totals[(int) (i & totals.length - 1)] - start;
+      fewer[(int) (i & (fewer.length - 1))] = totals[(int) (i & (totals.length - 1))] - start;
     }
     PrivateFields.set(sizes, "totals", fewer);
   }

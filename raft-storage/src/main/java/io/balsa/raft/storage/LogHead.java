@@ -46,7 +46,7 @@ record LogHead(
   public boolean reaches(SnapshotMetadata snapshot) {
     return snapshot == null
         || snapshot.index() < start.index()
-        || snapshot.index() <= lastIndex && positionAt(snapshot.index()).equals(snapshot.last());
+        || (snapshot.index() <= lastIndex && positionAt(snapshot.index()).equals(snapshot.last()));
   }
 
   LogHead with(HardState next) {

@@ -60,7 +60,7 @@ public record DirectoryImage(Map<String, byte[]> files) {
     while (end > 0 && content[end - 1] == 0) {
       end--;
     }
-    return end + 7 & ~7;
+    return (end + 7) & ~7;
   }
 
   public void layOut(Path directory) throws IOException {

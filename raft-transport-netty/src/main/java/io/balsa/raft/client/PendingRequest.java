@@ -82,7 +82,7 @@ final class PendingRequest {
   /** Returns whether the request precedes all others, because a session depends on it. */
   boolean isUrgent() {
     return request instanceof ClientRequest.KeepAlive
-        || request instanceof ClientRequest.CloseSession && !wasRefused;
+        || (request instanceof ClientRequest.CloseSession && !wasRefused);
   }
 
   /** Returns the message to send now. A waiting query waits for at most the rest of its time. */

@@ -39,7 +39,7 @@ public record RecoveredLog(
   /** Returns whether the log contains the entry at a position, or a snapshot covers it. */
   public boolean contains(LogPosition position) {
     return position.index() < start.index()
-        || position.index() <= lastIndex && termAt(position.index()) == position.term();
+        || (position.index() <= lastIndex && termAt(position.index()) == position.term());
   }
 
   private long termAt(long index) {

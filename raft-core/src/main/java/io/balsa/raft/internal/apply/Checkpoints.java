@@ -50,7 +50,7 @@ public final class Checkpoints {
 
   private static long mix(long hash, long value) {
     long mixed = (hash ^ value) * 0x9E3779B97F4A7C15L;
-    return hash == Checkpoint.UNKNOWN ? hash : mixed ^ mixed >>> 32 | Long.MIN_VALUE;
+    return hash == Checkpoint.UNKNOWN ? hash : (mixed ^ (mixed >>> 32)) | Long.MIN_VALUE;
   }
 
   /** The state on disk already contains an entry, so its outcome is unknown. */
@@ -81,7 +81,7 @@ public final class Checkpoints {
   /** Returns whether the majority has rejected other commands before the latest checkpoint. */
   boolean hasOtherRejections(long agreed) {
     return Checkpoint.differ(latest.rejections(), agreed)
-        || coveredRejection != null && agreed == EMPTY;
+        || (coveredRejection != null && agreed == EMPTY);
   }
 
   /** Returns the first rejection before the latest checkpoint, or null if none is known. */

@@ -58,7 +58,7 @@ public final class Mailbox<T> {
   private boolean add(T item, int limit, boolean canWait) {
     boolean waits;
     synchronized (this) {
-      if (closed || items != null && items.size() >= limit) {
+      if (closed || (items != null && items.size() >= limit)) {
         return false;
       }
       if (items == null) {

@@ -128,7 +128,7 @@ public final class HostLink implements Transport.Receiver {
   /** Starts the transport; see {@link Transport#start}. */
   public void start(String scope) throws IOException {
     long millis = Math.max(1, environment.wallClock().toEpochMilli());
-    long number = millis << RANDOM_BITS | environment.random().nextInt(1 << RANDOM_BITS);
+    long number = (millis << RANDOM_BITS) | environment.random().nextInt(1 << RANDOM_BITS);
     transport.start(new ProcessId(self, number), scope, this);
   }
 
@@ -375,7 +375,7 @@ public final class HostLink implements Transport.Receiver {
       return;
     }
     process.silentTicks = 0;
-    process.needsPacket |= !process.isAlive || packet.needsReply() && owner == null;
+    process.needsPacket |= !process.isAlive || (packet.needsReply() && owner == null);
     if (!process.isAlive) {
       process.isAlive = true;
       presentAll(from.node());
@@ -441,7 +441,7 @@ public final class HostLink implements Transport.Receiver {
             ? groups.values().stream().findAny().orElse(null)
             : groups.get(group);
     String absence = link == null ? self + " does not run group " + group : link.closedBecause;
-    if (absence == null || link != null && request instanceof ClientRequest.Groups) {
+    if (absence == null || (link != null && request instanceof ClientRequest.Groups)) {
       link.receiver.clientRequested(client, request, reply);
     } else {
       reply.accept(new ClientResponse.Failed(Failure.UNAVAILABLE, absence));

@@ -61,7 +61,7 @@ public final class EntryCache {
   private void grow() {
     Entry[] bigger = new Entry[2 * ring.length];
     for (long i = firstIndex; i < lastIndex; i++) {
-      bigger[(int) (i & bigger.length - 1)] = ring[slot(i)];
+      bigger[(int) (i & (bigger.length - 1))] = ring[slot(i)];
     }
     ring = bigger;
   }
@@ -121,6 +121,6 @@ public final class EntryCache {
   }
 
   private int slot(long index) {
-    return (int) (index & ring.length - 1);
+    return (int) (index & (ring.length - 1));
   }
 }

@@ -39,7 +39,7 @@ public final class LatencyRecorder {
     for (int i = 0; i < BUCKETS; i++) {
       int shift = Math.max(0, i / PARTS - 1);
       long units = i < PARTS ? i + 1 : PARTS + i % PARTS + 1;
-      bounds[i] = units << shift + UNIT_BITS;
+      bounds[i] = units << (shift + UNIT_BITS);
     }
     return bounds;
   }

@@ -97,7 +97,7 @@ public final class Measurements {
    * transfer, there is no pre-vote.
    */
   public void roleChanged(Role from, Role to) {
-    if (to == Role.PRE_CANDIDATE || to == Role.CANDIDATE && from != Role.PRE_CANDIDATE) {
+    if (to == Role.PRE_CANDIDATE || (to == Role.CANDIDATE && from != Role.PRE_CANDIDATE)) {
       elections.getAndIncrement();
     }
     if (from == Role.FOLLOWER && to == Role.CANDIDATE) {

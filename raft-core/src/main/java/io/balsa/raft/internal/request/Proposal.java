@@ -90,11 +90,11 @@ public final class Proposal implements Completion, LoopEvent.Request {
   /** Returns whether a response is the result of a command, which the latencies count. */
   public boolean isResult(byte[] response) {
     return type == EntryType.COMMAND
-        || type == EntryType.SESSION && SessionResponse.isExecuted(response);
+        || (type == EntryType.SESSION && SessionResponse.isExecuted(response));
   }
 
   private static boolean isRoutine(EntryType type, byte[] command) {
-    return type == EntryType.SESSION && SessionEntry.isKeepAlive(command)
+    return (type == EntryType.SESSION && SessionEntry.isKeepAlive(command))
         || type == EntryType.VERSION
         || type == EntryType.CHECKPOINT
         || type == EntryType.TIMER;

@@ -59,7 +59,7 @@ final class PendingCommand {
   /** Passes the outcome on. A command that may be in the log is never reported as not executed. */
   void complete() {
     boolean isRefusal =
-        failure instanceof NotExecutedException && !(failure instanceof CommandRejectedException)
+        (failure instanceof NotExecutedException && !(failure instanceof CommandRejectedException))
             || failure instanceof ClosedException;
     if (result != null) {
       future.succeedCommand(result);

@@ -131,7 +131,7 @@ public final class SnapshotSources {
     Transfer transfer = transfers.get(follower);
     boolean isNew = transfer == null || find(transfer.snapshot, raft) == null;
     boolean isOwn = !isNew && transfer.isSentByLeader && snapshot.equals(transfer.snapshot);
-    if (isNew || isNext && snapshot.equals(transfer.snapshot)) {
+    if (isNew || (isNext && snapshot.equals(transfer.snapshot))) {
       transfers.put(follower, new Transfer(snapshot, isOwn, now));
     }
     for (Map.Entry<NodeId, SnapshotMetadata> other : snapshots.entrySet()) {

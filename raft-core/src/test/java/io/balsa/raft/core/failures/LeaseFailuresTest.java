@@ -39,8 +39,8 @@ class LeaseFailuresTest {
         .map(Cluster.Packet::message)
         .filter(
             m ->
-                m instanceof Message.RequestVoteReply r && r.granted()
-                    || m instanceof Message.PreVoteReply p && p.granted())
+                (m instanceof Message.RequestVoteReply r && r.granted())
+                    || (m instanceof Message.PreVoteReply p && p.granted()))
         .count();
   }
 

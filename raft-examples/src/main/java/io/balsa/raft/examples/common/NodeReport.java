@@ -90,7 +90,7 @@ public record NodeReport(
 
   /** Returns whether this node has seen a later state of the cluster than the other one. */
   boolean isNewerThan(NodeReport other) {
-    return term > other.term || term == other.term && commitIndex > other.commitIndex;
+    return term > other.term || (term == other.term && commitIndex > other.commitIndex);
   }
 
   public boolean isLeader() {

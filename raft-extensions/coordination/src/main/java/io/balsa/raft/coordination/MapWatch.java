@@ -109,7 +109,7 @@ public final class MapWatch implements AutoCloseable {
 
   private void add(MapChanges page) {
     Map<String, @Nullable MapEntry> changes = copy.add(page);
-    if (changes == null || changes.isEmpty() && isLoaded) {
+    if (changes == null || (changes.isEmpty() && isLoaded)) {
       return;
     }
     isLoaded = true;

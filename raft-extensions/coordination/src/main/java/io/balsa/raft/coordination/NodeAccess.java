@@ -104,7 +104,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
     NodeStatus status = node.status();
     return status.ready().ok()
         || !status.live().ok()
-        || status.health().state() == NodeStatus.State.OK && status.leader() == null;
+        || (status.health().state() == NodeStatus.State.OK && status.leader() == null);
   }
 
   @Override

@@ -89,7 +89,7 @@ final class ConnectionSecurity {
     Set<Action> ofNodes = EnumSet.of(Action.MONITOR, Action.MEMBERSHIP);
     return (principal, action, group) ->
         rules.permits(principal, action, group)
-            || principal instanceof Principal.Node && ofNodes.contains(action);
+            || (principal instanceof Principal.Node && ofNodes.contains(action));
   }
 
   private static Path file(String name, @Nullable String value) {

@@ -67,7 +67,7 @@ public final class GroupLog implements LogExtent {
       case GroupRecord.ENTRIES -> {
         GroupIndex.Run run = record.run(location);
         boolean isTermKnown = state != null && !lacksState;
-        if (run.first() <= commitIndex || isTermKnown && run.term() > hardState().term()) {
+        if (run.first() <= commitIndex || (isTermKnown && run.term() > hardState().term())) {
           markDamaged();
         }
         intactFrom = Math.min(intactFrom, run.first());
@@ -197,7 +197,7 @@ public final class GroupLog implements LogExtent {
 
   /** Returns whether no record up to a segment is needed. */
   boolean isIndependentOf(long segment) {
-    return isDamaged() || stateSegment > segment && index.oldestSegment() > segment;
+    return isDamaged() || (stateSegment > segment && index.oldestSegment() > segment);
   }
 
   /** Returns the log as the next start finds it, which continues it after the latest snapshot. */

@@ -48,7 +48,7 @@ public final class RecordBuffer {
   /** Returns the place for the data of the next record. The next call invalidates it. */
   ByteBuffer allocate(int length) {
     int needed = size + WalFormat.recordSize(length) + PAGE; // for the padding
-    if (needed > buffer.capacity() || size == 0 && buffer.capacity() > KEPT) {
+    if (needed > buffer.capacity() || (size == 0 && buffer.capacity() > KEPT)) {
       int capacity = Math.max(needed, Math.min(2 * buffer.capacity(), KEPT));
       buffer = ByteBuffer.allocateDirect(capacity).put(buffer.clear().limit(size));
     }

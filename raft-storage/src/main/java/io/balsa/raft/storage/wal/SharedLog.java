@@ -497,7 +497,7 @@ public final class SharedLog implements HostLog {
       for (GroupIndex.Run run : runs) {
         for (Entry entry : reader.read(group.number(), run, first)) {
           left -= entry.size();
-          if (entry.index() > last || left < 0 && !entries.isEmpty()) {
+          if (entry.index() > last || (left < 0 && !entries.isEmpty())) {
             return entries;
           }
           entries.add(entry);

@@ -80,7 +80,7 @@ public final class WalFormat {
 
   /** Returns the size of a record in the file, with padding. */
   static int recordSize(int length) {
-    return RECORD_HEADER + length + 7 & ~7;
+    return (RECORD_HEADER + length + 7) & ~7;
   }
 
   public static String fileName(long segment) {

@@ -174,7 +174,7 @@ class FileHostStorageTest {
       }
       for (int bit = 0; bit < 8 * WalFormat.RECORD_HEADER; bit++) {
         byte[] bad = Arrays.copyOf(good, header + WalFormat.RECORD_HEADER);
-        bad[header + bit / 8] ^= (byte) (1 << bit % 8);
+        bad[header + bit / 8] ^= (byte) (1 << (bit % 8));
         Files.write(file, bad, StandardOpenOption.WRITE);
         assertThat(orders.read(1, 2, Long.MAX_VALUE))
             .extracting(Entry::index)

@@ -133,8 +133,8 @@ public final class LockWorkload
     boolean hasSettled() {
       boolean isKilled = !hasEnded;
       return isKilled
-          || !access.hasDelayedTasks()
-              && requests.values().stream().allMatch(CompletableFuture::isDone);
+          || (!access.hasDelayedTasks()
+              && requests.values().stream().allMatch(CompletableFuture::isDone));
     }
 
     /** Waits for the pending requests, and releases their grants, too. */

@@ -55,7 +55,7 @@ final class DefectiveNetwork implements Network {
   @Override
   public Connection connect(String target, Listener listener) {
     Function<Connection, Listener> acceptor = acceptors.get(target);
-    if (acceptor == null || defect == Defect.BACKOFF && failed.contains(target)) {
+    if (acceptor == null || (defect == Defect.BACKOFF && failed.contains(target))) {
       failed.add(target);
       listener.closed(new IOException("connection refused"));
       return new Pipe(listener, Defect.NONE);

@@ -74,9 +74,9 @@ public interface Authorizer {
     Set<String> names = Set.of(clients);
     return (principal, action, group) ->
         DEFAULT.permits(principal, action, group)
-            || action != Action.PEER
+            || (action != Action.PEER
                 && principal instanceof Principal.Client client
-                && names.contains(client.name());
+                && names.contains(client.name()));
   }
 
   /**

@@ -125,7 +125,7 @@ final class FaultyLink implements AutoCloseable {
 
   private void pace(int bytes) {
     long end = System.nanoTime() + (long) (bytes * 1e9 / bytesPerSecond);
-    while (mode == Mode.STALL && !server.isClosed() || System.nanoTime() < end) {
+    while ((mode == Mode.STALL && !server.isClosed()) || System.nanoTime() < end) {
       LockSupport.parkNanos(1_000_000);
     }
   }

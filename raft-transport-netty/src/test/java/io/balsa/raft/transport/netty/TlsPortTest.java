@@ -118,7 +118,7 @@ class TlsPortTest {
     long seconds = Long.getLong("balsa.fuzz.seconds", 0);
     long end = System.nanoTime() + seconds * 1_000_000_000L;
     byte[] hello = clientHello();
-    for (long seed = 0; seed < 200 || seconds > 0 && System.nanoTime() < end; seed++) {
+    for (long seed = 0; seed < 200 || (seconds > 0 && System.nanoTime() < end); seed++) {
       byte[] corrupted = corrupted(hello, new Random(seed));
       try (RawConnection stranger = RawConnection.with(n1)) {
         stranger.say(corrupted);

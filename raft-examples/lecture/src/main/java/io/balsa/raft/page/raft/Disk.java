@@ -56,8 +56,8 @@ final class Disk {
   /** Returns whether the log or the snapshot has an entry. */
   boolean contains(Entry entry) {
     return entry.index() <= start.index()
-        || entry.index() <= start.index() + entries.size()
-            && entry(entry.index()).term() == entry.term();
+        || (entry.index() <= start.index() + entries.size()
+            && entry(entry.index()).term() == entry.term());
   }
 
   Configuration initial() {

@@ -259,7 +259,9 @@ final class Server {
 
   void takeSnapshot() {
     long index = variables.appliedIndex();
-    if (raft == null || index == 0 || raft.snapshot() != null && index == raft.snapshot().index()) {
+    if (raft == null
+        || index == 0
+        || (raft.snapshot() != null && index == raft.snapshot().index())) {
       return;
     }
     UUID snapshotId = UUID.fromString("00000000-0000-0000-0000-" + (100_000_000_000L + index));

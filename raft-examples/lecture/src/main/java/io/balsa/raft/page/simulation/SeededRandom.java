@@ -12,8 +12,8 @@ public final class SeededRandom {
   /** Returns a number from 0 to {@code bound - 1}. */
   public int nextInt(int bound) {
     state += 0x6D2B79F5;
-    int t = (state ^ state >>> 15) * (state | 1);
-    t = t + (t ^ t >>> 7) * (t | 61) ^ t;
-    return ((t ^ t >>> 14) >>> 1) % bound;
+    int t = (state ^ (state >>> 15)) * (state | 1);
+    t = (t + (t ^ (t >>> 7)) * (t | 61)) ^ t;
+    return ((t ^ (t >>> 14)) >>> 1) % bound;
   }
 }

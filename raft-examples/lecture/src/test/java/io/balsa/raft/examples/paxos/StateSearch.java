@@ -96,7 +96,7 @@ final class StateSearch<S extends Server<S>> {
 
   private Transition receipt(int server, int message) {
     return receipts.computeIfAbsent(
-        (long) server << 32 | message,
+        ((long) server << 32) | message,
         key -> {
           PaxosMessage m = messages.get(message);
           return numbered("received " + m, servers.get(server).receive(m));

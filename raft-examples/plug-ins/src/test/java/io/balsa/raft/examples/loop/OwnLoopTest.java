@@ -80,7 +80,7 @@ class OwnLoopTest {
     boolean isLost(Packet packet) {
       boolean hasEntries =
           packet.message instanceof Message.AppendEntries m && !m.entries().isEmpty();
-      return isCutOff || packet.from.isCutOff || losesEntries && hasEntries;
+      return isCutOff || packet.from.isCutOff || (losesEntries && hasEntries);
     }
 
     CompletableFuture<Boolean> propose(String command) {

@@ -55,7 +55,7 @@ public record ClusterHistory(
 
   /** Returns whether an event is a problem of a node, which can have other problems as effects. */
   private static boolean isCause(NodeEvent event) {
-    return event.kind() == Kind.PAUSE || event.isProblem() && !isRequest(event);
+    return event.kind() == Kind.PAUSE || (event.isProblem() && !isRequest(event));
   }
 
   /** Returns whether an event is about slow requests, or about requests without a result. */

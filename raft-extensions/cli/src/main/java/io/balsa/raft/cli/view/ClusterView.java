@@ -157,7 +157,7 @@ public record ClusterView(
     boolean isProbed = follower.replication() == NodeStatus.Replication.PROBING;
     return node.health().state() == NodeStatus.State.OK
         && (follower.replication() == NodeStatus.Replication.STREAMING
-            || isProbed && follower.behind() == 0); // after a lost packet, for a moment
+            || (isProbed && follower.behind() == 0)); // after a lost packet, for a moment
   }
 
   /** Returns a sentence for each problem, the causes before their effects. */

@@ -36,7 +36,7 @@ public final class HostsWatch implements AutoCloseable {
    */
   public HostsView view() {
     long period = TimeUnit.MILLISECONDS.toNanos(ClusterWatch.PERIOD_MILLIS);
-    if (next == null || next.isDone() && System.nanoTime() - askedAt >= period) {
+    if (next == null || (next.isDone() && System.nanoTime() - askedAt >= period)) {
       latest = next;
       askedAt = System.nanoTime();
       next = CompletableFuture.supplyAsync(() -> HostsView.read(nodes, this::groups));

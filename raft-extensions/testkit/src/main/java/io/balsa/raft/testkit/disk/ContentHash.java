@@ -19,6 +19,6 @@ final class ContentHash {
   }
 
   long value() {
-    return one.getValue() << 32 | other.getValue();
+    return (one.getValue() << 32) | other.getValue();
   }
 }

@@ -179,7 +179,7 @@ final class DiskOperations {
     if (failure == null && operation.kind() == Operation.Kind.WRITE) {
       tear = new TornWriteException(random.nextInt(operation.length() + 1));
     }
-    boolean done = tear != null || operation.kind().isChange() && random.nextBoolean();
+    boolean done = tear != null || (operation.kind().isChange() && random.nextBoolean());
     if (sameDisk && done) {
       try {
         step.take(tear);

@@ -52,7 +52,7 @@ record FileChange(long sequence, long offset, int length, byte @Nullable [] data
   boolean overlaps(FileChange other) {
     return isResize()
         || other.isResize()
-        || offset < other.offset + other.length && other.offset < offset + length;
+        || (offset < other.offset + other.length && other.offset < offset + length);
   }
 
   /** Returns the parts of a write outside a range: none, one or two. */

@@ -98,7 +98,7 @@ final class MountedPath implements Path {
 
   @Override
   public @Nullable MountedPath getParent() {
-    if (names.isEmpty() || !absolute && names.size() == 1) {
+    if (names.isEmpty() || (!absolute && names.size() == 1)) {
       return null;
     }
     return with(absolute, names.subList(0, names.size() - 1));

@@ -337,7 +337,7 @@ public final class SimulatedDisk {
         pages -> {
           ByteBuffer octet = ByteBuffer.allocate(1);
           if (pages.read(bit / 8, octet) == 1) {
-            octet.put(0, (byte) (octet.get(0) ^ 1 << bit % 8));
+            octet.put(0, (byte) (octet.get(0) ^ (1 << (bit % 8))));
             pages.write(bit / 8, octet.flip());
           }
         });

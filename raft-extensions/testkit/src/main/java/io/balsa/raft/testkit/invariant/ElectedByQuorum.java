@@ -54,7 +54,7 @@ final class ElectedByQuorum implements Invariant {
     Configuration members = o.after().configuration();
     boolean isFirstLeader = o.after().configurationIndex() == 1 && o.after().last().index() == 2;
     if (!Quorums.isQuorum(members, voters::contains)
-        || isFirstLeader && !members.voters().stream().allMatch(m -> voters.contains(m.id()))) {
+        || (isFirstLeader && !members.voters().stream().allMatch(m -> voters.contains(m.id())))) {
       throw new Violated(
           "Elected By Quorum",
           o.node() + " leads in term " + term + " with the votes of " + voters + " only");

@@ -158,8 +158,8 @@ final class LogImage {
   /** Mixes the bits of the hash. */
   private static long mixed(long x) {
     long z = x + 0x9e3779b97f4a7c15L;
-    z = 0xbf58476d1ce4e5b9L * (z ^ z >>> 30);
-    z = 0x94d049bb133111ebL * (z ^ z >>> 27);
-    return z ^ z >>> 31;
+    z = 0xbf58476d1ce4e5b9L * (z ^ (z >>> 30));
+    z = 0x94d049bb133111ebL * (z ^ (z >>> 27));
+    return z ^ (z >>> 31);
   }
 }

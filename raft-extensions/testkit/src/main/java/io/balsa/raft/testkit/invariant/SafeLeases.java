@@ -89,10 +89,10 @@ public final class SafeLeases implements RaftObserver {
 
   /** A candidate of a transfer may try again, because the leader has given up its lease. */
   private boolean supportsAnotherLeader(Decision decision) {
-    return decision instanceof Decision.Voted vote && vote.granted() && !isTransfer
-        || decision instanceof Decision.RoleChanged change
+    return (decision instanceof Decision.Voted vote && vote.granted() && !isTransfer)
+        || (decision instanceof Decision.RoleChanged change
             && change.from() == Role.FOLLOWER
-            && change.to() == Role.PRE_CANDIDATE;
+            && change.to() == Role.PRE_CANDIDATE);
   }
 
   private void checkLease(Decision decision, RaftView leader) {

@@ -205,7 +205,7 @@ final class Administrator<M extends StateMachine> {
             && common != null
             && common.isSimple()
             && (!common.isVoter(target.id()) || common.voters().size() > 2);
-    if (!isExpendable || pendingChanges > 0 || diskLost != null && !hasRejoined()) {
+    if (!isExpendable || pendingChanges > 0 || (diskLost != null && !hasRejoined())) {
       return false;
     }
     Member member = requireNonNull(common).member(target.id());
@@ -242,7 +242,7 @@ final class Administrator<M extends StateMachine> {
               || host.process().pausedUntil() > cluster.timeline().now();
       if (canReturnToEarlier
           || !isCommitted
-          || common != null && !common.equals(status.configuration())) {
+          || (common != null && !common.equals(status.configuration()))) {
         return null;
       }
       common = status.configuration();
@@ -294,7 +294,8 @@ final class Administrator<M extends StateMachine> {
   boolean allHostsAreVoters() {
     boolean rejoined = true;
     for (SimulatedHost<M> host : cluster.hosts()) {
-      rejoined &= host.isExcluded() || host.isUp() && hasAllVoters(host.process().node().status());
+      rejoined &=
+          host.isExcluded() || (host.isUp() && hasAllVoters(host.process().node().status()));
     }
     for (SimulatedHost<M> host : cluster.hosts()) {
       if (!rejoined && host.leads()) {

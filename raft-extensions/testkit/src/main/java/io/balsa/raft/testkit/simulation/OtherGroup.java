@@ -575,7 +575,7 @@ final class OtherGroup {
     List<Replica> members = members();
     for (Replica replica : replicas()) {
       if (deleted.contains(replica.cluster())
-          || clusterId != null && orphaned.contains(replica.cluster())) {
+          || (clusterId != null && orphaned.contains(replica.cluster()))) {
         call(replica.host, host -> host.purgeGroup(name));
       } else if (isSettled()
           && requireNonNull(clusterId).equals(replica.cluster())

@@ -400,8 +400,8 @@ final class SimulatedHost<M extends StateMachine> {
 
   /** Returns whether the node may fail for good because of its disk. */
   private boolean isCausedByDisk(String problem) {
-    return (corrupt || directoryDeleted) && problem.matches("(?s).* corrupt .*")
-        || diskWasFaulty && problem.contains("restore");
+    return ((corrupt || directoryDeleted) && problem.matches("(?s).* corrupt .*"))
+        || (diskWasFaulty && problem.contains("restore"));
   }
 
   // ---- faults

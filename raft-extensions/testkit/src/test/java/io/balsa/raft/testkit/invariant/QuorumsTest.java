@@ -42,8 +42,10 @@ class QuorumsTest {
       Configuration configuration = any(random);
       int holders = random.nextInt(1 << NODES);
       boolean isQuorum =
-          Quorums.isQuorum(configuration, id -> (holders >> id.value().charAt(1) - '0' & 1) == 1);
-      assertThat(configuration.hasQuorum(id -> (holders >> id.value().charAt(1) - '0' & 1) == 1))
+          Quorums.isQuorum(
+              configuration, id -> ((holders >> (id.value().charAt(1) - '0')) & 1) == 1);
+      assertThat(
+              configuration.hasQuorum(id -> ((holders >> (id.value().charAt(1) - '0')) & 1) == 1))
           .as("%s held by %s", configuration, Integer.toBinaryString(holders))
           .isEqualTo(isQuorum);
       quorums += isQuorum ? 1 : 0;

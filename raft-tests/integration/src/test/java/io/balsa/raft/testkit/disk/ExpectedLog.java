@@ -84,7 +84,7 @@ record ExpectedLog(List<Kept> possible, long commitIndex) {
 
     /** The size is known only when the snapshot is complete. */
     private boolean sameAs(SnapshotMetadata latest) {
-      return latest == null || snapshot == null
+      return (latest == null || snapshot == null)
           ? latest == snapshot
           : latest.id().equals(snapshot.id()) && latest.last().equals(snapshot.last());
     }

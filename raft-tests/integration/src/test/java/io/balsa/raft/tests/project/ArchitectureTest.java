@@ -236,7 +236,7 @@ class ArchitectureTest {
   private static boolean isHiddenFromUsers(JavaClass type, JavaClass part) {
     return Stream.of(Storage.class, HostStorage.class, Transport.class, Transport.Receiver.class)
             .anyMatch(type::isAssignableTo)
-        || type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class);
+        || (type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class));
   }
 
   private static boolean isVisible(JavaClass type) {

@@ -33,7 +33,7 @@ final class Fields {
         RecordCodec.skip(in, tag);
         continue;
       }
-      MalformedDataException.require((seen & 1 << field) == 0, "a field occurs twice");
+      MalformedDataException.require((seen & (1 << field)) == 0, "a field occurs twice");
       seen |= 1 << field;
       if (isNumber) {
         numbers[field] = in.readRawVarint64();
@@ -45,7 +45,7 @@ final class Fields {
         in.popLimit(outer);
       }
     }
-    if (type != null && (seen & 1 << nestedField) == 0) {
+    if (type != null && (seen & (1 << nestedField)) == 0) {
       nested = ClientCodec.read(type, in); // no bytes are left, as for an empty message
     }
     return this;

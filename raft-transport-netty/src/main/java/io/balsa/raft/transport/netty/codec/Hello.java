@@ -36,7 +36,7 @@ public record Hello(
   public static final int ADMIN = 3;
 
   public Hello {
-    boolean isComplete = role != PEER || node != null && target != null && process > 0;
+    boolean isComplete = role != PEER || (node != null && target != null && process > 0);
     if (!isComplete || minVersion < 1 || maxVersion < minVersion) {
       throw new IllegalArgumentException("incomplete Hello message");
     }

@@ -90,7 +90,7 @@ final class MessageWriter {
   void number(int field, long value) {
     if (value != 0) {
       varint(value);
-      varint(field << 3 | VARINT);
+      varint((field << 3) | VARINT);
     }
   }
 
@@ -110,6 +110,6 @@ final class MessageWriter {
    */
   void head(int field, int end) {
     varint(size() - end);
-    varint(field << 3 | LENGTH_DELIMITED);
+    varint((field << 3) | LENGTH_DELIMITED);
   }
 }

@@ -59,14 +59,14 @@ public final class PacketDecoder {
     boolean isEmpty = true;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (tag) {
-        case 1 << 3 | MessageWriter.VARINT -> channel = in.readRawVarint64();
-        case OutboundPacket.MESSAGE << 3 | MessageWriter.LENGTH_DELIMITED -> {
+        case (1 << 3) | MessageWriter.VARINT -> channel = in.readRawVarint64();
+        case (OutboundPacket.MESSAGE << 3) | MessageWriter.LENGTH_DELIMITED -> {
           require(packet == null, "two packets in one message");
           Message message = choice(Message.class);
           packet = message == null ? null : new Packet.Raft(message);
           isEmpty = false;
         }
-        case OutboundPacket.PACKET << 3 | MessageWriter.LENGTH_DELIMITED -> {
+        case (OutboundPacket.PACKET << 3) | MessageWriter.LENGTH_DELIMITED -> {
           require(packet == null, "two packets in one message");
           packet = choice(Packet.class);
           isEmpty = false;
@@ -113,7 +113,7 @@ public final class PacketDecoder {
           require(entries.isEmpty(), "the previous position comes after the entries");
           n[(tag >>> 3) - 1] = in.readRawVarint64();
         }
-        case 6 << 3 | MessageWriter.LENGTH_DELIMITED -> {
+        case (6 << 3) | MessageWriter.LENGTH_DELIMITED -> {
           entries = entries.isEmpty() ? new ArrayList<>(capacity()) : entries;
           require(entries.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " entries");
           entries.add(entry(n[3] + entries.size() + 1));
@@ -158,7 +158,7 @@ public final class PacketDecoder {
   private <T> List<T> items(int dataField, Function<Fields, T> create) throws IOException {
     List<T> items = new ArrayList<>(capacity());
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      if (tag == (1 << 3 | MessageWriter.LENGTH_DELIMITED)) {
+      if (tag == ((1 << 3) | MessageWriter.LENGTH_DELIMITED)) {
         require(items.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " proposals or outcomes");
         items.add(create.apply(readItem(dataField)));
       } else {

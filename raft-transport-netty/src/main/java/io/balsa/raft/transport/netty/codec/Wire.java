@@ -28,7 +28,7 @@ public final class Wire {
     }
     // This text comes from the JDK. Those of the operating system depend on the locale.
     return failure instanceof ClosedChannelException
-        || failure instanceof IOException && rootOf(failure).startsWith("Connection reset");
+        || (failure instanceof IOException && rootOf(failure).startsWith("Connection reset"));
   }
 
   /** Returns the most specific message: that of a certificate error, or of the innermost cause. */

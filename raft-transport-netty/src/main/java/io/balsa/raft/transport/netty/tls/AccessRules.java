@@ -46,7 +46,7 @@ public record AccessRules(String cluster, Authorizer authorizer) {
   }
 
   private boolean isOfCluster(Principal principal) {
-    return principal instanceof Principal.Node node && node.cluster().equals(cluster)
-        || principal instanceof Principal.Client client && client.cluster().equals(cluster);
+    return (principal instanceof Principal.Node node && node.cluster().equals(cluster))
+        || (principal instanceof Principal.Client client && client.cluster().equals(cluster));
   }
 }

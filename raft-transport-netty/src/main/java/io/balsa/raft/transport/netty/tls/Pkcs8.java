@@ -37,7 +37,7 @@ final class Pkcs8 {
     }
     int value = 0;
     for (int i = length & 0x7f; i > 0; i--) {
-      value = value << 8 | der.get() & 0xff;
+      value = (value << 8) | (der.get() & 0xff);
     }
     return value;
   }
@@ -56,7 +56,7 @@ final class Pkcs8 {
       int lengthBytes = size < 0x100 ? 1 : size < 0x10000 ? 2 : 3;
       out.write(0x80 | lengthBytes);
       for (int i = lengthBytes - 1; i >= 0; i--) {
-        out.write(size >>> 8 * i);
+        out.write(size >>> (8 * i));
       }
     }
     out.writeBytes(content.toByteArray());

@@ -26,7 +26,7 @@ final class Der {
       out.write(content.size());
     } else {
       int skipped = length[0] == 0 ? 1 : 0;
-      out.write(0x80 | length.length - skipped);
+      out.write(0x80 | (length.length - skipped));
       out.write(length, skipped, length.length - skipped);
     }
     out.writeBytes(content.toByteArray());
@@ -69,7 +69,7 @@ final class Der {
     for (int i = 2; i < parts.length; i++) {
       for (int shift = 28; shift > 0; shift -= 7) {
         if (parts[i] >>> shift != 0) {
-          out.write(0x80 | parts[i] >>> shift & 0x7f);
+          out.write(0x80 | ((parts[i] >>> shift) & 0x7f));
         }
       }
       out.write(parts[i] & 0x7f);

@@ -168,7 +168,7 @@ public final class RandomRecords {
 
   /** Returns a number below 2^61, with all lengths equally likely. */
   private static long number(SplittableRandom random) {
-    return random.nextLong() >>> 3 + random.nextInt(61);
+    return random.nextLong() >>> (3 + random.nextInt(61));
   }
 
   private static Configuration configuration(SplittableRandom random) {

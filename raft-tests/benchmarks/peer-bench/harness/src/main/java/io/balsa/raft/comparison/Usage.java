@@ -107,7 +107,7 @@ record Usage(
   private static Path disk() {
     try {
       long id = (Long) Files.getAttribute(Path.of(""), "unix:dev");
-      return Path.of("/sys/dev/block/%d:%d/stat".formatted(id >>> 8 & 0xfff, id & 0xff));
+      return Path.of("/sys/dev/block/%d:%d/stat".formatted((id >>> 8) & 0xfff, id & 0xff));
     } catch (IOException | UnsupportedOperationException e) {
       return Path.of("no such file");
     }
