@@ -42,11 +42,14 @@ public final class CorruptDataException extends StorageException {
    */
   public CorruptDataException(String file, long offset, long index, String detail, String advice) {
     super(
-        (file + " is corrupt at offset " + offset)
-            + (index > 0 ? ", from log index " + index + " on" : "")
-            + (": " + detail + ". " + advice)
-            + ". Do not restore an older copy of the directory: acknowledged commands could be"
-            + " lost.");
+        ("%s is corrupt at offset %s%s: %s. %s. Do not restore an older copy of the directory:"
+                + " acknowledged commands could be lost.")
+            .formatted(
+                file,
+                offset,
+                index > 0 ? ", from log index " + index + " on" : "",
+                detail,
+                advice));
     this.file = file;
     this.offset = offset;
     this.index = index;

@@ -92,10 +92,12 @@ final class ClusterBootstrap {
     if (missing.isEmpty()) {
       return "all members are running, the cluster starts";
     }
-    return "cannot bootstrap the cluster yet, because these members are not connected: "
-        + missing
-        + ". Start all members, each with the same members(...) and the same initial state;"
-        + (" this node has " + members.members())
-        + (digest == StateMachine.NO_DIGEST ? "" : " and the digest() " + digest);
+    return ("cannot bootstrap the cluster yet, because these members are not connected: %s. Start"
+            + " all members, each with the same members(...) and the same initial state; this node"
+            + " has %s%s")
+        .formatted(
+            missing,
+            members.members(),
+            digest == StateMachine.NO_DIGEST ? "" : " and the digest() " + digest);
   }
 }

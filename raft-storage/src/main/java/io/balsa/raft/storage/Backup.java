@@ -183,8 +183,9 @@ public final class Backup {
           file + " was written by a newer version of Balsa. Use that version or a later one", e);
     } catch (CorruptDataException e) {
       throw new StorageException(
-          (file + " is not a complete and valid backup; the problem is at offset " + e.offset())
-              + ". Check the path, or use another copy",
+          ("%s is not a complete and valid backup; the problem is at offset %s. Check the path, or"
+                  + " use another copy")
+              .formatted(file, e.offset()),
           e);
     }
   }
@@ -312,10 +313,10 @@ public final class Backup {
   private void refuseData(Path directory, RecoveredLog log) throws StorageException {
     if (log.lastIndex() > 0 || !log.hardState().equals(HardState.INITIAL)) {
       throw new StorageException(
-          (directory + " has the data of a node of group " + group)
-              + (", up to index " + log.lastIndex())
-              + ", which was not changed. Choose an empty directory. If the directory belongs to a"
-              + " RaftHost, first delete only this group with \"balsa groups delete\"");
+          ("%s has the data of a node of group %s, up to index %s, which was not changed. Choose an"
+                  + " empty directory. If the directory belongs to a RaftHost, first delete only"
+                  + " this group with \"balsa groups delete\"")
+              .formatted(directory, group, log.lastIndex()));
     }
   }
 

@@ -125,8 +125,8 @@ public final class FileStorage implements Storage {
     Set<String> expected = group == null ? Objects.requireNonNull(host).groups() : Set.of(group);
     if (!expected.isEmpty() && !expected.contains(name)) {
       throw new StorageException(
-          (directory.path() + " belongs to group " + String.join(", ", expected))
-              + (", not to " + name + ". Use the storage of group " + name));
+          "%s belongs to group %s, not to %s. Use the storage of group %s"
+              .formatted(directory.path(), String.join(", ", expected), name, name));
     }
   }
 

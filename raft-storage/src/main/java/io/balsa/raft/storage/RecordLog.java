@@ -118,9 +118,10 @@ final class RecordLog implements HostLog {
   private void checkPair(boolean isPair, String fault) throws StorageException {
     if (!isPair) {
       throw new StorageException(
-          (this + " " + fault + ". The directory and the log storage belong together: use the")
-              + " original ones. If one is lost and the other nodes have a majority, empty both;"
-              + " the cluster adds the node again");
+          ("%s %s. The directory and the log storage belong together: use the original ones. If one"
+                  + " is lost and the other nodes have a majority, empty both; the cluster adds"
+                  + " the node again")
+              .formatted(this, fault));
     }
   }
 
@@ -258,8 +259,8 @@ final class RecordLog implements HostLog {
       } catch (Exception e) {
         throw fail(
             new StorageException(
-                ("could not " + verb + " " + this + ": " + e)
-                    + ". Fix the cause; a running node then resumes by itself",
+                "could not %s %s: %s. Fix the cause; a running node then resumes by itself"
+                    .formatted(verb, this, e),
                 e));
       } catch (Error e) {
         throw fail(e);

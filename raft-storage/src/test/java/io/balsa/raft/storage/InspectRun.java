@@ -49,10 +49,15 @@ public final class InspectRun {
   private void describe(InspectedGroup group) {
     Configuration members = group.configuration();
     output +=
-        ("group " + group.name() + ", cluster " + (members == null ? "" : members.clusterId()))
-            + (", first " + (group.log().start().index() + 1) + ", last " + group.log().last())
-            + (", committed " + group.log().commitIndex() + ", " + group.log().hardState())
-            + (", snapshot " + group.snapshot() + "\n");
+        "group %s, cluster %s, first %s, last %s, committed %s, %s, snapshot %s\n"
+            .formatted(
+                group.name(),
+                members == null ? "" : members.clusterId(),
+                group.log().start().index() + 1,
+                group.log().last(),
+                group.log().commitIndex(),
+                group.log().hardState(),
+                group.snapshot());
   }
 
   /** Returns facts about the directory, and the problem. */

@@ -178,8 +178,8 @@ public final class LogWriter {
     } catch (Exception e) {
       events.error(
           Kind.STORAGE,
-          "could not record that the state on disk is wrong, so a restart would serve it: "
-              + (e + ". " + ReplicatedStateMachine.REBUILD),
+          "could not record that the state on disk is wrong, so a restart would serve it: %s. %s"
+              .formatted(e, ReplicatedStateMachine.REBUILD),
           e);
     }
   }

@@ -71,12 +71,11 @@ final class LostWriteDetector {
     boolean hasLog = kept == last.index() ? log.contains(last) : log.lastIndex() >= kept;
     if (found.term() < hardState.term() || !hasVote || !hasLog) {
       throw new StorageException(
-          ("the storage has lost acknowledged writes: it now has " + found)
-              + (" and a log up to " + log.last() + ", but before it had " + hardState)
-              + (" and a log up to " + (kept == last.index() ? last : kept))
-              + ". Restore the original directory. If that directory is lost and a healthy"
-              + " majority has the data, start this node with an empty directory: the cluster adds the"
-              + " node again");
+          ("the storage has lost acknowledged writes: it now has %s and a log up to %s, but before"
+                  + " it had %s and a log up to %s. Restore the original directory. If that"
+                  + " directory is lost and a healthy majority has the data, start this node with"
+                  + " an empty directory: the cluster adds the node again")
+              .formatted(found, log.last(), hardState, kept == last.index() ? last : kept));
     }
   }
 }

@@ -62,9 +62,9 @@ public final class SessionTableCodec {
     int version = in.readUnsignedByte();
     if (version != VERSION) {
       throw new IOException(
-          ("the session table in the snapshot has version " + version)
-              + (", but this version of the library supports only " + VERSION)
-              + ". Start the node with the newer version that it had before");
+          ("the session table in the snapshot has version %s, but this version of the library"
+                  + " supports only %s. Start the node with the newer version that it had before")
+              .formatted(version, VERSION));
     }
     SessionTable table = new SessionTable(maxResultBytes);
     table.advanceTo(in.readLong());

@@ -274,14 +274,16 @@ public final class SnapshotDownload {
   }
 
   private String describeStall(boolean isJoining) {
-    return ("the download of a snapshot has not grown for " + STALL + " election timeouts: ")
-        + (isDiskBusy()
-            ? "this node still writes or verifies the file, or takes a snapshot of its own."
-                + " Check its disk, and whether its SnapshotWriter blocks"
-            : isUnsent
-                ? "the leader is not reached, or other groups of a host download first"
-                : "node " + sender + " sends no chunk. See its status, and check the network")
-        + (isJoining ? ". If the change that adds this node has failed, repeat it" : "");
+    return "the download of a snapshot has not grown for %s election timeouts: %s%s"
+        .formatted(
+            STALL,
+            isDiskBusy()
+                ? "this node still writes or verifies the file, or takes a snapshot of its own."
+                    + " Check its disk, and whether its SnapshotWriter blocks"
+                : isUnsent
+                    ? "the leader is not reached, or other groups of a host download first"
+                    : "node " + sender + " sends no chunk. See its status, and check the network",
+            isJoining ? ". If the change that adds this node has failed, repeat it" : "");
   }
 
   /** Returns why this node lacks a snapshot that it needs, or an empty string. */

@@ -37,8 +37,8 @@ class LogCommandsTest {
         .containsExactly(
             "directory  path " + directory + "  node n1",
             "segment    number 1  bytes 67108864",
-            ("group      name orders  incarnation " + StoppedNode.INCARNATION)
-                + ("  cluster " + StoppedNode.CLUSTER),
+            "group      name orders  incarnation %s  cluster %s"
+                .formatted(StoppedNode.INCARNATION, StoppedNode.CLUSTER),
             "log        firstIndex 1  lastIndex 5  lastTerm 6  committed 2  term 7  votedFor n2",
             "result     status valid");
   }

@@ -21,13 +21,16 @@ public final class StoppedNode {
   public static final UUID CLUSTER = new UUID(3, 4);
   public static final UUID INCARNATION = new UUID(1, 2);
   public static final String MEMBERS =
-      ("cluster " + CLUSTER)
-          + ("\nvoter n1=host1:1 " + INCARNATION)
-          + ("\nvoter n4=host4:4 " + new UUID(0, 4))
-          + ("\noutgoing n1=host1:1 " + INCARNATION)
-          + ("\noutgoing n2=host2:2 " + new UUID(0, 2))
-          + ("\noutgoing n3=host3:3 " + new UUID(0, 3))
-          + "\n";
+      """
+      cluster %s
+      voter n1=host1:1 %s
+      voter n4=host4:4 %s
+      outgoing n1=host1:1 %s
+      outgoing n2=host2:2 %s
+      outgoing n3=host3:3 %s
+      """
+          .formatted(
+              CLUSTER, INCARNATION, new UUID(0, 4), INCARNATION, new UUID(0, 2), new UUID(0, 3));
 
   private StoppedNode() {}
 

@@ -71,8 +71,9 @@ public final class Coordination implements AutoCloseable {
   public static Coordination of(RaftNode<?> node, CoordinationState state) {
     if (!node.replicates(state.module())) {
       throw new IllegalArgumentException(
-          ("node " + node.status().id() + " does not have this CoordinationState.")
-              + " Build each node with decorate(state::beside) of a new state, and pass that state");
+          ("node %s does not have this CoordinationState. Build each node with"
+                  + " decorate(state::beside) of a new state, and pass that state")
+              .formatted(node.status().id()));
     }
     return of(node, service -> state);
   }

@@ -81,11 +81,9 @@ public final class DirectoryLock implements AutoCloseable {
     file = shared ? FileIo.openForReading(path) : FileIo.openOrCreate(path);
     if (tryLock(shared) == null) {
       throw new StorageException(
-          path.getParent()
-              + (" is open in another process. Stop that process, which \"fuser "
-                  + path
-                  + "\" shows")
-              + ", or use another directory");
+          ("%s is open in another process. Stop that process, which \"fuser %s\" shows, or use"
+                  + " another directory")
+              .formatted(path.getParent(), path));
     }
   }
 
@@ -96,10 +94,10 @@ public final class DirectoryLock implements AutoCloseable {
       throw e;
     } catch (IOException e) {
       throw new StorageException(
-          directory
-              + (" is on a file system that cannot lock files: " + e.getMessage())
-              + ". Without a lock, two processes could corrupt the log. Use a local disk, or enable"
-              + " locks for this mount (NFS: version 4, or a running lock service)",
+          ("%s is on a file system that cannot lock files: %s. Without a lock, two processes could"
+                  + " corrupt the log. Use a local disk, or enable locks for this mount (NFS:"
+                  + " version 4, or a running lock service)")
+              .formatted(directory, e.getMessage()),
           e);
     }
   }

@@ -73,12 +73,14 @@ public final class DiskSpace {
   public String warning(boolean hasNext) {
     try {
       return !Files.isWritable(directory) && Files.getFileStore(directory).isReadOnly()
-          ? ("the file system of " + directory + " is read-only. Check the disk for errors, and")
-              + " mount it writable; until then, this node neither votes nor acknowledges entries"
+          ? ("the file system of %s is read-only. Check the disk for errors, and mount it"
+                  + " writable; until then, this node neither votes nor acknowledges entries")
+              .formatted(directory)
           : warning(usableSpace(), hasNext);
     } catch (IOException e) {
-      return ("cannot determine the free space in " + directory + ": " + e)
-          + ". Check the directory, and that the process has free file descriptors";
+      return ("cannot determine the free space in %s: %s. Check the directory, and that the process"
+              + " has free file descriptors")
+          .formatted(directory, e);
     }
   }
 

@@ -9,9 +9,9 @@ public final class NewerFormatException extends StorageException {
 
   private NewerFormatException(Path file, String what, long found, long supported) {
     super(
-        (file + " has " + what + " " + found)
-            + (", but this version of the library supports at most " + supported)
-            + ". No file was changed. Start the node with the newer version that it had before");
+        ("%s has %s %s, but this version of the library supports at most %s. No file was changed."
+                + " Start the node with the newer version that it had before")
+            .formatted(file, what, found, supported));
   }
 
   /** Refuses a format that is newer than the supported one. */

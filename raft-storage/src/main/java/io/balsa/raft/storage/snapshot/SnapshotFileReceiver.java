@@ -55,9 +55,8 @@ final class SnapshotFileReceiver implements SnapshotStore.Receiver {
     store.checkOpen();
     if (bytes.length > snapshot.bytes() - received) {
       throw new StorageException(
-          file
-              + (": received " + bytes.length + " bytes at offset " + received)
-              + (", beyond the announced size of " + snapshot.bytes() + " bytes"));
+          "%s: received %s bytes at offset %s, beyond the announced size of %s bytes"
+              .formatted(file, bytes.length, received, snapshot.bytes()));
     }
     store.space.checkRoomBesideLog(received, bytes.length);
     try {

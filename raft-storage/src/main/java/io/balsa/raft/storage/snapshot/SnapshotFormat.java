@@ -55,9 +55,12 @@ public final class SnapshotFormat {
   /** Returns the name of the file. The numbers have leading zeros, so that names sort by index. */
   static String fileName(SnapshotMetadata snapshot, String suffix) {
     LogPosition last = snapshot.last();
-    return FileIo.digits(last.index(), DIGITS)
-        + ("-" + FileIo.digits(last.term(), DIGITS))
-        + ("-" + snapshot.id() + suffix);
+    return "%s-%s-%s%s"
+        .formatted(
+            FileIo.digits(last.index(), DIGITS),
+            FileIo.digits(last.term(), DIGITS),
+            snapshot.id(),
+            suffix);
   }
 
   /** Returns the position in a file name, null if it is not the name of a snapshot. */

@@ -101,10 +101,9 @@ public final class DataDirectory {
 
   public StorageException couldNotOpen(IOException cause) {
     return new StorageException(
-        path
-            + (": could not open the log: " + cause)
-            + ". Check the disk and the permissions of the files; a running node then resumes by"
-            + " itself",
+        ("%s: could not open the log: %s. Check the disk and the permissions of the files; a"
+                + " running node then resumes by itself")
+            .formatted(path, cause),
         cause);
   }
 
@@ -145,8 +144,9 @@ public final class DataDirectory {
 
   private StorageException otherLog(String fault) {
     return new StorageException(
-        (path + " uses " + fault + ". To change the storage, start one node at a time with an")
-            + " empty directory; the cluster adds it again");
+        ("%s uses %s. To change the storage, start one node at a time with an empty directory; the"
+                + " cluster adds it again")
+            .formatted(path, fault));
   }
 
   /** Returns the owner of the directory, null if it is empty. Changes nothing. */

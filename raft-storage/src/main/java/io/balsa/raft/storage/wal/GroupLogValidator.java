@@ -49,8 +49,7 @@ public final class GroupLogValidator {
     long covered = Math.min(snapshot, log.last().index());
     if (upTo > covered) {
       throw new IllegalArgumentException(
-          ("entry " + upTo + " is not covered by a snapshot")
-              + ("; the last covered entry is " + covered));
+          "entry " + upTo + " is not covered by a snapshot; the last covered entry is " + covered);
     }
   }
 

@@ -36,8 +36,8 @@ public record Owner(NodeId node, UUID secret) {
   public void check(Path directory, NodeId other) throws StorageException {
     if (!node.equals(other)) {
       throw new StorageException(
-          (directory + " belongs to node " + node + ", not to " + other)
-              + (". Use the directory of node " + other));
+          "%s belongs to node %s, not to %s. Use the directory of node %s"
+              .formatted(directory, node, other, other));
     }
   }
 }

@@ -333,9 +333,9 @@ public final class SharedLog implements HostLog {
       throw error;
     }
     return new StorageException(
-        (directory.path() + ": " + what + ": " + cause)
-            + ". The log of this host accepts no more writes. Fix the cause; the running groups"
-            + " then resume by themselves",
+        ("%s: %s: %s. The log of this host accepts no more writes. Fix the cause; the running"
+                + " groups then resume by themselves")
+            .formatted(directory.path(), what, cause),
         cause);
   }
 
@@ -458,9 +458,9 @@ public final class SharedLog implements HostLog {
     long first = Math.max(appender.oldest(), locked(groups::firstSegment));
     for (long number = first; number < present; number++) {
       if (Files.notExists(appender.file(number))) {
-        return (appender.file(number) + " is missing, so this node could not start again.")
-            + " Take a backup now. If a healthy majority has the data, restart the node with an"
-            + " empty directory";
+        return ("%s is missing, so this node could not start again. Take a backup now. If a healthy"
+                + " majority has the data, restart the node with an empty directory")
+            .formatted(appender.file(number));
       }
     }
     return "";

@@ -151,10 +151,10 @@ public final class ClusterRecovery {
     for (Survivor survivor : survivors) {
       if (!survivor.isOfSameClusterAs(survivors.get(0))) {
         err.println(
-            (survivor.directory() + " and " + survivors.get(0).directory() + " belong to different")
-                + " clusters or groups. Name the directories of one cluster only. If an interrupted"
-                + " recovery has made a node the only voter of a new cluster, it is complete: start"
-                + " this node");
+            ("%s and %s belong to different clusters or groups. Name the directories of one cluster"
+                    + " only. If an interrupted recovery has made a node the only voter of a new"
+                    + " cluster, it is complete: start this node")
+                .formatted(survivor.directory(), survivors.get(0).directory()));
         return REFUSED;
       }
     }
@@ -204,9 +204,9 @@ public final class ClusterRecovery {
 
   private void suggest(Survivor best, String scope) {
     text.println(
-        (best.directory() + " has the most up-to-date log" + scope)
-            + (". It ends at " + best.end() + ".")
-            + " Nothing was changed. To recover the cluster from this node, use these options:");
+        ("%s has the most up-to-date log%s. It ends at %s. Nothing was changed. To recover the"
+                + " cluster from this node, use these options:")
+            .formatted(best.directory(), scope, best.end()));
     String address = best.address() == null ? "HOST:PORT" : best.address();
     String ofGroup = group == null ? "" : " --group " + group;
     text.println("  --take " + best.directory() + " --address " + address + ofGroup);
@@ -221,10 +221,11 @@ public final class ClusterRecovery {
         survivors.stream().filter(s -> s.directory().equals(directory)).findFirst().orElseThrow();
     if (best.isMoreUpToDateThan(taken)) {
       err.println(
-          (best.directory() + " has a more up-to-date log: it ends at " + best.end())
-              + (", but the log in " + taken.directory() + " ends at " + taken.end())
-              + (". Run the command with --take " + best.directory())
-              + ". If you can't use that directory, leave it out of the arguments");
+          ("%s has a more up-to-date log: it ends at %s, but the log in %s ends at %s. Run the"
+                  + " command with --take %s. If you can't use that directory, leave it out of the"
+                  + " arguments")
+              .formatted(
+                  best.directory(), best.end(), taken.directory(), taken.end(), best.directory()));
       return REFUSED;
     }
     checkUser(taken);
@@ -242,11 +243,12 @@ public final class ClusterRecovery {
     }
     taken.group().replaceMembers(address, context.cluster, report(taken));
     text.println(
-        ("Done. Start " + taken.node() + " with its usual command. It is the only voter of the")
-            + " new cluster"
-            + (group == null
-                ? OTHER_NODES
-                : ". Recover each other group of the directory separately"));
+        "Done. Start %s with its usual command. It is the only voter of the new cluster%s"
+            .formatted(
+                taken.node(),
+                group == null
+                    ? OTHER_NODES
+                    : ". Recover each other group of the directory separately"));
     if (facts.json()) {
       String cluster = context.cluster.toString();
       facts.print(
@@ -257,14 +259,25 @@ public final class ClusterRecovery {
 
   /** Returns the description of the recovery for the log. */
   private String report(Survivor taken) {
-    return ("recovered from the loss of a majority\n")
-        + ("at " + context.now + "\n")
-        + ("by " + FactPrinter.printable(context.user) + "\n")
-        + ("node " + taken.node() + " " + taken.group().incarnation() + "\n")
-        + ("log " + taken.group().log().last() + " term " + taken.group().log().hardState().term())
-        + (" committed " + taken.group().log().commitIndex() + "\n")
-        + ("new cluster " + context.cluster + "\n")
-        + ("before:\n" + taken.group().configuration());
+    return """
+        recovered from the loss of a majority
+        at %s
+        by %s
+        node %s %s
+        log %s term %s committed %s
+        new cluster %s
+        before:
+        %s"""
+        .formatted(
+            context.now,
+            FactPrinter.printable(context.user),
+            taken.node(),
+            taken.group().incarnation(),
+            taken.group().log().last(),
+            taken.group().log().hardState().term(),
+            taken.group().log().commitIndex(),
+            context.cluster,
+            taken.group().configuration());
   }
 
   /** Refuses another user than the owner of the files: the node could not read the new files. */
@@ -275,19 +288,20 @@ public final class ClusterRecovery {
     String owner = Files.getOwner(taken.directory().resolve("wal")).getName();
     if (!List.of(owner, UNKNOWN).contains(context.user)) {
       throw new StorageException(
-          (taken.directory() + " belongs to the user " + owner)
-              + (", but this command runs as " + context.user)
-              + (". The node would be unable to read the new files. Run this command as " + owner));
+          ("%s belongs to the user %s, but this command runs as %s. The node would be unable to"
+                  + " read the new files. Run this command as %s")
+              .formatted(taken.directory(), owner, context.user, owner));
     }
   }
 
   private void announce(Survivor taken, Configuration next) {
     text.println(
-        (taken.node() + " becomes the only voter of a new cluster. Its log ends at " + taken.end())
-            + (". The new configuration is:\n" + next)
-            + "WARNING: Acknowledged entries that are not in this log are permanently lost.\n"
-            + "Entries in this log that were never acknowledged become committed.\n"
-            + "Never start the other members again with their present directories.");
+        """
+        %s becomes the only voter of a new cluster. Its log ends at %s. The new configuration is:
+        %sWARNING: Acknowledged entries that are not in this log are permanently lost.
+        Entries in this log that were never acknowledged become committed.
+        Never start the other members again with their present directories."""
+            .formatted(taken.node(), taken.end(), next));
   }
 
   private boolean isTyped(NodeId node) throws IOException {

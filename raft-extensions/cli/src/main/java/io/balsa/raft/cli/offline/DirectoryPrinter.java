@@ -36,8 +36,11 @@ public final class DirectoryPrinter {
         inspection.groups().stream().filter(g -> group == null || g.name().equals(group)).toList();
     if (groups.isEmpty() && group != null && inspection.problem() == null) {
       throw new StorageException(
-          (directory + " has no group " + group + ". Its groups are ")
-              + inspection.groups().stream().map(InspectedGroup::name).toList());
+          "%s has no group %s. Its groups are %s"
+              .formatted(
+                  directory,
+                  group,
+                  inspection.groups().stream().map(InspectedGroup::name).toList()));
     }
   }
 

@@ -27,8 +27,8 @@ record Survivor(Path directory, InspectedGroup group) {
           inspection.groups().stream().filter(g -> name == null || g.name().equals(name)).toList();
       if (found.size() > 1) {
         throw new StorageException(
-            (directory + " has several groups. Add --group with one of ")
-                + found.stream().map(InspectedGroup::name).toList());
+            "%s has several groups. Add --group with one of %s"
+                .formatted(directory, found.stream().map(InspectedGroup::name).toList()));
       }
       if (found.size() == 1 && found.get(0).problem() != null) {
         throw found.get(0).problem();

@@ -145,13 +145,16 @@ class ClusterRecoveryTest {
     assertThat(entries()).hasSize(42);
     assertThat(new String(entries().get(41).data(), UTF_8))
         .isEqualTo(
-            "recovered from the loss of a majority\n"
-                + "at 2026-03-04T05:06:07Z\n"
-                + ("by " + user + "\n")
-                + ("node n1 " + StoppedNode.INCARNATION + "\n")
-                + "log 40@5 term 7 committed 2\n"
-                + ("new cluster " + NEW + "\n")
-                + ("before:\n" + StoppedNode.MEMBERS));
+            """
+            recovered from the loss of a majority
+            at 2026-03-04T05:06:07Z
+            by %s
+            node n1 %s
+            log 40@5 term 7 committed 2
+            new cluster %s
+            before:
+            %s"""
+                .formatted(user, StoppedNode.INCARNATION, NEW, StoppedNode.MEMBERS));
   }
 
   /** The node could not read files of another user. */

@@ -72,8 +72,9 @@ final class CommittedNeverLost implements Invariant {
     if (found < Math.max(owed, start)) {
       throw new Violated(
           NAME,
-          ("the disk of " + node.id + " has a snapshot up to " + found)
-              + (", but had one up to " + owed + ", and the log begins after " + start));
+          ("the disk of %s has a snapshot up to %s, but had one up to %s,"
+                  + " and the log begins after %s")
+              .formatted(node.id, found, owed, start));
     }
   }
 

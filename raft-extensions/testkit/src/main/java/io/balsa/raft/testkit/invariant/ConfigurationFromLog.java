@@ -183,8 +183,12 @@ final class ConfigurationFromLog implements Invariant {
       throw violated(
           node,
           inForce.configuration,
-          ("at " + inForce.index + ", but its " + snapshot + " has that of ")
-              + (snapshot.configurationIndex() + ":\n" + snapshot.configuration()));
+          "at %s, but its %s has that of %s:\n%s"
+              .formatted(
+                  inForce.index,
+                  snapshot,
+                  snapshot.configurationIndex(),
+                  snapshot.configuration()));
     }
   }
 

@@ -36,11 +36,11 @@ final class EqualStates implements Invariant {
     } else if (hashes[index] != hash) {
       throw new Violated(
           "Equal States",
-          ("the state machines differ at index " + index + ": " + node + " has the state hash ")
-              + (Long.toHexString(hash) + ", another node, or this one before a restart, had ")
-              + (Long.toHexString(hashes[index]) + ". The result of apply() must depend only on")
-              + " the commands. Common causes are a clock, a random number, the order of a hash"
-              + " set, an array that is compared by identity, and a static field");
+          ("the state machines differ at index %s: %s has the state hash %s, another node, or this"
+                  + " one before a restart, had %s. The result of apply() must depend only on the"
+                  + " commands. Common causes are a clock, a random number, the order of a hash"
+                  + " set, an array that is compared by identity, and a static field")
+              .formatted(index, node, Long.toHexString(hash), Long.toHexString(hashes[index])));
     }
   }
 }

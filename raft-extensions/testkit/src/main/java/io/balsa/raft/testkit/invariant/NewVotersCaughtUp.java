@@ -65,10 +65,9 @@ final class NewVotersCaughtUp implements Invariant {
       if (isNew && reached.getOrDefault(voter.id(), 0L) < before.index) {
         throw new Violated(
             "New Voters Caught Up",
-            leader.id
-                + (" makes " + voter.id() + " a voter")
-                + (", but the log of that node never reached index " + before.index)
-                + ", at which the change was prepared");
+            ("%s makes %s a voter, but the log of that node never reached index %s, at which the"
+                    + " change was prepared")
+                .formatted(leader.id, voter.id(), before.index));
       }
     }
   }
