@@ -40,7 +40,9 @@ final class PriorityPause {
 
   /** This node becomes the leader, or a voter connects to the leader. */
   void start() {
-    pause = ticks < 2 * pause ? pause : shortest;
+    if (ticks >= 2 * pause) {
+      pause = shortest;
+    }
     ticks = options.spreadsLeaders() ? -random.nextInt(shortest) : 0;
   }
 

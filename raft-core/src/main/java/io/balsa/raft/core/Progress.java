@@ -153,7 +153,9 @@ final class Progress {
 
   /** Records a streamed message with entries up to an index. */
   void sent(long lastIndex, long bytes, long now) {
-    progressedAt = hasMessagesInFlight() ? progressedAt : now;
+    if (!hasMessagesInFlight()) {
+      progressedAt = now;
+    }
     int slot = (oldest + inFlight) % sentIndexes.length;
     sentIndexes[slot] = lastIndex;
     sentBytes[slot] = bytes;
@@ -164,7 +166,9 @@ final class Progress {
 
   /** Records a message that must be acknowledged before the next one. */
   void sentAndWaits(long now) {
-    progressedAt = hasMessagesInFlight() ? progressedAt : now;
+    if (!hasMessagesInFlight()) {
+      progressedAt = now;
+    }
     waiting = true;
   }
 
@@ -200,8 +204,12 @@ final class Progress {
     }
     matchIndex = index;
     if (index > logStart) {
-      timeout = index > resentUpTo ? 2 * (now - progressedAt) : timeout;
-      resentUpTo = resentUpTo == UNTIL_NEXT_MATCH ? index : resentUpTo;
+      if (index > resentUpTo) {
+        timeout = 2 * (now - progressedAt);
+      }
+      if (resentUpTo == UNTIL_NEXT_MATCH) {
+        resentUpTo = index;
+      }
       progressedAt = now;
       tailRepetitions = 0;
     }

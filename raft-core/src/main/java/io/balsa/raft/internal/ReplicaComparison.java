@@ -29,7 +29,9 @@ final class ReplicaComparison {
   }
 
   void compare(Checkpoint own, Map<NodeId, ReplicaReport> reports) {
-    previous = own.index() == latest.index() ? previous : latest;
+    if (own.index() != latest.index()) {
+      previous = latest;
+    }
     latest = own;
     differing.removeIf(id -> !reports.containsKey(id) || reports.get(id).diverged());
     reports.forEach(

@@ -269,7 +269,9 @@ public final class Backup {
     }
     Configuration first = Configuration.of(voters);
     for (Member other : voters) {
-      first = other.equals(node) ? first : Configurations.rejoining(first, other.id(), null);
+      if (!other.equals(node)) {
+        first = Configurations.rejoining(first, other.id(), null);
+      }
     }
     Environment environment = Environment.system();
     try (HostStorage host = open(directory, environment)) {

@@ -87,7 +87,9 @@ public final class InspectedGroup {
     } catch (NewerFormatException e) {
       throw e;
     } catch (StorageException e) {
-      problem = problem == null ? e : problem;
+      if (problem == null) {
+        problem = e;
+      }
     }
   }
 

@@ -271,7 +271,9 @@ final class RecordLog implements HostLog {
   }
 
   private <T extends Throwable> T fail(T cause) {
-    failure = failure == null ? cause : failure;
+    if (failure == null) {
+      failure = cause;
+    }
     return cause;
   }
 

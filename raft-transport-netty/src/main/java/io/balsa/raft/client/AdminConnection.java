@@ -103,12 +103,13 @@ final class AdminConnection implements ResponseReceiver {
   /** Fails a request. The outcome is unknown only if a change was sent. */
   private void fail(Pending request, String problem) {
     String reason = address + ": " + problem;
-    request.response.completeExceptionally(
-        request.isChange && isConnected
-            ? new OutcomeUnknownException(reason)
-            : closedBy != null
-                ? new ClosedException(reason, null)
-                : new NotExecutedException(reason));
+    if (request.isChange && isConnected) {
+      request.response.completeExceptionally(new OutcomeUnknownException(reason));
+    } else if (closedBy != null) {
+      request.response.completeExceptionally(new ClosedException(reason, null));
+    } else {
+      request.response.completeExceptionally(new NotExecutedException(reason));
+    }
   }
 
   @Override

@@ -158,8 +158,12 @@ final class PendingRequests {
     }
     if (byDeadline.contains(next)) {
       isTurnOfOldest = !isTurnOfOldest;
-      next = isTurnOfOldest ? next : byDeadline.first();
-      next = next.request instanceof ClientRequest.Propose ? commands.first() : next;
+      if (!isTurnOfOldest) {
+        next = byDeadline.first();
+      }
+      if (next.request instanceof ClientRequest.Propose) {
+        next = commands.first();
+      }
     }
     dequeue(next);
     return next;

@@ -45,7 +45,9 @@ public record RecoveredLog(
   private long termAt(long index) {
     long term = start.term();
     for (LogPosition first : termStarts) {
-      term = first.index() <= index ? first.term() : term;
+      if (first.index() <= index) {
+        term = first.term();
+      }
     }
     return term;
   }

@@ -40,13 +40,12 @@ public interface Completion {
     /** The origin sends a command that was not executed to the next leader. */
     @Override
     public void failed(RaftException why) {
-      boolean isUnknown = why.mayBeExecuted();
-      Failure failure =
-          isUnknown
-              ? Failure.UNKNOWN
-              : why instanceof ClosedException ? Failure.NOT_EXECUTED : Failure.of(why);
-      outcomes.add(
-          origin, Packet.Outcome.failed(id, failure, isUnknown ? brief(why) : why.getMessage()));
+      if (why.mayBeExecuted()) {
+        outcomes.add(origin, Packet.Outcome.failed(id, Failure.UNKNOWN, brief(why)));
+      } else {
+        Failure failure = why instanceof ClosedException ? Failure.NOT_EXECUTED : Failure.of(why);
+        outcomes.add(origin, Packet.Outcome.failed(id, failure, why.getMessage()));
+      }
     }
 
     /** Thousands of commands can fail together, with a text of the state machine. */

@@ -186,7 +186,9 @@ final class RunnerPool {
     if (waitsBeforePoll >= lastInVain) {
       int number = waits.incrementAndGet();
       environment.await(ended, STOP_TIMEOUT);
-      lastInVain = ended.isDone() ? lastInVain : number;
+      if (!ended.isDone()) {
+        lastInVain = number;
+      }
     }
   }
 

@@ -208,7 +208,9 @@ public final class HostLink implements Transport.Receiver {
   }
 
   private void checkLater(RemoteProcess process) {
-    process.dueAt = process.dueAt == null ? nanoTime() + repeatNanos : process.dueAt;
+    if (process.dueAt == null) {
+      process.dueAt = nanoTime() + repeatNanos;
+    }
   }
 
   private Map<ProcessId, RemoteProcess> processesOf(NodeId id) {

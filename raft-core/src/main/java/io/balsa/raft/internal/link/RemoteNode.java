@@ -95,13 +95,17 @@ final class RemoteNode {
       warningDueAt = now + PROOF_NANOS;
     }
     boolean isDue = now - warningDueAt >= 0;
-    warningDueAt = isDue ? now + WARNING_NANOS : warningDueAt;
+    if (isDue) {
+      warningDueAt = now + WARNING_NANOS;
+    }
     return isDue;
   }
 
   /** A second process has presented the incarnation of the accepted one. */
   void onDuplicate(ProcessId second, long now) {
-    duplicateSince = second.equals(duplicate) ? duplicateSince : now;
+    if (!second.equals(duplicate)) {
+      duplicateSince = now;
+    }
     duplicate = second;
     duplicateSeenAt = now;
   }

@@ -165,6 +165,9 @@ public final class HealthMonitor {
 
   /** Joins two texts, each of which can be empty. */
   public static String both(String first, String second) {
-    return first.isEmpty() ? second : second.isEmpty() ? first : first + "; " + second;
+    if (first.isEmpty()) {
+      return second;
+    }
+    return second.isEmpty() ? first : first + "; " + second;
   }
 }

@@ -56,7 +56,9 @@ public final class JfrPublisher {
       previous = null;
     } else {
       NodeMetrics now = measurements.read();
-      previous = previous == null ? now : previous;
+      if (previous == null) {
+        previous = now;
+      }
       published.node = node;
       setStatus(published, status);
       setLatencies(published, now);

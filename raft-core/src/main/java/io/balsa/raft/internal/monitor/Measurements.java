@@ -107,7 +107,9 @@ public final class Measurements {
 
   /** Only the first reason counts until there is a leader again. */
   public void lostLeader(LeaderLoss reason) {
-    whyNoLeader = whyNoLeader == null ? reason : whyNoLeader;
+    if (whyNoLeader == null) {
+      whyNoLeader = reason;
+    }
   }
 
   public void foundLeader(boolean isThisNode) {

@@ -69,13 +69,16 @@ public final class ProgressMonitor {
             .filter(follower -> follower.matchIndex() <= status.commitIndex())
             .map(follower -> follower.id().value())
             .collect(Collectors.joining(", "));
-    boolean leads = status.role() == Role.LEADER;
+    String advice;
+    if (!lagging.isEmpty()) {
+      advice = "Check the disk, memory and network of the nodes that store no entries: " + lagging;
+    } else if (status.role() == Role.LEADER) {
+      advice = "Check the disk of this node";
+    } else {
+      advice = "See the status of the leader, node " + status.leader();
+    }
     return "the leader has committed no entry for three election timeouts, so commands wait. "
-        + (lagging.isEmpty()
-            ? leads
-                ? "Check the disk of this node"
-                : "See the status of the leader, node " + status.leader()
-            : "Check the disk, memory and network of the nodes that store no entries: " + lagging);
+        + advice;
   }
 
   /** Returns why no command is executed, or an empty string. */

@@ -43,7 +43,10 @@ public enum Failure {
     if (why instanceof CommandRejectedException) {
       return REJECTED;
     } else if (why instanceof NotExecutedException refusal) {
-      return refusal.isPermanent() ? REFUSED : refusal.isOverload() ? BUSY : NOT_EXECUTED;
+      if (refusal.isPermanent()) {
+        return REFUSED;
+      }
+      return refusal.isOverload() ? BUSY : NOT_EXECUTED;
     } else if (why instanceof ClosedException) {
       return UNAVAILABLE;
     } else if (why instanceof SessionLostException) {

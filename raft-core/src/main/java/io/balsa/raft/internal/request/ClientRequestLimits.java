@@ -56,7 +56,10 @@ final class ClientRequestLimits {
     boolean isUrgent =
         request instanceof ClientRequest.KeepAlive
             || request instanceof ClientRequest.Administrative;
-    return isUrgent ? urgent : isWaiting(request) ? waiting : bytes;
+    if (isUrgent) {
+      return urgent;
+    }
+    return isWaiting(request) ? waiting : bytes;
   }
 
   private static boolean isWaiting(ClientRequest request) {

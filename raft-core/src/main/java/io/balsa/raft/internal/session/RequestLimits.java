@@ -117,8 +117,12 @@ public final class RequestLimits {
    */
   public byte[] copy(byte[] payload) {
     boolean usesMuch = usedByGroup.getAndAdd(payload.length + OVERHEAD) > limit / 256;
-    long reserved =
-        usesMuch && groups.get() > 1 ? limit / 4 : payload.length > partBytes ? limit / 16 : 0;
+    long reserved = 0;
+    if (usesMuch && groups.get() > 1) {
+      reserved = limit / 4;
+    } else if (payload.length > partBytes) {
+      reserved = limit / 16;
+    }
     if (used.addAndGet(payload.length + OVERHEAD) <= limit - reserved) {
       return payload.clone();
     }

@@ -104,7 +104,9 @@ public final class SnapshotDownload {
       repeatOverdueRequest(now);
       return false;
     }
-    grewAt = current == null ? now : grewAt;
+    if (current == null) {
+      grewAt = now;
+    }
     current = fetch;
     if (!same) {
       begin();
@@ -177,7 +179,9 @@ public final class SnapshotDownload {
       if (received > 0) {
         setTimeout(2 * (now - progressedAt)); // since the first request for the chunk
       }
-      grewAt = event.offset() > received ? now : grewAt;
+      if (event.offset() > received) {
+        grewAt = now;
+      }
       nextOffset = event.offset();
       received = event.offset();
       progressedAt = now;
@@ -258,13 +262,17 @@ public final class SnapshotDownload {
   /** Returns true once for each series of failures, because the next attempt may succeed. */
   public boolean takeFailures() {
     boolean areMany = failures >= ATTEMPTS;
-    failures = areMany ? 0 : failures;
+    if (areMany) {
+      failures = 0;
+    }
     return areMany;
   }
 
   /** Looks for a download that does not grow. Called periodically. */
   public void tick(long now, boolean isJoining) {
-    grewAt = complete ? now : grewAt;
+    if (complete) {
+      grewAt = now;
+    }
     boolean isStalled = current != null && now - grewAt >= STALL * minTimeout;
     String found = isStalled ? describeStall(isJoining) : "";
     if (stall.isEmpty() && !found.isEmpty()) {
@@ -277,13 +285,18 @@ public final class SnapshotDownload {
     return "the download of a snapshot has not grown for %s election timeouts: %s%s"
         .formatted(
             STALL,
-            isDiskBusy()
-                ? "this node still writes or verifies the file, or takes a snapshot of its own."
-                    + " Check its disk, and whether its SnapshotWriter blocks"
-                : isUnsent
-                    ? "the leader is not reached, or other groups of a host download first"
-                    : "node " + sender + " sends no chunk. See its status, and check the network",
+            causeOfStall(),
             isJoining ? ". If the change that adds this node has failed, repeat it" : "");
+  }
+
+  private String causeOfStall() {
+    if (isDiskBusy()) {
+      return "this node still writes or verifies the file, or takes a snapshot of its own."
+          + " Check its disk, and whether its SnapshotWriter blocks";
+    } else if (isUnsent) {
+      return "the leader is not reached, or other groups of a host download first";
+    }
+    return "node " + sender + " sends no chunk. See its status, and check the network";
   }
 
   /** Returns why this node lacks a snapshot that it needs, or an empty string. */

@@ -41,7 +41,9 @@ public record NodeMetricsRecord(
 
   public NodeMetricsRecord {
     // Messages between processes have the time 0 in place of null.
-    certificateExpiry = Instant.EPOCH.equals(certificateExpiry) ? null : certificateExpiry;
+    if (Instant.EPOCH.equals(certificateExpiry)) {
+      certificateExpiry = null;
+    }
   }
 
   @Override

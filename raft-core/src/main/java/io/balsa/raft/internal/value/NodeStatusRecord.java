@@ -37,8 +37,9 @@ public record NodeStatusRecord(
 
   public NodeStatusRecord {
     // Messages between processes have an empty download in place of null.
-    snapshotDownload =
-        snapshotDownload == null || snapshotDownload.from() == null ? null : snapshotDownload;
+    if (snapshotDownload != null && snapshotDownload.from() == null) {
+      snapshotDownload = null;
+    }
   }
 
   /** The implementation of {@link Follower}. */

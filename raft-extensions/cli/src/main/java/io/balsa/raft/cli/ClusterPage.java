@@ -177,9 +177,10 @@ public final class ClusterPage implements AutoCloseable {
   }
 
   private static String type(String file) {
-    return file.endsWith(".html")
-        ? "text/html"
-        : file.endsWith(".css") ? "text/css" : "text/javascript";
+    if (file.endsWith(".html")) {
+      return "text/html";
+    }
+    return file.endsWith(".css") ? "text/css" : "text/javascript";
   }
 
   private static String file(String name) {

@@ -86,7 +86,9 @@ final class DeleteGroupCommand implements Callable<Integer> {
           .filter(host -> !spared.contains(host.address()))
           .forEach(host -> delete(hosts, host));
       requireDeletion();
-      cluster = cluster == null ? group.configuration().clusterId() : cluster;
+      if (cluster == null) {
+        cluster = group.configuration().clusterId();
+      }
       for (Member member : group.configuration().members()) {
         if (group.host(member) == null) {
           absent.put(

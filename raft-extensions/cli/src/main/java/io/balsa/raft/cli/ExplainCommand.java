@@ -84,12 +84,10 @@ final class ExplainCommand implements Callable<Integer> {
     }
     groups.stream().limit(SHOWN_GROUPS).forEach(this::explainGroup);
     int more = Math.max(0, groups.size() - SHOWN_GROUPS);
+    String none = groups.isEmpty() ? "No group" : "No other group";
     output.print(
         "\n%s has a problem or a leader change in the last hour. To explain a group, add --group NAME."
-            .formatted(
-                more > 0
-                    ? "Each of " + more + " more groups"
-                    : groups.isEmpty() ? "No group" : "No other group"),
+            .formatted(more > 0 ? "Each of " + more + " more groups" : none),
         Map.of("moreGroups", more));
   }
 

@@ -183,7 +183,13 @@ sealed interface CoordinationCommand {
     long bytes = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      bytes += c > 0 && c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
+      if (c > 0 && c < 0x80) {
+        bytes += 1;
+      } else if (c < 0x800) {
+        bytes += 2;
+      } else {
+        bytes += 3;
+      }
     }
     return bytes;
   }

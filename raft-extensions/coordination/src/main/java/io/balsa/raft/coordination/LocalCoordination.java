@@ -122,11 +122,15 @@ public final class LocalCoordination {
       Duration due = Duration.ofNanos(timer.getKey().get(0));
       if (due.compareTo(end) <= 0) {
         first.remove();
-        time = due.compareTo(time) > 0 ? due : time;
+        if (due.compareTo(time) > 0) {
+          time = due;
+        }
         return timer.getValue();
       }
     }
-    time = end.compareTo(time) > 0 ? end : time; // a task may have let more time pass
+    if (end.compareTo(time) > 0) {
+      time = end; // a task may have let more time pass
+    }
     return null;
   }
 

@@ -37,7 +37,9 @@ final class MapCopy extends AbstractMap<String, String> {
   /** Returns the query for the next page. */
   AwaitChanges query() {
     Object present = access.clusterId();
-    cursor = present.equals(cluster) ? cursor : Cursor.START;
+    if (!present.equals(cluster)) {
+      cursor = Cursor.START;
+    }
     cluster = present;
     return new AwaitChanges(name, cursor);
   }

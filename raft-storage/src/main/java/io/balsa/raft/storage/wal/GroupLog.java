@@ -137,14 +137,18 @@ public final class GroupLog implements LogExtent {
 
   /** Notes that a record of any type is missing before the next one. */
   void markMissing() {
-    missingFrom = missingFrom == 0 ? last().index() + 1 : missingFrom;
+    if (missingFrom == 0) {
+      missingFrom = last().index() + 1;
+    }
     lacksState = true;
     intactFrom = Long.MAX_VALUE;
   }
 
   /** Marks for good that the entries, the term or the vote of the group can be wrong. */
   void markDamaged() {
-    damagedFrom = damagedFrom == 0 ? last().index() + 1 : damagedFrom;
+    if (damagedFrom == 0) {
+      damagedFrom = last().index() + 1;
+    }
   }
 
   /** Marks the damage of a group that may be open. */

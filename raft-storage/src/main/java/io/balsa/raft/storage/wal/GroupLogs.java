@@ -175,7 +175,9 @@ public final class GroupLogs {
 
   /** Stores where the log is corrupt. Later calls have no effect. */
   void report(Corruption found) {
-    corruption = corruption == null ? found : corruption;
+    if (corruption == null) {
+      corruption = found;
+    }
   }
 
   /**

@@ -100,7 +100,9 @@ public final class RecordBuffer {
     crc.reset();
     crc.update(buffer.position(at).limit(end));
     buffer.putInt(at, (int) crc.getValue());
-    chain = WalFormat.isMark(type) ? chain : (int) crc.getValue();
+    if (!WalFormat.isMark(type)) {
+      chain = (int) crc.getValue();
+    }
     size = end;
     return end - at;
   }

@@ -134,7 +134,9 @@ final class SegmentCleaner {
     long oldest = appender.segment();
     for (GroupLog group : groups.all()) {
       needed += (group.isDamaged() ? 0 : group.index().bytes()) + STATE;
-      oldest = group.isDamaged() ? oldest : Math.min(oldest, group.index().oldestSegment());
+      if (!group.isDamaged()) {
+        oldest = Math.min(oldest, group.index().oldestSegment());
+      }
     }
     if (oldest - appender.oldest() > 2 * filled) {
       return oldest - 1;

@@ -323,7 +323,9 @@ public final class SharedLog implements HostLog {
 
   /** Ends all writes after a failure, and returns a description for the groups. */
   StorageException fail(String what, Throwable cause) {
-    failure = failure == null ? cause : failure;
+    if (failure == null) {
+      failure = cause;
+    }
     return failed("could not " + what, cause);
   }
 
@@ -557,7 +559,9 @@ public final class SharedLog implements HostLog {
         LOG.error("{}: could not write to the log", directory.path(), e);
       }
     } catch (RuntimeException | Error e) {
-      failure = failure == null ? e : failure; // the nodes report it
+      if (failure == null) {
+        failure = e; // the nodes report it
+      }
     } finally {
       isWorking = false;
     }

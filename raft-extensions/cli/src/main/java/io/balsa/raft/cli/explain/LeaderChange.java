@@ -157,7 +157,9 @@ public final class LeaderChange {
         return event;
       }
       hasLed |= isOfLeadership(event);
-      start = start == null && event.kind() == Kind.START ? event : start;
+      if (start == null && event.kind() == Kind.START) {
+        start = event;
+      }
     }
     return hasLed ? events.get(events.size() - 1) : start;
   }

@@ -197,7 +197,9 @@ public final class ClusterRecovery {
   private Survivor mostUpToDate() {
     Survivor best = survivors.get(0);
     for (Survivor survivor : survivors) {
-      best = survivor.isMoreUpToDateThan(best) ? survivor : best;
+      if (survivor.isMoreUpToDateThan(best)) {
+        best = survivor;
+      }
     }
     return best;
   }

@@ -175,7 +175,9 @@ public final class DirectoryPrinter {
   public boolean printResult() {
     StorageException problem = inspection.problem();
     for (InspectedGroup group : groups) {
-      problem = problem == null ? group.problem() : problem;
+      if (problem == null) {
+        problem = group.problem();
+      }
     }
     out.print(
         "result",

@@ -188,7 +188,9 @@ public final class ClusterWatch implements AutoCloseable {
 
   private String problem(Member member) {
     NodeWatch watch = members().get(member.id());
-    watch = watch == null ? watches.get(member.address()) : watch;
+    if (watch == null) {
+      watch = watches.get(member.address());
+    }
     return watch == null || watch.problem() == null ? "not asked yet" : watch.problem();
   }
 

@@ -101,7 +101,9 @@ final class PowerCut {
     long low = Math.min(file.durable().size(), file.current().size());
     long high = Math.max(file.durable().size(), file.current().size());
     for (FileChange change : changes) {
-      low = change.isResize() ? Math.min(low, change.offset()) : low;
+      if (change.isResize()) {
+        low = Math.min(low, change.offset());
+      }
     }
     survivors.resize(file, low + random.nextLong(high - low + 1));
   }

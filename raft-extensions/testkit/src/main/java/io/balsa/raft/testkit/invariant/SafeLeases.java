@@ -83,7 +83,9 @@ public final class SafeLeases implements RaftObserver {
     if (term == after.term() && (term != heardTerm || round > heardRound)) {
       heardTerm = term;
       heardRound = round;
-      promisedUntil = asksForPromise ? clock.getAsLong() + promiseNanos : promisedUntil;
+      if (asksForPromise) {
+        promisedUntil = clock.getAsLong() + promiseNanos;
+      }
     }
   }
 

@@ -162,7 +162,12 @@ final class Administrator<M extends StateMachine> {
     List<Member> voters = new ArrayList<>();
     List<Member> learners = new ArrayList<>();
     for (SimulatedHost<M> host : cluster.hosts()) {
-      int role = !replaces ? random.nextInt(5) : now.isVoter(host.id()) ? random.nextInt(2, 6) : 0;
+      int role;
+      if (replaces) {
+        role = now.isVoter(host.id()) ? random.nextInt(2, 6) : 0;
+      } else {
+        role = random.nextInt(5);
+      }
       if (role < 3) {
         voters.add(member(host).withPriority(random.nextInt(4) == 0 ? random.nextInt(3) : 0));
       } else if (role == 3) {

@@ -111,7 +111,9 @@ final class LaterRelease {
     try {
       for (int i = 0; i < values.length; i++) {
         Object now = components[i].getAccessor().invoke(value);
-        type = now instanceof EntryType t ? t : type;
+        if (now instanceof EntryType t) {
+          type = t;
+        }
         // Bytes after a type are the data of an entry or a proposal.
         values[i] = type != null && now instanceof byte[] data ? convert(type, data) : convert(now);
       }

@@ -355,7 +355,9 @@ final class OtherGroup {
   }
 
   private void checkIsLatest(UUID live) {
-    clusterId = clusterId == null && !deleted.contains(live) ? live : clusterId;
+    if (clusterId == null && !deleted.contains(live)) {
+      clusterId = live;
+    }
     if (!live.equals(clusterId)) {
       cluster.fail(new AssertionError("two live clusters have the name " + name + ":\n" + this));
     }

@@ -248,12 +248,14 @@ final class SeedRun<M extends StateMachine> {
   private String describeNodes() {
     StringBuilder s = new StringBuilder();
     for (SimulatedHost<M> host : cluster.hosts()) {
-      String state =
-          host.isUp()
-              ? host.process().node().status() + "; listener: " + host.process().listener()
-              : host.isExcluded()
-                  ? "broken"
-                  : host.processOrNull() == null ? "down" : "without the group";
+      String state;
+      if (host.isUp()) {
+        state = host.process().node().status() + "; listener: " + host.process().listener();
+      } else if (host.isExcluded()) {
+        state = "broken";
+      } else {
+        state = host.processOrNull() == null ? "down" : "without the group";
+      }
       s.append("  ").append(host).append(": ").append(state).append('\n');
     }
     cluster
@@ -297,7 +299,9 @@ final class SeedRun<M extends StateMachine> {
         return false;
       }
       NodeStatus status = host.process().node().status();
-      first = first == null ? status : first;
+      if (first == null) {
+        first = status;
+      }
       boolean same =
           status.term() == first.term()
               && status.leader() != null
@@ -346,7 +350,9 @@ final class SeedRun<M extends StateMachine> {
     SimulatedHost<M> first = null;
     for (SimulatedHost<M> host : cluster.hosts()) {
       if (host.isUp()) {
-        first = first == null ? host : first;
+        if (first == null) {
+          first = host;
+        }
         if (!Objects.equals(state(host), state(first))) {
           String one = String.valueOf(state(first));
           String other = String.valueOf(state(host));

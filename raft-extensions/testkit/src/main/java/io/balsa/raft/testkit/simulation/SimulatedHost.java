@@ -437,7 +437,9 @@ final class SimulatedHost<M extends StateMachine> {
   boolean throwsNow(CallbackPoint callback) {
     boolean due = throwsAt == callback;
     boolean continues = !callback.stopsNode && cluster.timeline().now() < throwsUntil;
-    throwsAt = due && !continues ? null : throwsAt;
+    if (due && !continues) {
+      throwsAt = null;
+    }
     return due;
   }
 

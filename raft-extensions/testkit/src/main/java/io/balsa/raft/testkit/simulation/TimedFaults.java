@@ -374,7 +374,10 @@ final class TimedFaults<M extends StateMachine> {
     }
     Configuration last = before.configuration;
     boolean changes = last.isJoint() || !ids(last.voters()).equals(ids(configuration.voters()));
-    return !changes ? List.of() : last.isJoint() ? last.outgoing() : last.voters();
+    if (!changes) {
+      return List.of();
+    }
+    return last.isJoint() ? last.outgoing() : last.voters();
   }
 
   private static Set<NodeId> ids(Collection<Member> members) {

@@ -114,7 +114,9 @@ public final class PacketDecoder {
           n[(tag >>> 3) - 1] = in.readRawVarint64();
         }
         case (6 << 3) | MessageWriter.LENGTH_DELIMITED -> {
-          entries = entries.isEmpty() ? new ArrayList<>(capacity()) : entries;
+          if (entries.isEmpty()) {
+            entries = new ArrayList<>(capacity());
+          }
           require(entries.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " entries");
           entries.add(entry(n[3] + entries.size() + 1));
         }
@@ -183,7 +185,10 @@ public final class PacketDecoder {
 
   /** Returns UNKNOWN for the failures of later releases, and null without a failure. */
   private static Failure failure(long code) {
+    if (code == 0) {
+      return null;
+    }
     boolean isKnown = code > 0 && code <= FAILURES.length;
-    return code == 0 ? null : isKnown ? FAILURES[(int) code - 1] : Failure.UNKNOWN;
+    return isKnown ? FAILURES[(int) code - 1] : Failure.UNKNOWN;
   }
 }

@@ -38,7 +38,9 @@ public final class Wire {
       if (t instanceof CertificateException && t.getMessage() != null) {
         return t.getMessage();
       }
-      deepest = t.getMessage() == null ? deepest : t;
+      if (t.getMessage() != null) {
+        deepest = t;
+      }
     }
     return deepest.getMessage() == null ? failure.getClass().getSimpleName() : deepest.getMessage();
   }

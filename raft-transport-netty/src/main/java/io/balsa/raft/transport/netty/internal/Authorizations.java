@@ -57,7 +57,9 @@ final class Authorizations {
 
     /** Returns false if there is a result already. */
     boolean decide(boolean permitted) {
-      decidedAt = isDone() ? decidedAt : System.nanoTime();
+      if (!isDone()) {
+        decidedAt = System.nanoTime();
+      }
       timer.cancel(false);
       return complete(permitted);
     }

@@ -55,7 +55,9 @@ final class CertificateValidator implements X509TrustManager {
     if (isSignedByAuthority(chain)) {
       Instant latest = begin.plus(NOTICE);
       Instant until = isEarly && start.isBefore(latest) ? start : latest;
-      warnsUntil = until.isAfter(warnsUntil) || !refusesForDates(begin) ? until : warnsUntil;
+      if (until.isAfter(warnsUntil) || !refusesForDates(begin)) {
+        warnsUntil = until;
+      }
     }
     String reason = isEarly ? " is not valid before " + start : " expired at " + end + ". Renew it";
     throw refusal(chain[0], reason, cause);

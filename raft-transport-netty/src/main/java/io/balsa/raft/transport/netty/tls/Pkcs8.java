@@ -53,7 +53,14 @@ final class Pkcs8 {
     if (size < 0x80) {
       out.write(size);
     } else {
-      int lengthBytes = size < 0x100 ? 1 : size < 0x10000 ? 2 : 3;
+      int lengthBytes;
+      if (size < 0x100) {
+        lengthBytes = 1;
+      } else if (size < 0x10000) {
+        lengthBytes = 2;
+      } else {
+        lengthBytes = 3;
+      }
       out.write(0x80 | lengthBytes);
       for (int i = lengthBytes - 1; i >= 0; i--) {
         out.write(size >>> (8 * i));
