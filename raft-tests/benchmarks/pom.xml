@@ -91,6 +91,7 @@
                 <exclude>**/EtcdCluster.java</exclude>
                 <exclude>**/ZooKeeperCluster.java</exclude>
                 <exclude>**/ServerComparison.java</exclude>
+                <exclude>**/ClientProcess.java</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeoutException;
 abstract class ServerCluster {
   static final List<Integer> MEMBERS = List.of(1, 2, 3);
 
-  /** Below the ports of outbound connections, which could take a port before its member starts. */
-  private static final int FIRST_PORT = 25000;
+  /** The environment variable with the first port of the cluster. Members inherit it. */
+  static final String FIRST_PORT = "FIRST_PORT";
 
   /** The same for all members and clients. {@link Comparison} explains the parallelism. */
   private static final List<String> JVM_OPTIONS =
@@ -42,9 +42,9 @@ abstract class ServerCluster {
   abstract Client connect(List<Integer> members) throws Exception;
 
   void start(int member) throws IOException {
-    processes.put(
-        member,
-        new ProcessBuilder(command(member)).inheritIO().redirectInput(Redirect.PIPE).start());
+    ProcessBuilder builder = new ProcessBuilder(command(member));
+    builder.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
+    processes.put(member, builder.start());
   }
 
   void kill(int member) {
@@ -97,7 +97,7 @@ abstract class ServerCluster {
 
   /** Each member has up to three ports. Clients use number 0. */
   static int port(int member, int number) {
-    return FIRST_PORT + 10 * number + member;
+    return Integer.parseInt(System.getenv(FIRST_PORT)) + 10 * number + member;
   }
 
   static String address(int member) {

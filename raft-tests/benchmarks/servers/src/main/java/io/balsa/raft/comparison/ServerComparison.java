@@ -1,9 +1,9 @@
 package io.balsa.raft.comparison;
 
+import io.balsa.raft.comparison.ServerRun.Step;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -13,22 +13,21 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs Balsa, ZooKeeper and etcd in new processes, one after the other, and prints the results.
- * Every second round has the reverse order, because the speed of a machine changes with time.
+ * Measures Balsa, ZooKeeper and etcd in turn, and prints the results. On few cores, the JIT of four
+ * JVMs needs minutes. So each cluster warms up once, and idles while the others are measured.
  */
 public final class ServerComparison {
   private static final String USAGE =
       """
       usage: run.sh [options]
         --systems LIST  (default balsa,balsa-embedded,zookeeper,etcd). etcd 3.5 or later comes from the PATH
-        --rounds N      runs of each system (default 3). With 0, only reports the earlier --results
+        --rounds N      measurements of each value (default 3). With 0, only reports the earlier --results
         --seconds N     measured time for each rate (default 2)
-        --warmup N      seconds before the first rate of a run (default 60)
+        --warmup N      seconds of load for each system before the first round (default 120)
         --results NAME  directory in target/results (default: the time). A run adds to its earlier results
         --publish       also updates README.md and docs/reference/performance.md
       """;
@@ -40,9 +39,13 @@ public final class ServerComparison {
   private static final Pattern JAR =
       Pattern.compile("/(raft-core|zookeeper|curator-recipes|jetcd-core)-(\\d[^/]*)\\.jar");
 
+  /** Below the ports of outbound connections, which could take a port before its member starts. */
+  private static final int FIRST_PORT = 25000;
+
   private final Options options;
   private final Path directory;
   private final Path results;
+  private boolean isComplete = true;
 
   private ServerComparison(Options options) throws IOException {
     this.options = options;
@@ -57,12 +60,11 @@ public final class ServerComparison {
       return;
     }
     boolean isPublished = arguments.remove("--publish");
-    Runtime.getRuntime().addShutdownHook(new Thread(ServerComparison::killDescendants));
     try {
       ServerComparison comparison = new ServerComparison(parse(arguments));
-      boolean isComplete = comparison.runRounds();
+      comparison.runRounds();
       comparison.report(isPublished);
-      System.exit(isComplete ? 0 : 1);
+      System.exit(comparison.isComplete ? 0 : 1);
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "\n" + USAGE);
       System.exit(2);
@@ -75,14 +77,14 @@ public final class ServerComparison {
             "--systems", String.join(",", SYSTEMS),
             "--rounds", "3",
             "--seconds", "2",
-            "--warmup", "60",
+            "--warmup", "120",
             "--results",
                 LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss")));
     return new Options(Options.override(defaults, arguments.toArray(String[]::new)));
   }
 
-  /** Returns whether all runs have succeeded. A failed run does not stop the others. */
-  private boolean runRounds() throws Exception {
+  /** The failure of a system does not stop the others. */
+  private void runRounds() throws Exception {
     List<String> systems = new ArrayList<>(List.of(options.text("--systems").split(",")));
     if (!SYSTEMS.containsAll(systems)) {
       throw new IllegalArgumentException("unknown system in " + systems);
@@ -90,48 +92,64 @@ public final class ServerComparison {
     if (!hasEtcd() && systems.remove("etcd")) {
       System.out.println("etcd is not on the PATH, so this run leaves it out");
     }
-    String setup = describeSetup();
-    if (options.number("--rounds") > 0) {
-      Files.writeString(directory.resolve("setup.txt"), setup);
+    if (options.number("--rounds") == 0) {
+      return;
     }
+    Files.writeString(directory.resolve("setup.txt"), describeSetup());
     System.out.println("results and logs: " + directory);
-    boolean isComplete = true;
-    for (int round = 1; round <= options.number("--rounds"); round++) {
-      for (String system : systems) {
-        System.out.printf("%tT round %d: %s%n", LocalDateTime.now(), round, system);
-        File log = directory.resolve(system + "-" + round + ".log").toFile();
-        if (!measure(system, log)) {
-          System.out.println(system + " failed or timed out, see " + log);
-          isComplete = false;
-        }
-      }
-      Collections.reverse(systems);
+    deleteData();
+    measureColdStarts(systems);
+    measureWarmClusters(systems);
+    deleteData();
+  }
+
+  private void measureColdStarts(List<String> systems) throws Exception {
+    for (String system : alternate(systems)) {
+      ClientProcess process = start(system);
+      isComplete &= process.perform(Step.COLD_START, 0);
+      process.stop();
+      deleteData();
     }
-    Comparison.delete(DATA);
-    return isComplete;
   }
 
-  private boolean measure(String system, File log) throws Exception {
-    Comparison.delete(DATA);
-    Files.createDirectories(DATA);
-    // Otherwise the deletion would delay the first fsyncs.
-    new ProcessBuilder("sync", "-f", DATA.toString()).inheritIO().start().waitFor();
-    int warmUp = options.number("--warmup");
-    int seconds = options.number("--seconds");
-    List<String> command =
-        ServerCluster.java(Round.class, system, results.toString(), "" + warmUp, "" + seconds);
-    Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(log))
-            .start();
-    boolean hasEnded = process.waitFor(warmUp + 15L * seconds + 120, TimeUnit.SECONDS);
-    killDescendants();
-    return hasEnded && process.exitValue() == 0;
+  private void measureWarmClusters(List<String> systems) throws Exception {
+    List<ClientProcess> processes = new ArrayList<>();
+    for (String system : systems) {
+      ClientProcess process = start(system);
+      processes.add(process);
+      isComplete &= process.perform(Step.WARM_UP, options.number("--warmup"));
+    }
+    for (ClientProcess process : alternate(processes)) {
+      isComplete &= process.perform(Step.RATES, options.number("--seconds"));
+    }
+    for (ClientProcess process : processes) { // last, because a restarted member is cold
+      for (int round = 0; round < options.number("--rounds"); round++) {
+        isComplete &= process.perform(Step.FAILOVER, 0);
+      }
+      process.stop();
+    }
   }
 
-  private static void killDescendants() {
-    ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+  /** Every second round has the reverse order, because the speed of a machine changes with time. */
+  private <T> List<T> alternate(List<T> systems) {
+    List<T> order = new ArrayList<>(systems);
+    List<T> turns = new ArrayList<>();
+    for (int round = 0; round < options.number("--rounds"); round++) {
+      turns.addAll(order);
+      Collections.reverse(order);
+    }
+    return turns;
+  }
+
+  private ClientProcess start(String system) throws IOException {
+    Path data = Files.createDirectories(DATA.resolve(system));
+    return new ClientProcess(system, data, results, FIRST_PORT + 100 * SYSTEMS.indexOf(system));
+  }
+
+  private static void deleteData() throws Exception {
+    Comparison.delete(DATA);
+    // Otherwise the deletion would delay the next fsyncs.
+    new ProcessBuilder("sync", "-f", ".").inheritIO().start().waitFor();
   }
 
   private void report(boolean isPublished) throws IOException {
@@ -177,28 +195,5 @@ public final class ServerComparison {
     return Stream.of(System.getenv("PATH").split(File.pathSeparator))
         .map(entry -> Path.of(entry, "etcd"))
         .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
-  }
-
-  /** The process with the clients of one system. */
-  static final class Round {
-    /** Takes the system, the file for the results, and the seconds of the warm-up and of a rate. */
-    public static void main(String[] args) {
-      try {
-        ServerCluster cluster =
-            switch (args[0]) {
-              case "balsa" -> new BalsaCluster(DATA);
-              case "balsa-embedded" -> new BalsaCluster.Embedded(DATA);
-              case "zookeeper" -> new ZooKeeperCluster(DATA);
-              case "etcd" -> new EtcdCluster(DATA);
-              default -> throw new IllegalArgumentException("unknown system: " + args[0]);
-            };
-        new ServerRun(args[0], cluster, Path.of(args[1]))
-            .run(Integer.parseInt(args[2]), Integer.parseInt(args[3]));
-        System.exit(0);
-      } catch (Throwable e) {
-        e.printStackTrace();
-        System.exit(1); // the threads of the clients would keep this process alive
-      }
-    }
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
-/** One round of one system: starts a new cluster, measures it, and checks the results. */
+/** Starts the cluster of one system, measures it, and checks the results. */
 final class ServerRun {
   static final List<Integer> CONNECTIONS = List.of(1, 4);
   static final int CALLERS = 64;
@@ -24,7 +24,15 @@ final class ServerRun {
   private static final String PADDING = "x".repeat(246);
   private static final double WARM_UP_TRIAL_SECONDS = 0.25;
   private static final int MAX_SETTLE_SECONDS = 20;
-  private static final int SETTLED_CPU_PERCENT = 5;
+  private static final int SETTLED_CPU_PERCENT = 10;
+
+  /** A run begins with one of the first two steps, which start the cluster. */
+  enum Step {
+    COLD_START,
+    WARM_UP,
+    RATES,
+    FAILOVER
+  }
 
   private interface Measurement {
     Map<String, Double> run(double seconds) throws Exception;
@@ -51,15 +59,28 @@ final class ServerRun {
   }
 
   /** Appends each result to the file at once, so that a later failure does not lose it. */
-  void run(int warmUpSeconds, int seconds) throws Exception {
-    Sample.append(results, "start", 0, subject(system, 1), start());
-    warmUp(warmUpSeconds);
+  void perform(Step step, int seconds) throws Exception {
+    switch (step) {
+      case COLD_START -> Sample.append(results, "start", 0, subject(system, 1), start());
+      case WARM_UP -> {
+        start();
+        warmUp(seconds);
+        settle();
+      }
+      case RATES -> measureRates(seconds);
+      case FAILOVER -> Sample.append(results, "failover", 0, subject(system, 1), killLeader());
+    }
+  }
+
+  private void measureRates(int seconds) throws Exception {
     for (Workload load : workloads()) {
       Map<String, Double> values = load.measurement.run(seconds);
       Sample.append(results, load.name, load.callers, subject(system, load.connections), values);
     }
-    Sample.append(results, "idle", 0, subject(system, 1), idle(seconds));
-    Sample.append(results, "failover", 0, subject(system, 1), killLeader());
+    settle();
+    Map<String, Double> idle =
+        Map.of("CPU %", cpuPercent(2 * seconds), "MiB", cluster.residentMebibytes());
+    Sample.append(results, "idle", 0, subject(system, 1), idle);
   }
 
   private Map<String, Double> start() throws Exception {
@@ -108,7 +129,7 @@ final class ServerRun {
       for (Workload load : workloads()) {
         rates.add(Math.round(load.measurement.run(WARM_UP_TRIAL_SECONDS).get("ops/s")));
       }
-      System.out.println("warm-up, ops/s: " + rates);
+      System.err.println("warm-up, ops/s: " + rates);
     }
   }
 
@@ -204,13 +225,14 @@ final class ServerRun {
     return value != null;
   }
 
-  private Map<String, Double> idle(int seconds) throws Exception {
+  /** Lets the JIT and the GC of the members finish. */
+  private void settle() throws InterruptedException {
     for (int i = 0; i < MAX_SETTLE_SECONDS; i++) {
       if (cpuPercent(1) < SETTLED_CPU_PERCENT) {
-        break; // the JIT and the GC have finished
+        return;
       }
     }
-    return Map.of("CPU %", cpuPercent(2 * seconds), "MiB", cluster.residentMebibytes());
+    System.err.println("the members are still busy after " + MAX_SETTLE_SECONDS + " idle seconds");
   }
 
   private double cpuPercent(int seconds) throws InterruptedException {
@@ -222,8 +244,8 @@ final class ServerRun {
 
   /** Starts a put every 10 ms, so that the timeout of a lost request does not count. */
   private Map<String, Double> killLeader() throws Exception {
-    Client survivor = cluster.connect(ServerCluster.MEMBERS);
     int leader = cluster.awaitLeader();
+    Client survivor = cluster.connect(ServerCluster.MEMBERS);
     new Trial(1).asynchronous(1, key -> survivor.put("key" + key, nextValue(key)));
     long killedAt = System.nanoTime();
     cluster.kill(leader);
@@ -234,6 +256,7 @@ final class ServerRun {
     }
     double millis = (first.get() - killedAt) / 1e6;
     verifyAll(survivor, KEYS);
+    cluster.start(leader);
     return Map.of("ms", millis);
   }
 }

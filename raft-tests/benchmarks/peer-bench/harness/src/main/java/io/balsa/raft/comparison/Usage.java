@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -38,9 +37,8 @@ record Usage(
   private static final Path THREADS = Path.of("/proc/self/task");
   private static final String CHANGES = "voluntary_ctxt_switches:";
 
-  /** This process, those that its parent has started with it, and their children. */
-  private static final List<ProcessHandle> MEMBERS =
-      ProcessHandle.current().parent().orElseThrow().descendants().toList();
+  /** The process that has started this one, and all others of the comparison. */
+  private static final ProcessHandle PARENT = ProcessHandle.current().parent().orElseThrow();
 
   /** The allocated bytes of each thread. Threads that have ended count, too. */
   private static final Map<Long, Long> HEAP_BYTES = new HashMap<>();
@@ -67,7 +65,8 @@ record Usage(
   }
 
   private static long cpuNanosNow() {
-    return MEMBERS.stream()
+    return PARENT
+        .descendants()
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toNanos)
         .sum();
