@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * directions, a leader is elected within a few election timeouts, and stays. {@code
  * -Dbalsa.graphs=N} tries N random graphs.
  */
+@Tag("slow")
 class LinkGraphsTest {
   private static final int ET = Cluster.OPTIONS.electionTicks();
 

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No message from a peer makes {@code step} throw, in any role. */
@@ -174,6 +175,7 @@ class MessageValidatorTest {
   /**
    * A conflict that no correct node can cause stops the node with a description; it does not throw.
    */
+  @Tag("slow")
   @Test
   void handlesRandomMessagesInEveryRole() {
     for (Role role : EnumSet.complementOf(EnumSet.of(Role.UNKNOWN))) {

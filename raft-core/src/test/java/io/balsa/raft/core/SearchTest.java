@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dbalsa.search.states=N} visits up to N states of each scope, {@code
  * -Dbalsa.search.scope=NAME} runs one scope only.
  */
+@Tag("slow")
 class SearchTest {
   private static final int STATES = Integer.getInteger("balsa.search.states", 10_000);
   private static final List<String> ALL = List.of("n1", "n2", "n3");

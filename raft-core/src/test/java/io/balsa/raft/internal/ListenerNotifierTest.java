@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListenerNotifierTest {
@@ -160,6 +161,7 @@ class ListenerNotifierTest {
   }
 
   /** An update may arrive at the moment at which the last task finds nothing to report. */
+  @Tag("slow")
   @Test
   void reportsLastChangeOfConcurrentUpdates() {
     ExecutorService callbacks = Executors.newSingleThreadExecutor();

@@ -37,6 +37,7 @@ class CongestionControlTest {
     assertThat(outcomes(calls, adaptedAt)).containsOnlyKeys(Outcome.OK);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "2, 0.001, 20", "2, 0.05, 500", "2, 0.5, 5", "2, 0.5, 500",
@@ -109,6 +110,7 @@ class CongestionControlTest {
     assertThat(outcomes(calls, 0)).containsOnlyKeys(Outcome.OK);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "1, 0.002, 10",
@@ -135,6 +137,7 @@ class CongestionControlTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1, 0.001", "10, 0.001", "50, 0.001", "1, 0.1", "10, 0.1", "50, 0.1"})
   void onlyTheExcessOfTwiceTheCapacityIsRefused(int sessions, double roundTrip) {

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The reader may press any button at any time. */
+@Tag("slow")
 class RandomActionsTest {
   private static final Pattern ACTION = Pattern.compile("\"action\":\"(.*?)\"");
   private static final Pattern NODE = Pattern.compile("\"id\":\"(n\\d+)\"");

@@ -22,10 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One command saves all groups of some hosts, and one restores them. */
+@Tag("slow")
 class BackupAllGroupsTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
   private static final List<String> GROUPS = List.of("Orders", "default", "orders");

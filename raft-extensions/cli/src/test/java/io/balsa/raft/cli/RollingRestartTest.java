@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another operator watches a rolling restart with the tool. */
+@Tag("slow")
 class RollingRestartTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All voters are lost, and a learner takes over by the runbook "Majority lost". */
+@Tag("slow")
 class SecondSiteTest {
   private static final List<String> VOTERS = List.of("n1", "n2", "n3");
   private static final byte[] VALUE = {42};

@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -436,6 +437,7 @@ class GrantTest {
     closer.join();
   }
 
+  @Tag("slow")
   @Test
   void closeOfTheProcessKeepsALockInUseAsLongAsAKillWould() throws Exception {
     ann.lock("a").acquire(); // the closing thread may have given the grant to a worker
@@ -448,6 +450,7 @@ class GrantTest {
   }
 
   /** The end of the session would overtake the releases that wait in the process. */
+  @Tag("slow")
   @Test
   void closeOfTheProcessLeavesTheSessionOpenWithoutAResponse() {
     FaultyAccess access = new FaultyAccess(ann.sender().access());

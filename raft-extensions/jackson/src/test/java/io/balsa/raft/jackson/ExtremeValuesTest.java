@@ -38,11 +38,13 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value that a command can bring into the state must come back from a snapshot. */
+@Tag("slow")
 class ExtremeValuesTest {
   private static final List<Json> JACKSONS = List.of(Jackson2.INSTANCE, Jackson3.INSTANCE);
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +34,7 @@ class OldClientTest {
     return LongStream.rangeClosed(1, Long.getLong("balsa.seeds", 200));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void survivesAFailoverLikeNewClients(long seed) {

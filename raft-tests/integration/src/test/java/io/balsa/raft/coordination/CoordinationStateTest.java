@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the state machine, without a cluster. */
@@ -175,6 +176,7 @@ class CoordinationStateTest {
     assertThat(entries()).isEqualTo(Map.of("c", "2"));
   }
 
+  @Tag("slow")
   @Test
   void fullMapsRefuseOnlyGrowth() {
     String large = "x".repeat(CoordinationCommand.MAX_VALUE);
@@ -202,6 +204,7 @@ class CoordinationStateTest {
     assertThat(put(ann, "k" + written, large, ANY).status()).isEqualTo(Status.DONE);
   }
 
+  @Tag("slow")
   @Test
   void limitOfMapsIncludesTheirNames() {
     String name = "m".repeat(CoordinationCommand.MAX_NAME);

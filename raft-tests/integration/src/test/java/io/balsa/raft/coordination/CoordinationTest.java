@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -170,6 +171,7 @@ class CoordinationTest {
     assertThat(bob.semaphore("s", 2).tryAcquire()).isNotNull();
   }
 
+  @Tag("slow")
   @Test
   void endOfProcessReleasesItsLocksAndFailsItsRequests() throws Exception {
     Grant lost = ann.lock("a").acquire();
@@ -258,6 +260,7 @@ class CoordinationTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void errorOfAListenerStopsTheProcessAndPassesItsLocksOn() throws Exception {
     bob.lock("b").acquire();

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class CoordinationUpgradeTest {
   }
 
   /** Otherwise, this node would lose a command that nodes with the next release execute. */
+  @Tag("slow")
   @Test
   void coordinationAloneStopsAtACommandOfAService() throws IOException {
     try (RaftNode<?> node = start(Release.LOCKS)) {

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The contract detects the mistake of a network, or the mistake does no harm. {@code
  * NetworkTransportTest} has the mistakes that need no cluster.
  */
+@Tag("slow")
 class DefectiveNetworksTest {
   private final Map<String, Function<Network.Connection, Network.Listener>> acceptors =
       new ConcurrentHashMap<>();

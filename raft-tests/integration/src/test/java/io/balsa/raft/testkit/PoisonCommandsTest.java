@@ -251,6 +251,7 @@ class PoisonCommandsTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void permitsUnknownCommandsAndTheCancellationOfAnyTimer() throws Exception {
     new Contract(

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SE-04: an authorizer that blocks delays only the connections that it was asked about. */
+@Tag("slow")
 class BlockedAuthorizerTest {
   @Test
   void se04_blockedAuthorizerDelaysNoOtherConnection() throws IOException {

@@ -26,9 +26,11 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real handshakes with PKCS #12 key stores, and with certificates that have only DNS names. */
+@Tag("slow")
 class CompanyCertificatesTest {
   private static final Authority COMPANY = new Authority("company");
   private static final char[] PASSWORD = "secret".toCharArray();

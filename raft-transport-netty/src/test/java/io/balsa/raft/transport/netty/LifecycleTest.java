@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** RT-04, RT-05: opening and closing, at any time and from anywhere. */
 class LifecycleTest {
+  @Tag("slow")
   @Test
   void rt04_closesUnderLoad() throws IOException {
     for (int i = 0; i < 15; i++) {
@@ -125,6 +127,7 @@ class LifecycleTest {
     closers.forEach(CompletableFuture::join);
   }
 
+  @Tag("slow")
   @Test
   void rt04_closesWhileReceiverBlocks() throws Exception {
     CompletableFuture<Void> release = new CompletableFuture<>();

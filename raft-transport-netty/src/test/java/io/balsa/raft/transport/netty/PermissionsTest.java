@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SE-04: each identity tries each action in each group. */
@@ -157,6 +158,7 @@ class PermissionsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void se04_clientWithoutAPermittedRequestLosesItsPlace() throws IOException {
     KeyDirectory keys = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1"));

@@ -15,6 +15,7 @@ import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,7 @@ class TlsPortTest {
   }
 
   /** TR-08: one time limit covers TLS and the protocol's handshake. */
+  @Tag("slow")
   @Test
   void tr08_closesUnfinishedTlsHandshakesInTime() throws IOException {
     byte[] hello = clientHello();

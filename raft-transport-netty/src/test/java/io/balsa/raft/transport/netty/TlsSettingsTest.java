@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -104,6 +105,7 @@ class TlsSettingsTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC"})
   void readsKeysInTheOlderFormats(String algorithm) throws IOException {
@@ -116,6 +118,7 @@ class TlsSettingsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void tr09_explainsUnsupportedKeyFormats() throws IOException {
     KeyDirectory encrypted = good();

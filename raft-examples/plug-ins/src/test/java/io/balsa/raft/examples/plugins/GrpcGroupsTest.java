@@ -23,10 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many groups share the gRPC network of their host. */
+@Tag("slow")
 class GrpcGroupsTest {
   private static final List<String> GROUPS =
       IntStream.range(0, 20).mapToObj(i -> "shard-" + i).toList();

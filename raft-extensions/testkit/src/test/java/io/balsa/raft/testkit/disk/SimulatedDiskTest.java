@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The effects of power cuts and dead processes, rule by rule. */
@@ -537,6 +538,7 @@ class SimulatedDiskTest {
     assertThat(describe(disk)).isIn("", "/f=abc", "/f=a", "/f=ab", "/f=");
   }
 
+  @Tag("slow")
   @Test
   void removedFilesFreeMemory() throws IOException {
     Path file = disk.root().resolve("f");

@@ -9,9 +9,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the checker with a brute-force one, on small histories. */
+@Tag("slow")
 class BruteForceTest {
   private static final int SEEDS = Integer.getInteger("balsa.seeds", 4_000);
 

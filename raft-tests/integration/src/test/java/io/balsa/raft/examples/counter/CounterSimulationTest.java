@@ -7,9 +7,11 @@ import io.balsa.raft.testkit.simulation.Workload;
 import java.math.BigInteger;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 // docs/guides/testing.md begins
+@Tag("slow")
 class CounterSimulationTest {
   @Test
   void countsEachAdditionOnceUnderFaults() {

@@ -3,7 +3,9 @@ package io.balsa.raft.examples.guide;
 import io.balsa.raft.testkit.StateMachineContract;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class OutboxContractTest extends StateMachineContract<OutboxTest.Shop> {
   @Override
   protected OutboxTest.Shop stateMachine() {

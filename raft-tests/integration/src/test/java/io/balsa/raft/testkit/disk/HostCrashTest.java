@@ -2,9 +2,11 @@ package io.balsa.raft.testkit.disk;
 
 import java.io.IOException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("slow")
 class HostCrashTest {
   static LongStream seeds() {
     long given = Long.getLong("balsa.seed", 0);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The command {@code balsa explain} names the fault that the simulator injected. The clocks of the
  * nodes differ by minutes.
  */
+@Tag("slow")
 class ExplanationsTest {
   private static final long SECOND = RunParameters.SECOND;
   private static final int SEEDS = 3;

@@ -7,17 +7,29 @@ import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
+  private static final int FIRST_SEEDS = 3;
+
   private final Simulation simulation =
       Simulation.of(new Registers(), FileStorage::open, CodecRoundTrip::of)
           .withHosts(FileHostStorage::open);
 
   @Test
   void clustersRecoverFromAllFaults() throws InterruptedException {
-    String seeds = System.getProperty("balsa.seeds", "20");
-    assertThat(Campaign.passes("--seeds", seeds))
+    assertSeedsPass(1, FIRST_SEEDS);
+  }
+
+  @Tag("slow")
+  @Test
+  void clustersRecoverWithFurtherSeeds() throws InterruptedException {
+    assertSeedsPass(FIRST_SEEDS + 1, Integer.getInteger("balsa.seeds", 20) - FIRST_SEEDS);
+  }
+
+  private static void assertSeedsPass(int first, int seeds) throws InterruptedException {
+    assertThat(Campaign.passes("--first", "" + first, "--seeds", "" + seeds))
         .as(
             "all seeds pass; the reports are in target/surefire-reports/*.SimulationTest-output.txt")
         .isTrue();
@@ -29,6 +41,7 @@ class SimulationTest {
         .hasRootCauseInstanceOf(IllegalArgumentException.class);
   }
 
+  @Tag("slow")
   @Test
   void repeatsARunFromItsSeed() {
     assertThat(LongStream.of(1, 22, 333).mapToObj(this::playTwice).map(SeedResult::traceHash))

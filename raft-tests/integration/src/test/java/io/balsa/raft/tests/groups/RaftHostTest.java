@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -245,6 +246,7 @@ class RaftHostTest {
   }
 
   /** A quiescent group has no ticks, which would notice the begin and the end of the problem. */
+  @Tag("slow")
   @Test
   void groupDoesNotQuiesceWhileAQueryBlocks() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
@@ -273,6 +275,7 @@ class RaftHostTest {
     assertThat(node.status().ready().ok()).isTrue();
   }
 
+  @Tag("slow")
   @Test
   void listenerThatBlocksInAQuiescentGroupIsAProblem() throws Exception {
     CountDownLatch released = new CountDownLatch(1);

@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A bug in a query can be found in the log, which a client can neither flood nor forge. */
+@Tag("slow")
 class FailedQueryTest {
   private static final int QUERIES = 50;
   private static final String FORGERY = "\nforged\rforged\u2028forged" + "x".repeat(10_000);

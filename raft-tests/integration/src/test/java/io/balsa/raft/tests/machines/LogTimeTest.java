@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -201,6 +202,7 @@ class LogTimeTest {
   }
 
   /** A state machine on disk has no timers, and compares its deadlines with the log time. */
+  @Tag("slow")
   @Test
   void leaderWithoutTimersStoresTheTimeRarely() {
     long before = leader().status().lastIndex();

@@ -4,8 +4,10 @@ import io.balsa.raft.testkit.StateMachineContract;
 import io.balsa.raft.tests.machines.JsonUpgradeTest.Seats;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
 /** Replays {@link JsonUpgradeTest.FirstSeats}. Keep that recording: it also tests file format 1. */
+@Tag("slow")
 class SeatsTest extends StateMachineContract<Seats> {
   @Override
   protected Seats stateMachine() {

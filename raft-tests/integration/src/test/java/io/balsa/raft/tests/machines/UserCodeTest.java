@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callbacks, queries and state machines that block or leave something behind harm no node. */
@@ -144,6 +145,7 @@ class UserCodeTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void callbacksThatBlockDelayTheEndOfTheirNodeForSomeSecondsOnly() throws Exception {
     CountDownLatch released = new CountDownLatch(1);

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -138,6 +139,7 @@ class ArchitectureTest {
             LAYERS.values().stream().flatMap(List::stream).toList());
   }
 
+  @Tag("slow")
   @Test
   void packagesOfAllModulesHaveNoCycle() {
     slices()
@@ -314,6 +316,7 @@ class ArchitectureTest {
     noClasses().should().haveNameMatching(".*(Impl|Manager|Utils?|Helper)").check(LIBRARY);
   }
 
+  @Tag("slow")
   @Test
   void testsNeitherSleepNorAreDisabled() {
     JavaClasses tests =

@@ -48,11 +48,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every future of the public API ends in time, and with a documented exception if it fails. */
+@Tag("slow")
 class FutureOutcomesTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Duration ELECTION_TIMEOUT = TestCluster.ELECTION_TIMEOUT;

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -72,6 +73,7 @@ class ConnectionLimiterTest {
   }
 
   /** TR-12: connections wait meanwhile, without CPU load. */
+  @Tag("slow")
   @Test
   @EnabledOnOs(OS.LINUX)
   void tr12_acceptsConnectionsAgainAfterRunningOutOfDescriptors() throws Exception {
