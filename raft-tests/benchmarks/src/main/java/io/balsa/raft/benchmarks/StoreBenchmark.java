@@ -16,7 +16,7 @@ import java.util.Map;
  * Measures the tutorial's {@link Store} in three processes without GC tuning, and prints a table
  * with a column for each size. The leader's process creates the load.
  *
- * <p>Arguments: {@code [--entries 10000,1000000] [--warmup 30] [--seconds 20]}.
+ * <p>Arguments: {@code [--entries 10000,1000000] [--warmup 90] [--seconds 20]}.
  */
 public final class StoreBenchmark {
   private final Map<String, List<String>> rows = new LinkedHashMap<>();
@@ -24,7 +24,7 @@ public final class StoreBenchmark {
   private final int seconds;
 
   private StoreBenchmark(List<String> flags) {
-    warmup = Integer.parseInt(flag(flags, "--warmup", "30"));
+    warmup = Integer.parseInt(flag(flags, "--warmup", "90"));
     seconds = Integer.parseInt(flag(flags, "--seconds", "20"));
   }
 
