@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-// docs/guides/testing.md begins
 @Tag("slow")
+// docs/guides/testing.md begins
 class CounterSimulationTest {
   @Test
   void countsEachAdditionOnceUnderFaults() {
