@@ -64,6 +64,7 @@ final class PendingRequests {
 
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
   private int waitingInFlight;
+  private int needingLeader;
   private long lastNumber;
 
   /** Adds a request, which the caller then queues or sends. */
@@ -74,6 +75,9 @@ final class PendingRequests {
     request.number = ++lastNumber;
     request.place = all.size();
     all.add(request);
+    if (request.needsLeader()) {
+      needingLeader++;
+    }
   }
 
   void enqueue(PendingRequest request) {
@@ -97,7 +101,7 @@ final class PendingRequests {
   }
 
   boolean needsLeader() {
-    return all.stream().anyMatch(PendingRequest::needsLeader);
+    return needingLeader > 0;
   }
 
   /** Waiting queries do not count, because they may wait for long. */
@@ -227,6 +231,9 @@ final class PendingRequests {
       last.place = request.place;
       all.remove(all.size() - 1);
       request.place = -1;
+      if (request.needsLeader()) {
+        needingLeader--;
+      }
       dequeue(request);
       responded(request.messageId);
     }
