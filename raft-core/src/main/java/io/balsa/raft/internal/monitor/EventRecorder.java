@@ -63,7 +63,11 @@ public final class EventRecorder {
   }
 
   public void logWithoutEvent(Level level, String text) {
-    LOG.log(permitsLine.test(text) ? level : Level.DEBUG, "{}: {}", node, text);
+    logWithoutEvent(level, text, null);
+  }
+
+  void logWithoutEvent(Level level, String text, Throwable cause) {
+    LOG.log(permitsLine.test(text) ? level : Level.DEBUG, "{}: {}", node, text, cause);
   }
 
   /** Logs a line without an event. */

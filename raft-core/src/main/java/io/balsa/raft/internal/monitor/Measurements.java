@@ -135,11 +135,11 @@ public final class Measurements {
     report(Kind.NO_RESULT, 0, () -> "a request failed: " + reason);
   }
 
-  /** Reports some exceptions of each class, so that invalid queries do not hide a bug. */
+  /** Logs some exceptions of each class, so that invalid queries do not hide a bug. */
   public void queryFailed(Throwable thrown) {
     if (limiter.permits(thrown.getClass())) {
       String text = "StateMachine.query threw " + thrown.getClass().getName();
-      events.warn(Kind.NO_RESULT, text, Throwables.briefCopy(thrown));
+      events.logWithoutEvent(Level.WARN, text, Throwables.briefCopy(thrown));
     }
   }
 

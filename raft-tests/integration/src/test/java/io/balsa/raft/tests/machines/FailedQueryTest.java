@@ -11,6 +11,7 @@ import io.balsa.raft.RaftGroup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -69,6 +70,9 @@ class FailedQueryTest {
           assertFails(client, "remote" + i + FORGERY);
           assertFails(client, "invalid");
         }
+        assertThat(node.events())
+            .as("the outcome of a failed query is known")
+            .noneMatch(event -> event.kind() == NodeEvent.Kind.NO_RESULT);
       }
       assertThat(BackgroundLogger.flush(60_000)).isTrue();
     }
