@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
@@ -89,7 +90,9 @@ public final class Balsa {
    * @param args the command and its options
    */
   public static void main(String[] args) {
-    System.exit(run(System.out, System.err, args));
+    // In a container without a locale, System.out prints "?" for each character beyond ASCII.
+    PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    System.exit(run(out, System.err, args));
   }
 
   /**

@@ -3,12 +3,20 @@ package io.balsa.raft.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.model.NodeId;
+import io.balsa.raft.storage.FileStorage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +64,32 @@ class LogCommandsTest {
         .asString()
         .startsWith("{\"line\":\"entry\",\"index\":5,\"term\":6,\"type\":\"COMMAND\",\"bytes\":1,")
         .endsWith(",\"payload\":\"\\\\x05\"}");
+  }
+
+  @Test
+  @Tag("slow")
+  void printsUtf8WithoutALocale() throws Exception {
+    try (FileStorage storage = FileStorage.open(directory)) {
+      Identity identity =
+          new Identity(StoppedNode.CLUSTER, new NodeId("n1"), StoppedNode.INCARNATION);
+      LogStore log = storage.open("orders", identity, Environment.system());
+      log.append(List.of(new Entry(6, 6, EntryType.COMMAND, "Köln 東京".getBytes(UTF_8))), 2);
+      log.sync();
+    }
+    ProcessBuilder command =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Balsa.class.getName(),
+            "log",
+            "show",
+            directory.toString(),
+            "--payload");
+    command.environment().put("LC_ALL", "C");
+    Process tool = command.redirectErrorStream(true).start();
+    assertThat(new String(tool.getInputStream().readAllBytes(), UTF_8)).contains("Köln 東京");
+    assertThat(tool.waitFor()).isZero();
   }
 
   @Test
