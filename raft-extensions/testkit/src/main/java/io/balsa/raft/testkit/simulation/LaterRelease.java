@@ -88,7 +88,11 @@ final class LaterRelease {
 
   private static byte[] convert(EntryType type, byte[] data) {
     if (type == EntryType.CONFIGURATION) {
-      return ROLE.matcher(new String(data, StandardCharsets.UTF_8))
+      String text = new String(data, StandardCharsets.UTF_8);
+      if (!text.contains(" " + PRIORITY + "\n")) {
+        return data; // the pattern is slow, and each decision converts configurations
+      }
+      return ROLE.matcher(text)
           .replaceAll(role -> role.group().equals("learner") ? "witness" : "learner")
           .getBytes(StandardCharsets.UTF_8);
     }
