@@ -89,6 +89,7 @@ final class IdleState {
           // replicated sessions; those of ended clients expire with the next session request
           "ClientSessions.sessions", // of propose
           "SessionTable.results",
+          "SessionTable.largeResults",
           "LargeCommands.commands",
           "SessionTable.sessions",
           "SessionQuota.sessions",
