@@ -7,6 +7,7 @@ import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.FileIo;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,6 +202,22 @@ public final class DataDirectory {
         String name = group.getFileName().toString();
         if (name.matches("\\d+") && !present.contains(name)) {
           removeAll(group);
+        }
+      }
+    }
+  }
+
+  /**
+   * Frees the space of a group's snapshots. The empty files stay, so that the group cannot open
+   * again: even a complete log lacks the initial state.
+   */
+  public void truncateSnapshots(int group) throws IOException {
+    if (FileIo.exists(snapshots(group))) {
+      try (Stream<Path> files = Files.list(snapshots(group))) {
+        for (Path file : files.sorted().toList()) {
+          try (FileChannel channel = FileIo.openForWriting(file)) {
+            channel.truncate(0);
+          }
         }
       }
     }

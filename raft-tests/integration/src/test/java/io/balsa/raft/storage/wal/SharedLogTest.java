@@ -3,6 +3,7 @@ package io.balsa.raft.storage.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
@@ -338,7 +339,7 @@ class SharedLogTest {
     }
   }
 
-  /** Its snapshots are removed first, and the log opens without them. */
+  /** Its snapshots are emptied first, and the log opens without them. */
   @Test
   void st04_deletesTheOnlyGroupOnAFullDisk() throws IOException {
     try (HostStorage host = openHost()) {
@@ -352,6 +353,28 @@ class SharedLogTest {
       assertThatThrownBy(() -> SimulatedLog.append(log, 21, 60)).hasMessageContaining("No space");
       log.close();
       host.delete("only");
+      assertThat(host.groups()).isEmpty();
+    }
+  }
+
+  /** Even a complete log lacks the data from which the group was created. */
+  @Test
+  void st04_aHalfDeletedGroupDoesNotOpenWithoutItsSnapshot() throws IOException {
+    try (HostStorage host = openHost()) {
+      LogStore log = open(host, "old");
+      log.saveHardState(new HardState(1, null));
+      SimulatedLog.append(log, 1, 2);
+      SimulatedLog.publish(log, 2);
+      disk.limitSpace(0);
+      assertThatThrownBy(() -> SimulatedLog.append(log, 3, 60)).hasMessageContaining("No space");
+      log.close();
+      disk.failForce(1);
+      assertThatThrownBy(() -> host.delete("old")).isInstanceOf(StorageException.class);
+    }
+    disk.heal();
+    try (HostStorage host = openHost()) {
+      assertThatThrownBy(() -> open(host, "old")).isInstanceOf(CorruptDataException.class);
+      host.delete("old");
       assertThat(host.groups()).isEmpty();
     }
   }
