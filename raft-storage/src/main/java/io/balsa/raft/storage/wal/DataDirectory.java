@@ -209,7 +209,7 @@ public final class DataDirectory {
 
   /**
    * Frees the space of a group's snapshots. The empty files stay, so that the group cannot open
-   * again: even a complete log lacks the initial state.
+   * without them: even a complete log lacks the initial state.
    */
   public void truncateSnapshots(int group) throws IOException {
     if (FileIo.exists(snapshots(group))) {

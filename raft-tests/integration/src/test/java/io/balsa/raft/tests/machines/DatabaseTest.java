@@ -254,11 +254,15 @@ class DatabaseTest {
     assertThat(cluster.states()).containsOnly(NodeStatus.State.OK);
   }
 
-  @Test
-  void copyReplacesADatabaseThatIsLostBeforeTheFirstCommand() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void copyReplacesADatabaseThatIsLostBeforeTheFirstCommand(boolean takesSnapshot) {
     database("n1").rows = 1000;
     start("n1");
     add("n2");
+    if (takesSnapshot) {
+      cluster.result(cluster.node("n2").snapshot());
+    }
     cluster.runFor(UNUSED);
     cluster.stop("n2");
     database("n2").rows = 0;
