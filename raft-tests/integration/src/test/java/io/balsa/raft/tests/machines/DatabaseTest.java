@@ -271,6 +271,18 @@ class DatabaseTest {
   }
 
   @Test
+  void initialCopyIsRemovedAfterACommandAndARestart() {
+    start("n1");
+    add("n2");
+    write(1);
+    assertThat(rows("n2")).isOne();
+    cluster.stop("n2");
+    start("n2");
+    cluster.runFor(UNUSED);
+    assertThat(copies("n2")).isZero();
+  }
+
+  @Test
   void copyStaysUntilTheRestoredStateIsDurable() {
     start("n1");
     write(1);
