@@ -40,6 +40,10 @@ public final class SnapshotFormat {
   /** The suffix of a snapshot that is being received. */
   static final String PART_SUFFIX = ".part";
 
+  /** The name of the empty file that invalidates a group. It sorts after each real snapshot. */
+  static final String INVALID =
+      "8999999999999999999-0000000000000000000-" + new UUID(0, 0) + SUFFIX;
+
   /** The name of a snapshot that this node is writing. */
   static final String IMAGE = "image" + FileIo.TEMPORARY;
 

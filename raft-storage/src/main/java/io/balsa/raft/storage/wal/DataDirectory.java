@@ -6,6 +6,7 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.snapshot.FileSnapshots;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -204,6 +205,16 @@ public final class DataDirectory {
           removeAll(group);
         }
       }
+    }
+  }
+
+  /** Keeps a group from opening again. */
+  public void invalidate(int group) throws IOException {
+    try {
+      FileSnapshots.invalidate(snapshots(group));
+    } catch (IOException e) {
+      truncateSnapshots(group); // some file systems need space even for an empty file
+      FileSnapshots.invalidate(snapshots(group));
     }
   }
 

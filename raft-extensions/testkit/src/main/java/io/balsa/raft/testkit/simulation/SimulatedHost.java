@@ -380,7 +380,7 @@ final class SimulatedHost<M extends StateMachine> {
     }
   }
 
-  /** On a full disk, a deletion begins with the snapshots. After a restart, the rest is corrupt. */
+  /** A deletion can begin with the snapshots. After a restart, the rest is corrupt. */
   private void discardRemains() {
     for (String group : List.copyOf(interruptedDeletions)) {
       RaftHost<?> host = raftHost();
