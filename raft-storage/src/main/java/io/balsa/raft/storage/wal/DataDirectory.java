@@ -8,8 +8,8 @@ import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.FileIo;
 import io.balsa.raft.storage.snapshot.FileSnapshots;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -181,8 +181,8 @@ public final class DataDirectory {
    * must stay unchanged.
    */
   void removeTemporary() throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(wal, "*" + FileIo.TEMPORARY)) {
-      for (Path file : files) {
+    for (Path file : FileIo.list(wal)) {
+      if (file.toString().endsWith(FileIo.TEMPORARY)) {
         Files.delete(file);
       }
     }
@@ -198,12 +198,10 @@ public final class DataDirectory {
     }
     Set<String> present = new HashSet<>();
     numbers.forEach(number -> present.add(number.toString()));
-    try (DirectoryStream<Path> found = Files.newDirectoryStream(groups)) {
-      for (Path group : found) {
-        String name = group.getFileName().toString();
-        if (name.matches("\\d+") && !present.contains(name)) {
-          removeAll(group);
-        }
+    for (Path group : FileIo.list(groups)) {
+      String name = group.getFileName().toString();
+      if (name.matches("\\d+") && !present.contains(name)) {
+        removeAll(group);
       }
     }
   }
@@ -224,11 +222,9 @@ public final class DataDirectory {
    */
   public void truncateSnapshots(int group) throws IOException {
     if (FileIo.exists(snapshots(group))) {
-      try (Stream<Path> files = Files.list(snapshots(group))) {
-        for (Path file : files.sorted().toList()) {
-          try (FileChannel channel = FileIo.openForWriting(file)) {
-            channel.truncate(0);
-          }
+      for (Path file : FileIo.list(snapshots(group))) {
+        try (FileChannel channel = FileIo.openForWriting(file)) {
+          channel.truncate(0);
         }
       }
     }
@@ -241,6 +237,8 @@ public final class DataDirectory {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
           Files.delete(file);
         }
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
       }
     }
   }
@@ -258,12 +256,10 @@ public final class DataDirectory {
 
   private List<Long> findSegments() throws IOException {
     List<Long> numbers = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(wal)) {
-      for (Path file : files) {
-        long number = WalFormat.segmentNumber(file.getFileName().toString());
-        if (number > 0) {
-          numbers.add(number);
-        }
+    for (Path file : FileIo.list(wal)) {
+      long number = WalFormat.segmentNumber(file.getFileName().toString());
+      if (number > 0) {
+        numbers.add(number);
       }
     }
     Collections.sort(numbers);
