@@ -96,7 +96,10 @@ class FullHeapTest {
   }
 
   private static String runProcess(Class<?> main, String argument) throws Exception {
-    Process process = startProcess("-Xmx48m", "-XX:+UseG1GC", main.getName(), argument);
+    // With its overhead limit, G1 of JDK 25 can fail the test's thread when the heap is free again.
+    Process process =
+        startProcess(
+            "-Xmx48m", "-XX:+UseG1GC", "-XX:-UseGCOverheadLimit", main.getName(), argument);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
     return output;
