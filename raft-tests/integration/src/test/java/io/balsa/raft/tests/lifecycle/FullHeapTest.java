@@ -1,6 +1,7 @@
 package io.balsa.raft.tests.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -16,6 +17,7 @@ import io.balsa.raft.tests.support.TestCluster.Counter;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,8 @@ class FullHeapTest {
 
   /** Keeps the heap full. A local variable could be collected early. */
   private static Object[] ballast;
+
+  @TempDir private Path logs;
 
   @RepeatedTest(3)
   void cl05_nodesAndClientWorkOrHaveFailedAfterwards(@TempDir Path directory) throws Exception {
@@ -95,14 +99,26 @@ class FullHeapTest {
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  private static String runProcess(Class<?> main, String argument) throws Exception {
-    // With its overhead limit, G1 of JDK 25 can fail the test's thread when the heap is free again.
+  private void runProcess(Class<?> main, String argument) throws Exception {
+    Path exceptions = logs.resolve("exceptions.log");
     Process process =
         startProcess(
-            "-Xmx48m", "-XX:+UseG1GC", "-XX:-UseGCOverheadLimit", main.getName(), argument);
+            "-Xmx48m",
+            "-XX:+UseG1GC",
+            "-XX:-UseGCOverheadLimit", // it can fail the test's thread when the heap is free again
+            "-Xlog:exceptions:file=" + exceptions,
+            main.getName(),
+            argument);
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
-    return output;
+    int exitCode = process.waitFor();
+    assumeFalse(exitCode != 0 && hasFailedToLink(exceptions), "outside the failure model");
+    assertThat(exitCode).as(output).isZero();
+  }
+
+  /** The JVM tries only once to link a lambda or to initialize a class (JVMS 5.4.3 and 5.5). */
+  private static boolean hasFailedToLink(Path exceptions) throws IOException {
+    String thrown = Files.readString(exceptions, StandardCharsets.ISO_8859_1);
+    return thrown.contains("BootstrapMethodError") || thrown.contains("Could not initialize class");
   }
 
   public static void main(String[] args) {
