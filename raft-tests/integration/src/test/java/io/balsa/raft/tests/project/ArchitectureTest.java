@@ -19,11 +19,15 @@ import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import io.balsa.raft.internal.NodeLoop;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.InspectedGroup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -337,5 +341,14 @@ class ArchitectureTest {
         .orShould()
         .beAnnotatedWith(Disabled.class)
         .check(tests);
+  }
+
+  /** The compiler would silently ignore the option for this; {@code pom.xml} gives the reason. */
+  @Test
+  void concatenationsNeedNoLinking() throws IOException {
+    try (InputStream code = NodeLoop.class.getResourceAsStream("NodeLoop.class")) {
+      String constants = new String(code.readAllBytes(), StandardCharsets.ISO_8859_1);
+      assertThat(constants.contains("StringConcatFactory")).as("links concatenations").isFalse();
+    }
   }
 }
