@@ -19,6 +19,7 @@ import io.balsa.raft.tests.support.TestCluster.Counter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,7 +32,7 @@ class ListenerTest {
   private final Path dir = TestStorage.newDisk();
 
   /** Records the gained and lost terms, the lost ones as negative numbers. */
-  private static final class Recorder implements RaftListener {
+  private static class Recorder implements RaftListener {
     final List<Long> terms = new CopyOnWriteArrayList<>();
     volatile NodeId leader;
     volatile Configuration configuration;
@@ -69,6 +70,12 @@ class ListenerTest {
     void awaitLost() {
       Await.until("the leadership is lost", () -> terms.size() > 1);
       assertThat(terms).startsWith(terms.get(0), -terms.get(0));
+    }
+
+    void awaitClosed() {
+      Await.until(
+          "the node is closed", () -> health != null && health.state() == NodeStatus.State.CLOSED);
+      assertThat(terms).containsExactly(terms.get(0), -terms.get(0));
     }
   }
 
@@ -165,8 +172,33 @@ class ListenerTest {
   }
 
   @Test
-  void knowsEndWhenCloseReturns() throws Exception {
+  void learnsThatItsNodeIsClosed() throws Exception {
     Recorder recorder = new Recorder();
+    closeAsLeader(recorder);
+    recorder.awaitClosed();
+  }
+
+  @Test
+  void listenerThatIsBusyDuringCloseLearnsTheEndAfterwards() throws Exception {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    Recorder busy =
+        new Recorder() {
+          @Override
+          public void leadershipGained(long term) {
+            super.leadershipGained(term);
+            released.join();
+          }
+        };
+    try {
+      closeAsLeader(busy);
+      assertThat(busy.terms).hasSize(1);
+    } finally {
+      released.complete(null);
+    }
+    busy.awaitClosed();
+  }
+
+  private void closeAsLeader(Recorder recorder) throws Exception {
     RaftNode<?> node =
         RaftNode.builder("n1", new Counter())
             .members("n1=memory:1")
@@ -177,8 +209,6 @@ class ListenerTest {
     try (node) {
       recorder.awaitGained();
     }
-    assertThat(recorder.terms).containsExactly(recorder.terms.get(0), -recorder.terms.get(0));
-    assertThat(recorder.health.state()).isEqualTo(NodeStatus.State.CLOSED);
   }
 
   @Test
