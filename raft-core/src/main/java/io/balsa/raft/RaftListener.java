@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *       the status names a problem until the leadership ends.
  *   <li>If a listener throws an {@link Error}, the node fails.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.
+ *   <li>{@link RaftNode#close} and {@link RaftHost#close} may return before the last calls.
  * </ul>
  */
 public interface RaftListener {

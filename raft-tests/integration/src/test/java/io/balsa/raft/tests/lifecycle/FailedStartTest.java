@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -146,9 +147,17 @@ class FailedStartTest {
     Thread.currentThread().interrupt();
     node.close();
     assertThat(Thread.interrupted()).isTrue();
+    // Only a thread that is completing a future may outlast close.
+    assertThat(threadsOfNode()).allMatch(name -> name.contains("callbacks"));
+    Await.until("all threads have ended", () -> threadsOfNode().isEmpty());
     assertThat(response).isDone();
-    assertThat(Thread.getAllStackTraces().keySet())
-        .noneMatch(thread -> thread.getName().startsWith("balsa-default-n1"));
+  }
+
+  private static List<String> threadsOfNode() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::getName)
+        .filter(name -> name.startsWith("balsa-default-n1"))
+        .toList();
   }
 
   private static String freeAddress() throws IOException {
