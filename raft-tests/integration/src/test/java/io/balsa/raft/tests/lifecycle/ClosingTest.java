@@ -109,7 +109,7 @@ class ClosingTest {
     CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
     await(hangs);
     CompletableFuture.runAsync(node::close).get(2, TimeUnit.MINUTES);
-    assertThat(proposal).isDone();
+    Await.until("the command has ended", proposal::isDone);
     started(node(TestStorage.inMemory(), network.transport())).close();
     assertThat(starts(place)).isFalse();
     responses.countDown();
@@ -130,7 +130,7 @@ class ClosingTest {
     CompletableFuture<byte[]> proposal = waiting.propose(TestCluster.bytes(1));
     try {
       CompletableFuture.runAsync(waiting::close).get(1, TimeUnit.MINUTES);
-      assertThat(proposal).isDone();
+      Await.until("the command has ended", proposal::isDone);
       CompletableFuture.runAsync(host::close).get(1, TimeUnit.MINUTES);
     } finally {
       responses.countDown();

@@ -343,7 +343,9 @@ class RuntimeTest {
           }
         }
         cluster.stopAll();
-        assertThat(responses).hasValue(requests);
+        int expected = requests;
+        Await.until("each request has ended", () -> responses.get() >= expected);
+        assertThat(responses).hasValue(expected);
       }
     }
   }

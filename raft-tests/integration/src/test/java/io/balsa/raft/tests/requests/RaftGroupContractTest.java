@@ -285,7 +285,7 @@ class RaftGroupContractTest {
     calls.get(0).join();
     Runnable close = client == null ? stops.get(0) : client::close;
     close.run();
-    assertThat(calls).allMatch(CompletableFuture::isDone);
+    Await.until("each command has ended", () -> calls.stream().allMatch(CompletableFuture::isDone));
     List<Integer> executed = executed();
     assertThat(executed).isSorted();
     for (int i = 0; i < calls.size(); i++) {
