@@ -38,10 +38,12 @@ final class ForeignClusterNode<M extends StateMachine> {
     return new UUID(random.nextLong(), random.nextLong());
   }
 
-  /** Connects to random hosts until the end time. A node without a log would accept any cluster. */
+  /** Connects to random hosts until the end time. */
   void sendMessages() {
     SimulatedHost<M> host = cluster.hosts().get(random.nextInt(cluster.hosts().size()));
-    if (host.isUp() && !host.id().equals(self.node()) && hasLog(host.process().node().status())) {
+    if (host.isUp()
+        && !host.id().equals(self.node())
+        && hasCluster(host.process().node().status())) {
       cluster.network().presentFromOutside(self, host.id(), identity, this::checkResponse);
     }
     long next = cluster.timeline().now() + random.nextLong(PAUSE);
@@ -50,8 +52,9 @@ final class ForeignClusterNode<M extends StateMachine> {
     }
   }
 
-  private static boolean hasLog(NodeStatus status) {
-    return status.health().state() == NodeStatus.State.OK;
+  /** A node without a log accepts any cluster, and an unfinished creation gives way to one. */
+  private static boolean hasCluster(NodeStatus status) {
+    return status.health().state() == NodeStatus.State.OK && !status.configuration().isFounding();
   }
 
   private void checkResponse(Packet response) {
