@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class LockHttpTest {
     assertThat(other.lock("a").acquire().token()).isGreaterThan(first);
   }
 
+  @Tag("slow")
   @Test
   void waitsUntilTheLockIsReleased() throws Exception {
     Grant first = other.lock("a").acquire();

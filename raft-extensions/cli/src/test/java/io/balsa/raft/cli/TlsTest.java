@@ -22,10 +22,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tool administers a node with TLS. */
+@Tag("slow")
 class TlsTest {
   private static final Authority AUTHORITY = new Authority("authority");
 

@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes without nodes use the same cluster through clients. */
+@Tag("slow")
 class ClientCoordinationTest extends CoordinationTest {
   private final List<RaftClient> clients = new ArrayList<>();
   private String[] servers;

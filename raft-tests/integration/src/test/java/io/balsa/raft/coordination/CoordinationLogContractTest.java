@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** Checks the coordination together with the sessions and timers of the library. */
+@Tag("slow")
 class CoordinationLogContractTest {
   @Nested
   class Alone extends Contract {

@@ -3,9 +3,11 @@ package io.balsa.raft.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.testkit.simulation.Campaign;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes use locks and a map, while nodes, disks and the network fail. */
+@Tag("slow")
 class CoordinationSimulationTest {
   @Test
   void validGrantsExcludeEachOtherUnderFaults() throws InterruptedException {

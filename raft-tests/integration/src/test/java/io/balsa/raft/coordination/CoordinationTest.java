@@ -124,6 +124,7 @@ class CoordinationTest {
     assertThat(ann.lock("a").tryAcquire()).isNull();
   }
 
+  @Tag("slow")
   @Test
   void blockingCallsAndAbandonedClaimsPrecedeCallbacks() throws Exception {
     Runnable check = delayCallbacks();
@@ -390,6 +391,7 @@ class CoordinationTest {
   }
 
   /** Threads that compete for locks are active at each step of the shutdown. */
+  @Tag("slow")
   @Test
   void busyLocksAreFreeAfterAnOrderlyStop() throws Exception {
     CountDownLatch runs = new CountDownLatch(100);

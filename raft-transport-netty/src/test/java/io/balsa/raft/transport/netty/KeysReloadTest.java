@@ -16,9 +16,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys and authorities are replaced while the cluster runs. */
+@Tag("slow")
 class KeysReloadTest {
   private final Authority old = new Authority("old");
   private final Authority fresh = new Authority("new");

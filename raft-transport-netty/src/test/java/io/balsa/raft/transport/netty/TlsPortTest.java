@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Input without valid TLS at a port with TLS. Meanwhile two healthy nodes exchange packets and lose
  * none.
  */
+@Tag("slow")
 class TlsPortTest {
   private static TestNode n1;
   private static TestNode n2;
@@ -176,7 +177,6 @@ class TlsPortTest {
   }
 
   /** TR-08: one time limit covers TLS and the protocol's handshake. */
-  @Tag("slow")
   @Test
   void tr08_closesUnfinishedTlsHandshakesInTime() throws IOException {
     byte[] hello = clientHello();

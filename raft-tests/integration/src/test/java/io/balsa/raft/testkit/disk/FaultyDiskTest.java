@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.util.Random;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A file storage on a disk that fails at each write, each force and each byte, and loses power. */
+@Tag("slow")
 class FaultyDiskTest {
   private static final boolean EXHAUSTIVE = Boolean.getBoolean("balsa.exhaustive");
   private static final int STEPS = 40;

@@ -379,6 +379,7 @@ class RaftHostTest {
   }
 
   /** More listeners block than the host has threads at first. */
+  @Tag("slow")
   @Test
   void closesAlthoughTheListenersOfAllGroupsBlock() throws Exception {
     RaftHost<Counter> host = hosts.get("h1");

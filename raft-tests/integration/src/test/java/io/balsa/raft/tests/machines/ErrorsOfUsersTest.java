@@ -50,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -213,6 +214,7 @@ class ErrorsOfUsersTest {
   }
 
   /** One thread runs the event loops of all groups. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"busy", "quiescent"})
   void silentHostEndsLeadershipForListeners(String group) throws Exception {

@@ -26,12 +26,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs whole nodes on failing disks. Acknowledged commands survive, the node reports the cause, and
  * it resumes by itself.
  */
+@Tag("slow")
 class FailingDiskTest {
   private static final List<String> IDS = List.of("n1", "n2", "n3");
   private static final long SEGMENT_BYTES = 16 << 10;
