@@ -14,11 +14,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a state whose order shows only much later. */
-@Tag("slow")
 class QueueSimulationTest {
   private static final long NOTHING = 0;
 
