@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kv;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.EntryHash;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.ImmutableTree;
@@ -52,7 +53,9 @@ public class KeyValueStore implements StateMachine {
 
   private volatile ImmutableTree<String, Versioned> tree = ImmutableTree.empty();
 
-  /** The sum of the hashes of all keys. Each change updates it, because the store can be large. */
+  /**
+   * The sum of the hashes of all entries. Each change updates it, because the store can be large.
+   */
   private long digest;
 
   @Override
@@ -91,9 +94,8 @@ public class KeyValueStore implements StateMachine {
     return new KeyValueResult(KeyValueResult.Result.DONE, index);
   }
 
-  /** The version identifies the command that has written the value. */
   private static long hash(String key, Versioned found) {
-    return (2L * key.hashCode() + 1) * (31 * found.version + found.value.length);
+    return new EntryHash().add(key).add(found.version).add(found.value).toLong();
   }
 
   @Override

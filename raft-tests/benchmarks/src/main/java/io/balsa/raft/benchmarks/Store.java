@@ -1,7 +1,8 @@
 package io.balsa.raft.benchmarks;
 
-// docs/start/tutorial.md begins
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.EntryHash;
+// docs/start/tutorial.md begins
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
@@ -50,7 +51,7 @@ class Store implements TypedStateMachine<Store.Command, String> {
   }
 
   static long hash(String key, String value) {
-    return value == null ? 0 : (key + "=" + value).hashCode();
+    return value == null ? 0 : new EntryHash().add(key).add(value).toLong();
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.EntryHash;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.UnknownCommandException;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.zip.CRC32C;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -217,12 +217,7 @@ public final class RocksStore implements StateMachine, Closeable {
   }
 
   private static long hash(byte[] key, byte[] value) {
-    if (value == null) {
-      return 0;
-    }
-    CRC32C crc = new CRC32C();
-    crc.update(put(key, value));
-    return crc.getValue();
+    return value == null ? 0 : new EntryHash().add(key).add(value).toLong();
   }
 
   /** Creates a checkpoint, which consists of hard links and is therefore quick. */

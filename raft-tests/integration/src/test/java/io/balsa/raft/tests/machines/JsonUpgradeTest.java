@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.EntryHash;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
@@ -58,8 +59,11 @@ class JsonUpgradeTest {
 
     void book(String seat, Booking booking) {
       if (bookings.putIfAbsent(seat, booking) == null) {
-        digest += Objects.hash(seat, booking.user);
-        digest += Objects.hashCode(booking.price); // 0 for null, so old digests stay
+        EntryHash hash = new EntryHash().add(seat).add(booking.user);
+        if (booking.price != null) { // so a booking without a price keeps its old hash
+          hash.add(booking.price);
+        }
+        digest += hash.toLong();
       }
     }
 
@@ -110,7 +114,7 @@ class JsonUpgradeTest {
     @Override
     public long digest() {
       return bookings.entrySet().stream()
-          .mapToLong(entry -> Objects.hash(entry.getKey(), entry.getValue().user))
+          .mapToLong(e -> new EntryHash().add(e.getKey()).add(e.getValue().user).toLong())
           .sum();
     }
 
