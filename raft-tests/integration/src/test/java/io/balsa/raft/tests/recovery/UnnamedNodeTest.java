@@ -1,0 +1,127 @@
+package io.balsa.raft.tests.recovery;
+
+import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.TurnCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.storage.InspectedGroup;
+import io.balsa.raft.storage.Inspection;
+import io.balsa.raft.tests.support.TestCluster;
+import io.balsa.raft.tests.support.TestCluster.Counter;
+import io.balsa.raft.tests.support.TurnCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A node with a member list restarts, and none of its stored configurations names it. Either it was
+ * still catching up, and must join, or it was removed, and must stay out.
+ */
+class UnnamedNodeTest {
+  private final TurnCluster cluster = new TurnCluster(THREE);
+
+  @BeforeEach
+  void start() {
+    THREE.forEach(this::restart);
+    cluster.makeLeader("n1");
+    increment();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private RaftNode<Counter> restart(String id) {
+    return cluster.start(id, new Counter());
+  }
+
+  private void increment() {
+    cluster.result(cluster.node("n1").propose(TestCluster.bytes(1)));
+  }
+
+  private void add(String id) {
+    cluster.result(cluster.node("n1").changeConfiguration(c -> c.withVoter(member(id))));
+  }
+
+  @Test
+  void nodeWithOnlyTheSnapshotOfTheFormerClusterJoinsTheRecoveredOne() throws IOException {
+    cluster.result(cluster.node("n1").snapshot());
+    increment();
+    cluster.result(cluster.node("n1").snapshot());
+    cluster.close();
+    cluster.loseDirectory("n2");
+    InspectedGroup group;
+    try (Inspection inspection = Inspection.open(cluster.directory("n1"))) {
+      group = inspection.groups().get(0);
+    }
+    UUID recovered = new UUID(1, 1);
+    group.replaceMembers("n1:1", recovered, "recovered");
+    cluster.result(restart("n1").ready());
+
+    RaftNode<Counter> first = restart("n2");
+    cluster.node("n1").changeConfiguration(c -> c.withVoter(member("n2")));
+    cluster.runUntil(() -> first.status().snapshotIndex() > 0);
+    cluster.stop("n2");
+    assertThat(first.status().configuration().clusterId()).isNotNull().isNotEqualTo(recovered);
+    cluster.runFor(Duration.ofMinutes(1));
+
+    RaftNode<Counter> second = restart("n2");
+    add("n2");
+    assertThat(cluster.result(second.read(Counter::value))).isEqualTo(2);
+  }
+
+  private NodeStatus removeThirdNode() {
+    cluster.result(cluster.node("n3").snapshot());
+    cluster.result(cluster.node("n1").changeConfiguration(c -> c.without("n3")));
+    cluster.settle();
+    cluster.result(cluster.node("n3").snapshot());
+    NodeStatus removed = cluster.node("n3").status();
+    assertThat(removed.snapshotIndex()).isGreaterThanOrEqualTo(removed.configurationIndex());
+    return removed;
+  }
+
+  /** In the state WAITING, the Spring starter would add the node again. */
+  private void assertStillOut(NodeStatus before) {
+    cluster.settle();
+    NodeStatus now = cluster.node("n3").status();
+    assertThat(now.health().state()).isEqualTo(NodeStatus.State.REMOVED);
+    assertThat(now.configuration()).isEqualTo(before.configuration());
+    assertThat(now.lastIndex()).isEqualTo(before.lastIndex());
+  }
+
+  @Test
+  void removedNodeStaysOut() {
+    NodeStatus removed = removeThirdNode();
+    restart("n3");
+    assertStillOut(removed);
+  }
+
+  @Test
+  void removedNodeBootstrapsNoClusterWithEmptyNodes() {
+    NodeStatus removed = removeThirdNode();
+    cluster.loseDirectory("n1");
+    cluster.loseDirectory("n2");
+    THREE.forEach(this::restart);
+    assertStillOut(removed);
+    assertThat(cluster.node("n1").status().lastIndex()).isZero();
+  }
+
+  @Test
+  void removedNodeEntersNoOtherCluster() {
+    NodeStatus removed = removeThirdNode();
+    cluster.close();
+    cluster.loseDirectory("n1");
+    cluster.result(cluster.start("n1", new Counter(), node -> node.members(member("n1"))).ready());
+    restart("n3");
+    assertThatThrownBy(() -> add("n3")).isInstanceOf(RaftException.class);
+    assertStillOut(removed);
+  }
+}
