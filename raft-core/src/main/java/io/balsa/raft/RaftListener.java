@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a listener blocks, the node still calls the other listeners. If a listener throws an
  *       exception, the node logs it and continues. After an exception in {@link #leadershipGained},
  *       the status names a problem until the leadership ends.
- *   <li>If a listener throws an {@link Error}, the node fails.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.
  *   <li>{@link RaftNode#close} and {@link RaftHost#close} may return before the last calls.
  * </ul>
+ *
+ * <p>An {@link Error} from a listener or a task, such as a failed static initializer, is treated
+ * like an exception, because the same bug would otherwise stop one node after the other. Only a
+ * {@link VirtualMachineError} other than {@link StackOverflowError} is <em>fatal</em> and fails the
+ * node, for example an {@link OutOfMemoryError}.
  */
 public interface RaftListener {
 

@@ -529,4 +529,29 @@ class ErrorsOfUsersTest {
       awaitFailure(node, "OutOfMemoryError");
     }
   }
+
+  /** Otherwise, the next leader would fail, too. */
+  @Test
+  void bugInALeaderTaskOrListenerIsOnlyReported() throws Exception {
+    try (RaftNode<?> node = alone(new Counter())) {
+      node.addListener(
+          new RaftListener() {
+            @Override
+            public void leadershipGained(long term) {
+              throw new StackOverflowError();
+            }
+          });
+      Await.until(
+          "it is reported", () -> node.status().health().has(NodeStatus.Condition.TASK_FAILED));
+      CountDownLatch runs = new CountDownLatch(2);
+      node.addListener(
+          new LeaderTask(
+              term -> {
+                runs.countDown();
+                throw new ExceptionInInitializerError();
+              }));
+      await(runs);
+      assertThat(node.propose(TestCluster.bytes(1))).succeedsWithin(Duration.ofMinutes(2));
+    }
+  }
 }
