@@ -73,6 +73,10 @@ public interface RaftGroup {
    * machine {@linkplain StateMachine#sessionsEnded learns of its end}, for example to release
    * locks. A cluster has at most 4,096 sessions, and one process at most half of them.
    *
+   * <p>To limit the wait, use {@link #withTimeout} rather than {@code cancel} or {@code orTimeout}
+   * on the future. Those do not stop the request, so this process would keep a session alive that
+   * nobody can close.
+   *
    * @param sessionTimeout the cluster ends the session after this time without a keep-alive: 1
    *     second to 7 days, usually 1 minute. The time does not pass while there is no leader.
    * @return the session

@@ -57,6 +57,7 @@ public final class SnapshotWorker {
     record Release(LogStore log, SnapshotWriter image) implements Task {}
   }
 
+  private final ClassLoader applicationLoader;
   private final EventRecorder events;
   private final Measurements measurements;
   private final Mailbox<Task> tasks;
@@ -66,10 +67,12 @@ public final class SnapshotWorker {
   private volatile boolean stopped;
 
   public SnapshotWorker(
+      ClassLoader applicationLoader,
       EventRecorder events,
       Measurements measurements,
       Mailbox<Task> tasks,
       Mailbox<LoopEvent> loop) {
+    this.applicationLoader = applicationLoader;
     this.events = events;
     this.measurements = measurements;
     this.tasks = tasks;
@@ -143,6 +146,7 @@ public final class SnapshotWorker {
       OutputStream out = new BufferedOutputStream(new Stoppable(image, task.written), BUFFER);
       ThreadState thread = ThreadState.ofCurrentThread();
       try {
+        Thread.currentThread().setContextClassLoader(applicationLoader);
         task.image.writeTo(out);
       } finally {
         thread.restore(); // an interrupt flag would close the file
