@@ -18,9 +18,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +43,7 @@ final class SimulatedHost<M extends StateMachine> {
   private WatchedMachine.@Nullable PersistedState persistedState;
   private @Nullable SimulatedProcess<M> process;
   private @Nullable SimulatedProcess<M> lastProcess;
-  private final Set<String> interruptedDeletions = new TreeSet<>();
+  private UnfinishedDeletions deletions = new UnfinishedDeletions();
   private int processCount;
   private boolean poweredOff;
   private boolean heldDown;
@@ -121,9 +118,8 @@ final class SimulatedHost<M extends StateMachine> {
     return process == null ? null : process.raftHost();
   }
 
-  /** Returns the groups whose latest deletion has begun, and has not ended. */
-  Set<String> interruptedDeletions() {
-    return interruptedDeletions;
+  UnfinishedDeletions deletions() {
+    return deletions;
   }
 
   /** Returns whether the disk has had a fault since the start of the process. */
@@ -261,6 +257,7 @@ final class SimulatedHost<M extends StateMachine> {
 
   private void replaceDisk() {
     directoryDeleted = false;
+    deletions = new UnfinishedDeletions();
     newDisk();
     poweredOff = false;
     diskIsFaulty = false;
@@ -380,11 +377,17 @@ final class SimulatedHost<M extends StateMachine> {
     }
   }
 
-  /** A deletion can begin with the snapshots. After a restart, the rest is corrupt. */
+  /** Plays the operator for the remains of an interrupted deletion, which can look corrupt. */
   private void discardRemains() {
-    for (String group : List.copyOf(interruptedDeletions)) {
+    for (String group : deletions.groups()) {
       RaftHost<?> host = raftHost();
       if (host != null && host.failedGroups().getOrDefault(group, "").contains(" is corrupt ")) {
+        if (!deletions.mayNeedOperator(group) && !corrupt && !directoryDeleted) {
+          cluster.fail(
+              new AssertionError(
+                  id + " has not finished the deletion of its moved replica of " + group));
+          return;
+        }
         try {
           host.discardReplica(group);
         } catch (IOException e) {
