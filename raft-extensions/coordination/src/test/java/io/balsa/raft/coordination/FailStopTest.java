@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** No future, executor or thread swallows an error. */
+/** No future, executor or thread swallows a fatal error, and a bug in a job stops nothing else. */
 class FailStopTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  private final Error error = new Error("on purpose");
+  private Error error = new OutOfMemoryError("on purpose");
   private final LocalCoordination cluster = new LocalCoordination();
   private final FaultyAccess access = new FaultyAccess(cluster.connect().sender().access());
   private final Coordination process = new Coordination(access, LIMIT);
@@ -27,6 +30,7 @@ class FailStopTest {
 
   @Test
   void errorInPlaceOfAResponseEndsTheRequestAndItsClaim() {
+    error = new AssertionError("in the library, every error is fatal");
     access.response = CompletableFuture.failedFuture(error);
     assertThat(process.lock("a").acquireAsync()).isCompletedExceptionally();
     assertStopped();
@@ -59,6 +63,7 @@ class FailStopTest {
 
   @Test
   void errorOfADelayedTaskFailsTheNode() {
+    error = new AssertionError("in the library, every error is fatal");
     UnusedAccess withTimers = new UnusedAccess();
     withTimers.schedule(Duration.ZERO, this::throwError);
     assertThat(withTimers.failure).succeedsWithin(LIMIT).isSameAs(error);
@@ -89,5 +94,39 @@ class FailStopTest {
         };
     assertThat(process.map("m").put("k", "v", Lifetime.ofProcess())).isCompletedExceptionally();
     assertThat(access.failure).isNotDone();
+  }
+
+  static Stream<Error> bugs() {
+    return Stream.of(new ExceptionInInitializerError(), new StackOverflowError(), new Error());
+  }
+
+  @ParameterizedTest
+  @MethodSource("bugs")
+  void bugInAListenerOrActionIsOnlyReported(Error bug) throws Exception {
+    error = bug;
+    process.map("m").watch(changes -> throwError());
+    cluster.connect().map("m").put("key", "value");
+    assertThat(access.reports).hasSize(2);
+    process.lock("a").acquire().onLost(this::throwError);
+    process.sender().session().join().close();
+    assertThat(access.failure).isNotDone();
+  }
+
+  @Test
+  void electedTaskWithABugRunsAgain() {
+    CompletableFuture<Void> first = new CompletableFuture<>();
+    CompletableFuture<Void> second = new CompletableFuture<>();
+    try (Coordination candidate = cluster.connect()) {
+      candidate
+          .election("e")
+          .whenElected(
+              grant -> {
+                if (first.complete(null)) {
+                  throw new ExceptionInInitializerError();
+                }
+                second.complete(null);
+              });
+      assertThat(second).succeedsWithin(LIMIT);
+    }
   }
 }
