@@ -134,7 +134,7 @@ final class ReentrantAdapter implements Lock {
       ownership.grant.close();
     }
     if (!wasExclusive) {
-      throw ownership.grant.lostException();
+      throw ownership.grant.lostException(null);
     }
   }
 

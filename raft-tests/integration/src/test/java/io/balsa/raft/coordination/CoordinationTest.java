@@ -273,7 +273,7 @@ class CoordinationTest {
         .watch(
             changes -> {
               if (!changes.isEmpty()) {
-                throw new Error("on purpose");
+                throw new OutOfMemoryError("on purpose");
               }
             });
     bob.map("m").put("key", "value");
@@ -433,5 +433,17 @@ class CoordinationTest {
     assertThat(ann.counter("c").add(1_000).join()).isEqualTo(1_000);
     assertThat(bob.counter("c").add(-1).join()).isEqualTo(999);
     assertThat(ann.counter("c").get().join()).isEqualTo(999);
+  }
+
+  @Test
+  void timeoutsOfAsynchronousWorkLeakNoLock() throws Exception {
+    for (int i = 0; i < 50; i++) {
+      ann.lock("a")
+          .runAsync(grant -> ann.counter("pages").add(1))
+          .orTimeout(200L * i, TimeUnit.MICROSECONDS)
+          .exceptionally(timeout -> 0L)
+          .get();
+    }
+    assertThat(bob.lock("a").runAsync(grant -> bob.counter("pages").add(1))).succeedsWithin(MINUTE);
   }
 }
