@@ -40,11 +40,17 @@ class UnnamedNodeTest {
   }
 
   private RaftNode<Counter> restart(String id) {
-    return cluster.start(id, new Counter());
+    return cluster.start(id, new Counter(), node -> node.retainedLog(0));
   }
 
   private void increment() {
     cluster.result(cluster.node("n1").propose(TestCluster.bytes(1)));
+  }
+
+  private void compact() {
+    cluster.result(cluster.node("n1").snapshot());
+    increment();
+    cluster.result(cluster.node("n1").snapshot());
   }
 
   private void add(String id) {
@@ -53,9 +59,7 @@ class UnnamedNodeTest {
 
   @Test
   void nodeWithOnlyTheSnapshotOfTheFormerClusterJoinsTheRecoveredOne() throws IOException {
-    cluster.result(cluster.node("n1").snapshot());
-    increment();
-    cluster.result(cluster.node("n1").snapshot());
+    compact();
     cluster.close();
     cluster.loseDirectory("n2");
     InspectedGroup group;
@@ -78,13 +82,17 @@ class UnnamedNodeTest {
     assertThat(cluster.result(second.read(Counter::value))).isEqualTo(2);
   }
 
+  /**
+   * The node is behind, and learns of its removal from a snapshot, which replaces its whole log.
+   */
   private NodeStatus removeThirdNode() {
-    cluster.result(cluster.node("n3").snapshot());
+    cluster.stop("n3");
     cluster.result(cluster.node("n1").changeConfiguration(c -> c.without("n3")));
+    compact();
+    RaftNode<Counter> third = restart("n3");
     cluster.settle();
-    cluster.result(cluster.node("n3").snapshot());
-    NodeStatus removed = cluster.node("n3").status();
-    assertThat(removed.snapshotIndex()).isGreaterThanOrEqualTo(removed.configurationIndex());
+    NodeStatus removed = third.status();
+    assertThat(removed.snapshotIndex()).isGreaterThan(removed.configurationIndex());
     return removed;
   }
 
