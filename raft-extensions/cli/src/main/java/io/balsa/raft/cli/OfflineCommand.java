@@ -15,7 +15,14 @@ final class OfflineCommand {
   private String group;
 
   @Option(
-      names = {"--nodes", "--cluster-name", "--certificate", "--key", "--authorities"},
+      names = {
+        "--nodes",
+        "--cluster-name",
+        "--certificate",
+        "--key",
+        "--authorities",
+        "--node-name"
+      },
       hidden = true,
       description = "Not used by this command.")
   private List<String> unused;

@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,8 +105,7 @@ class TlsTest {
     }
   }
 
-  @Test
-  void administersNodesWithDnsNames() throws IOException {
+  private NettyTransport transportWithDnsNames() throws IOException {
     Tls tls =
         settings("DNS:N1.example.com", "n1")
             .identities(
@@ -112,7 +113,12 @@ class TlsTest {
             .authorizer(Authorizer.administrators("ops.example.com"))
             .build();
     AUTHORITY.issue("DNS:ops.example.com").writeTo(directory, "ops");
-    NettyTransport transport = NettyTransport.bind("127.0.0.1:0", tls);
+    return NettyTransport.bind("127.0.0.1:0", tls);
+  }
+
+  @Test
+  void administersNodesWithDnsNames() throws IOException {
+    NettyTransport transport = transportWithDnsNames();
     try (RaftNode<?> node = start(transport)) {
       String[] right = {"backup", file("backup").toString(), "--node-name=(n\\d)\\.example\\.com"};
       assertThat(balsa("ops", "authorities.pem", transport.address(), right))
@@ -123,6 +129,56 @@ class TlsTest {
           .isEqualTo(ExitCode.NOT_EXECUTED);
       assertThat(output.toString(UTF_8)).contains(node.status().id() + ".example.com");
     }
+  }
+
+  /** Runs the tool as a process with environment variables, and returns its exit code. */
+  private int balsaWith(Map<String, String> variables, String... command) throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder tool =
+        new ProcessBuilder(
+            java, "-cp", System.getProperty("java.class.path"), Balsa.class.getName());
+    tool.command().addAll(List.of(command));
+    tool.environment().putAll(variables);
+    Process process = tool.directory(directory.toFile()).redirectErrorStream(true).start();
+    output.reset();
+    process.getInputStream().transferTo(output);
+    return process.waitFor();
+  }
+
+  @Test
+  void variablesSupplyTheSettingsThatNoOptionGives() throws Exception {
+    NettyTransport transport = transportWithDnsNames();
+    Map<String, String> variables = new HashMap<>();
+    variables.put("BALSA_NODES", transport.address());
+    variables.put("BALSA_TOOL_CLUSTER_NAME", "orders");
+    variables.put("BALSA_TOOL_CERTIFICATE", "ops.pem");
+    variables.put("BALSA_TOOL_KEY", "ops.key");
+    variables.put("BALSA_TOOL_AUTHORITIES", "authorities.pem");
+    variables.put("BALSA_TOOL_NODE_NAME", "(n1)[.]example[.]com");
+    try (RaftNode<?> node = start(transport)) {
+      assertThat(balsaWith(variables, "members")).as("%s", output).isZero();
+      assertThat(output.toString(UTF_8)).contains(node.status().id().value());
+
+      variables.put("BALSA_TOOL_KEY", "missing.key");
+      assertThat(balsaWith(variables, "members", "--key=ops.key")).as("%s", output).isZero();
+    }
+  }
+
+  @Test
+  void incompleteSettingsNeverConnectInPlaintext() throws Exception {
+    NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    String nodes = "--nodes=" + transport.address();
+    Map<String, String> incomplete = Map.of("BALSA_TOOL_NODE_NAME", "(n1)");
+    try (RaftNode<?> node = start(transport)) {
+      String id = node.status().id().value();
+      assertThat(balsaWith(incomplete, "can-stop", id, nodes)).isEqualTo(ExitCode.USAGE);
+      assertThat(output.toString(UTF_8)).contains("BALSA_TOOL_CLUSTER_NAME");
+      assertThat(balsaWith(Map.of(), "status", nodes, "--key=ops.key")).isEqualTo(ExitCode.USAGE);
+      assertThat(balsaWith(Map.of("BALSA_TOOL_KEY", ""), "backup", "backup", nodes))
+          .as("an empty variable is unset")
+          .isZero();
+    }
+    assertThat(balsaWith(incomplete, "restore", "backup")).as("an offline command").isZero();
   }
 
   @Test
