@@ -87,7 +87,7 @@ export default defineConfig({
       section('Guides', 'guides', ['state-machines', 'database', 'client', 'coordination', 'listeners', 'spring',
         'multi-raft', 'testing', 'upgrading', 'plug-ins', 'switching']),
       section('Operate', 'operate', ['deployment', 'kubernetes', 'security', 'monitoring', 'runbooks',
-        'troubleshooting']),
+        'multi-raft-runbooks', 'troubleshooting']),
       section('Reference', 'reference', ['configuration', 'guarantees', 'metrics', 'tool', 'performance']),
       section('Internals', 'internals', ['architecture', 'protocol', 'formats', 'wire', 'lecture', 'testing',
         'releasing', 'glossary'], true),
