@@ -27,8 +27,8 @@ public final class CorruptDataException extends StorageException {
         index,
         detail,
         "If a healthy majority has the data, rebuild this replica. On a RaftHost, run \"balsa"
-            + " groups rebuild GROUP HOST\". Otherwise, move the directory away and start this node"
-            + " with an empty directory: the cluster adds the node again");
+            + " groups rebuild GROUP HOST\". On a standalone node, see \"Disk lost\" in"
+            + " docs/operate/runbooks.md");
   }
 
   /**

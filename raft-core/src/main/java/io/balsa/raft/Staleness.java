@@ -26,7 +26,9 @@ public record Staleness(@Nullable Duration maxAge, long maxEntries) {
     }
     if (maxAge != null && maxEntries != Long.MAX_VALUE) {
       throw new IllegalArgumentException(
-          "limit either the age or the number of entries: %s, %d".formatted(maxAge, maxEntries));
+          ("a staleness bound cannot limit both maxAge (%s) and maxEntries (%d): pass null"
+                  + " as maxAge, or Long.MAX_VALUE as maxEntries")
+              .formatted(maxAge, maxEntries));
     }
   }
 

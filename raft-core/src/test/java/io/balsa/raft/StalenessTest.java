@@ -11,6 +11,6 @@ class StalenessTest {
   void refusesTwoLimits() {
     assertThatThrownBy(() -> new Staleness(Duration.ofSeconds(1), 5))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("either the age or the number of entries");
+        .hasMessageContaining("both maxAge");
   }
 }

@@ -74,7 +74,7 @@ final class ReplicaComparison {
   String warning() {
     return differing.isEmpty()
         ? ""
-        : "between this leader and %s, %s. See \"Diverged replicas\" in docs/guides/upgrading.md"
+        : "between this leader and %s, %s. See \"A node has diverged\" in docs/operate/runbooks.md"
             .formatted(differing, difference);
   }
 

@@ -132,7 +132,7 @@ class MembershipTest {
     List<Entry> log = List.of(new Entry(1, 1, EntryType.CONFIGURATION, MEMBERS.toBytes()));
     new Membership(TestSettings.of(alone), events, new Store(), new KeptPackets())
         .update(raft(MEMBERS, log, 0), 0);
-    assertThat(events.latest().toString()).contains("would start a second cluster");
+    assertThat(events.latest().toString()).contains("a second cluster");
   }
 
   /** Otherwise, a node that can never lead would look healthy. */

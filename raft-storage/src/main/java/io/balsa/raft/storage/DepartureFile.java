@@ -90,7 +90,7 @@ final class DepartureFile {
         offset,
         0,
         "the record of a deleted or moved group is corrupt or missing",
-        "Move this file away, and start the host. It keeps its groups, but forgets the deleted"
+        "Move this file aside, and start the host. It keeps its groups, but forgets the deleted"
             + " ones. If a deleted group comes back, delete it again");
   }
 

@@ -259,7 +259,7 @@ final class RecordLog implements HostLog {
       } catch (Exception e) {
         throw fail(
             new StorageException(
-                "could not %s %s: %s. Fix the cause; a running node then resumes by itself"
+                "could not %s %s: %s. Fix the cause; a running node then resumes automatically"
                     .formatted(verb, this, e),
                 e));
       } catch (Error e) {

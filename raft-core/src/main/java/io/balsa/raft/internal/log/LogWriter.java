@@ -178,7 +178,7 @@ public final class LogWriter {
     } catch (Exception e) {
       events.error(
           Kind.STORAGE,
-          "could not record that the state on disk is wrong, so a restart would serve it: %s. %s"
+          "could not record that the on-disk state is wrong, so a restart would serve it: %s. %s"
               .formatted(e, ReplicatedStateMachine.REBUILD),
           e);
     }

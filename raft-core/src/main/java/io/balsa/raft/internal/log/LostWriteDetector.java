@@ -72,9 +72,9 @@ final class LostWriteDetector {
     if (found.term() < hardState.term() || !hasVote || !hasLog) {
       throw new StorageException(
           ("the storage has lost acknowledged writes: it now has %s and a log up to %s, but before"
-                  + " it had %s and a log up to %s. Restore the original directory. If that"
-                  + " directory is lost and a healthy majority has the data, start this node with"
-                  + " an empty directory: the cluster adds the node again")
+                  + " it had %s and a log up to %s. Mount the original directory, never an older"
+                  + " copy. If it is lost and a healthy majority has the data, see \"Disk lost\" in"
+                  + " docs/operate/runbooks.md")
               .formatted(found, log.last(), hardState, kept == last.index() ? last : kept));
     }
   }

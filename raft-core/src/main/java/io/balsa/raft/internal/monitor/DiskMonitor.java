@@ -29,7 +29,7 @@ public final class DiskMonitor {
 
   private static final String HANGING_READ =
       "the disk has not responded to a read for two election timeouts, so this node or its followers"
-          + " cannot catch up. Check the disk, or transfer the leadership";
+          + " cannot catch up. Check the disk, or transfer leadership";
 
   /** The time between two questions for warnings of the storage, in election timeouts. */
   private static final int INSPECTION = 5;

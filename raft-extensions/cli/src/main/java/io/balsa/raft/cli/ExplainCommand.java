@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
     description = {
       "Explains why the leader changed, why requests were slow or have an unknown outcome, and why"
           + " a node is behind.",
-      "Without an option, explains the latest change of the leader, the latest slow requests, and"
+      "Without an option, explains the latest leader change, the latest slow requests, and"
           + " each node that is behind. Says first if there is no leader.",
       "For hosts with several groups, shows a summary, and explains some groups with a problem or a"
           + " recent leader change.",
@@ -59,7 +59,7 @@ final class ExplainCommand implements Callable<Integer> {
     @Option(
         names = "--node",
         paramLabel = "ID",
-        description = "Explain why this node is behind, or what it lacks.")
+        description = "Explain why this node is behind, or what it is missing.")
     private NodeId node;
   }
 

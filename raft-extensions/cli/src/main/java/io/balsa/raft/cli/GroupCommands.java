@@ -55,7 +55,7 @@ final class GroupCommands {
       name = "move",
       description = {
         "Moves a member of a group to another host, with its role and priority.",
-        "The new host starts the group by itself, and the old host deletes its replica."
+        "The new host starts the group automatically, and the old host deletes its replica."
       })
   int move(
       @Mixin Connection connection,

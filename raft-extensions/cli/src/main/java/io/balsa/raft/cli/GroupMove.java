@@ -42,7 +42,9 @@ final class GroupMove {
     Set<String> known = view.addresses(to.id());
     if (!known.isEmpty() && !known.contains(to.address())) {
       throw new IllegalArgumentException(
-          "the groups know %s as %s, not as %s. Use that address, or change it with balsa members add"
+          ("host %s is already a member of groups at the address %s, not %s. Repeat the"
+                  + " command with its current address, or first change the address in each group"
+                  + " with balsa members add")
               .formatted(to.id(), String.join(" or ", known), to.address()));
     }
     this.hosts = hosts;

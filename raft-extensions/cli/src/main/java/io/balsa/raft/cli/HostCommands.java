@@ -88,7 +88,7 @@ final class HostCommands {
   private static String describe(List<String> unasked, NodeId old) {
     return unasked.isEmpty()
         ? ""
-        : ("\nwarning: the hosts %s do not respond, or are not in --nodes. They may run further"
+        : ("\nwarning: the hosts %s do not respond, or are not in --nodes. They may run more"
                 + " groups of %s. Repeat the command with them")
             .formatted(unasked, old);
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows the leader and transfers the leadership. */
-@Command(name = "leader", description = "Shows the leader, or transfers the leadership.")
+@Command(name = "leader", description = "Shows the leader, or transfers leadership.")
 final class LeaderCommands implements Callable<Integer> {
   /** The longest wait for the next leader, which usually takes milliseconds. */
   private static final int ELECTION_TIMEOUTS = 10;
@@ -42,14 +42,14 @@ final class LeaderCommands implements Callable<Integer> {
     return leader == null ? ExitCode.NO : ExitCode.OK;
   }
 
-  @Command(name = "history", description = "Shows each change of the leader with its reason.")
+  @Command(name = "history", description = "Shows each leader change with its reason.")
   int history(@Mixin Connection cluster, @Mixin Output out) {
     Set<NodeEvent.Kind> kinds = Set.of(NodeEvent.Kind.ROLE, NodeEvent.Kind.TRANSFER);
     EventsCommand.show(ClusterReader.read(cluster), out, kinds, Integer.MAX_VALUE, null);
     return ExitCode.OK;
   }
 
-  @Command(name = "transfer", description = "Transfers the leadership to another voter.")
+  @Command(name = "transfer", description = "Transfers leadership to another voter.")
   int transfer(
       @Mixin Connection cluster,
       @Mixin Output out,

@@ -64,7 +64,8 @@ final class MemberCommands implements Runnable {
       name = "add",
       description = {
         "Adds a voter, or changes the address of a member.",
-        "First start the new node with an empty directory and the option joinExistingCluster(...)."
+        "First start the new node empty, with a member list that names it and the current members.",
+        "Afterwards, update the member list of all nodes."
       })
   int add(
       @Mixin Connection cluster,

@@ -48,7 +48,7 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(
       names = "--address",
       paramLabel = "HOST:PORT",
-      description = "New address of this node (default: its present address).")
+      description = "New address of this node (default: its current address).")
   private String address;
 
   @Option(names = "--accept-data-loss", description = "Do not ask for a confirmation.")

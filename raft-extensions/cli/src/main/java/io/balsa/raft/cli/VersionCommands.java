@@ -41,7 +41,7 @@ final class VersionCommands implements Runnable {
   @Command(
       name = "activate",
       description =
-          "Activates a version, and permits the automatic activation of later versions again.")
+          "Activates a version, and allows the automatic activation of later versions again.")
   int activate(
       @Mixin Connection cluster,
       @Mixin Output out,

@@ -160,9 +160,9 @@ class BalsaTest {
       second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).propose(new byte[1]).join();
       String nodes = second.address("n1");
       Result status =
-          await(result -> result.out.contains("empty directory"), "status", "--nodes", nodes);
+          await(result -> result.out.contains("A node has diverged"), "status", "--nodes", nodes);
       assertThat(status.exitCode).isEqualTo(ExitCode.NO);
-      assertThat(status.out).containsPattern("n3.*empty directory");
+      assertThat(status.out).containsPattern("n3.*A node has diverged");
       Result stop =
           await(result -> result.out.contains("diverged"), "can-stop", "n2", "--nodes", nodes);
       assertThat(stop.exitCode).isEqualTo(ExitCode.NO);

@@ -90,7 +90,7 @@ class SecondSiteTest {
             "--take=" + directory.resolve("old/n4"),
             "--address=" + address("n4"),
             "--accept-data-loss");
-    assertThat(advice).contains("joinExistingCluster", "balsa.members");
+    assertThat(advice).contains("members(...)", "balsa.members");
     start("n4", "old", true).ready().join();
     for (String id : VOTERS) {
       start(id, "new", true);

@@ -78,13 +78,13 @@ final class FollowerMetrics implements RaftListener {
             .tags(ofPeer)
             .register(registry),
         Gauge.builder(PREFIX + "follower.lag", node, n -> value(n, peer, f -> f.behind()))
-            .description("Entries that the log of the follower lacks")
+            .description("Entries that the follower's log is missing")
             .baseUnit("entries")
             .tags(ofPeer)
             .register(registry),
         Gauge.builder(
                 PREFIX + "follower.lag.bytes", node, n -> value(n, peer, f -> f.behindBytes()))
-            .description("The size of the entries that the log of the follower lacks")
+            .description("The size of the entries that the follower's log is missing")
             .baseUnit(BaseUnits.BYTES)
             .tags(ofPeer)
             .register(registry),

@@ -89,7 +89,7 @@ public final class HostMetrics implements MeterBinder {
     counter(
         registry,
         "results.different",
-        "Checkpoints at which a leader of this host found other results on another node",
+        "Checkpoints at which a leader of this host found different results on another node",
         NodeMetrics::differentResults);
     GroupTotal commands = new GroupTotal(host, metrics -> metrics.commit().count());
     GroupTotal micros = new GroupTotal(host, metrics -> metrics.commit().totalMicros());

@@ -244,7 +244,7 @@ public final class RaftMetrics implements MeterBinder {
     counter(
         registry,
         "results.different",
-        "Checkpoints at which this leader found other results on another node",
+        "Checkpoints at which this leader found different results on another node",
         NodeMetrics::differentResults);
   }
 

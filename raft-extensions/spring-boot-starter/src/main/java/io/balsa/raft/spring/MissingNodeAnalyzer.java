@@ -29,7 +29,7 @@ final class MissingNodeAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefini
         ClusterMembers.of(Binder.get(environment).bindOrCreate("balsa", BalsaProperties.class));
     if (!cluster.isClient()) {
       return new FailureAnalysis(
-          "The service injects %s, but the node has another state machine."
+          "The service injects %s, but the node has a different state machine."
               .formatted(cause.getResolvableType()),
           "Define your state machine as a bean, for example with @Component.",
           failure);

@@ -219,7 +219,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
     checkTimer(name, time, command);
     if (isOnDisk) {
       throw new UnsupportedOperationException(
-          "a state on disk cannot use timers: store each deadline, and compare it with logTime()");
+          "on-disk state cannot use timers: store each deadline, and compare it with logTime()");
     }
     Timer timer = new Timer(name, notInThePast(time), ByteBuffer.wrap(command));
     Timer before = timers.get(name);

@@ -18,10 +18,10 @@ public record Clusters(String group, Map<UUID, List<String>> addresses) {
 
   /** Describes several clusters, with the way out. */
   public String problem() {
-    return ("%s: %d clusters have the name %s: %s. Compare them with balsa status --group %s and"
-            + " the --nodes of each. Then delete the wrong one: stop its single nodes, or run"
-            + " balsa groups delete %s --cluster ID")
-        .formatted(Condition.TWO_CLUSTERS, addresses.size(), group, this, group, group);
+    return ("%s: %d clusters have the name %s: %s. Find the wrong one and back it up: see"
+            + " \"Two clusters\" in docs/operate/runbooks.md. Then stop its standalone nodes, or"
+            + " on Multi-Raft hosts run balsa groups delete %s --cluster ID")
+        .formatted(Condition.TWO_CLUSTERS, addresses.size(), group, this, group);
   }
 
   @Override

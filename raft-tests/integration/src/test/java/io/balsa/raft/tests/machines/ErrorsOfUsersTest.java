@@ -445,7 +445,7 @@ class ErrorsOfUsersTest {
         Await.until("it is ready or has failed", node.ready()::isDone);
         assertThat(node.ready()).isCompletedExceptionally();
         Await.until("diverged", () -> node.status().health().state() == NodeStatus.State.DIVERGED);
-        assertThat(node.status().health().problem()).contains("checksum mismatch", "empty state");
+        assertThat(node.status().health().problem()).contains("checksum mismatch", "runbooks.md");
       }
     }
   }

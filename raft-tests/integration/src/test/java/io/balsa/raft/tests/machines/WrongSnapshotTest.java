@@ -103,7 +103,7 @@ class WrongSnapshotTest {
     restart("n1", new ShallowAccount());
     assertThat(cluster.states()).containsExactly(DIVERGED, OK, OK);
     assertThat(cluster.health("n1").problem())
-        .containsSubsequence("running", "snapshot()", "runbooks.md", "without digest()");
+        .containsSubsequence("digest()", "Do not restart", "runbooks.md");
 
     depositsDuringSnapshot = 0; // the writes have stopped
     List.of("n2", "n3").forEach(id -> cluster.result(cluster.node(id).snapshot()));
@@ -125,7 +125,7 @@ class WrongSnapshotTest {
     }
     List<String> diverged = THREE.subList(0, restarted);
     diverged.forEach(id -> restart(id, new ForgetfulAccount()));
-    assertThat(cluster.health("n1").problem()).contains("running sum", "Wrong digest");
+    assertThat(cluster.health("n1").problem()).contains("digest()", "A node has diverged");
     restart("n1", new Account());
     assertThat(cluster.health("n1").state()).as("with the fix alone").isEqualTo(DIVERGED);
 

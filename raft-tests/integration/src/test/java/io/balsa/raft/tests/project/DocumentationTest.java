@@ -153,6 +153,20 @@ class DocumentationTest {
   }
 
   @Test
+  void messagesCiteSectionsThatExist() {
+    Pattern citation = Pattern.compile("\"([\\w -]+)\\\\?\" in (docs/\\S+\\.md)");
+    List<MatchResult> citations =
+        files("/main/.*\\.java")
+            .map(f -> f.getValue().replaceAll("\"\\s+\\+ \"", "")) // joins wrapped literals
+            .flatMap(source -> citation.matcher(source).results())
+            .toList();
+    assertThat(citations).isNotEmpty();
+    for (MatchResult cited : citations) {
+      assertThat(read(ROOT.resolve(cited.group(2)))).contains("# " + cited.group(1) + "\n");
+    }
+  }
+
+  @Test
   void indexListsAllPages() {
     assertThat(files.get(ROOT.resolve("docs/index.md")))
         .contains(

@@ -104,9 +104,9 @@ final class PeerDialer {
             } else {
               reactor.problems.report(
                   Condition.AUTHORIZER,
-                  "the Authorizer of this node does not permit a peer; the log names it");
+                  "the Authorizer of this node does not allow a peer; the log names it");
               next.close(
-                  "the Authorizer of this node does not permit " + peer.id() + " as a peer", true);
+                  "the Authorizer of this node does not allow " + peer.id() + " as a peer", true);
             }
           });
     }
