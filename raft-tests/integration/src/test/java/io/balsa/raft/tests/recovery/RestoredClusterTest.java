@@ -14,6 +14,8 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.Backup;
+import io.balsa.raft.storage.InspectedGroup;
+import io.balsa.raft.storage.Inspection;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,36 @@ class RestoredClusterTest {
       assertThat(restored.add("n3", 1)).isEqualTo(102);
       restored.start("n1");
       assertThat(restored.add("n1", 1)).isEqualTo(103);
+    }
+  }
+
+  /** The restored snapshot has the former cluster's id, and expects any empty node named n2. */
+  @Test
+  void emptyNodeJoinsAfterRecoveryOfRestoredCluster() throws Exception {
+    Backup backup;
+    try (TestCluster old = new TestCluster(dir.resolve("old"), 1)) {
+      OpenStorage storage = new OpenStorage(dir.resolve("old/n1"));
+      old.start("n1", new Witness(), storage);
+      old.add("n1", 7);
+      backup = backUp(old.node("n1"), storage, dir.resolve("backup"));
+    }
+    Path survivor = dir.resolve("new/n1");
+    Member n2 = Member.parse("n2=memory:2");
+    Backup.restoreAll(
+        List.of(backup), survivor, Member.parse("n1=memory:1"), List.of(n2), (from, members) -> {});
+    InspectedGroup group;
+    try (Inspection inspection = Inspection.open(survivor)) {
+      group = inspection.groups().get(0);
+    }
+    UUID cluster = UUID.randomUUID();
+    group.replaceMembers("memory:1", cluster, "recovered");
+
+    try (TestCluster recovered = new TestCluster(dir.resolve("new"), 2)) {
+      recovered.start("n1").ready().get(2, TimeUnit.MINUTES);
+      recovered.start("n2");
+      recovered.node("n1").changeConfiguration(c -> c.withVoter(n2)).get(2, TimeUnit.MINUTES);
+      assertThat(recovered.read("n2")).isEqualTo(7);
+      assertThat(recovered.node("n2").status().configuration().clusterId()).isEqualTo(cluster);
     }
   }
 
