@@ -48,7 +48,7 @@ final class ConnectionLog {
     } else {
       problems.warn(
           "no connection to {} for more than {} s: {}. Check that the node runs at that address and"
-              + " has the same list of members",
+              + " has the right member list",
           peer,
           WARN_AFTER.toSeconds(),
           reason);
