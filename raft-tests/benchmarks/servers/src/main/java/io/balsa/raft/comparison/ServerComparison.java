@@ -29,7 +29,7 @@ public final class ServerComparison {
         --seconds N     measured time for each rate (default 2)
         --warmup N      seconds of load for each system before the first round (default 120)
         --results NAME  directory in target/results (default: the time). A run adds to its earlier results
-        --publish       also updates README.md and docs/reference/performance.md
+        --publish       also updates docs/reference/performance.md
       """;
 
   private static final List<String> SYSTEMS =
@@ -161,11 +161,9 @@ public final class ServerComparison {
     Path file = Files.writeString(directory.resolve("table.md"), table);
     System.out.println("\n" + table + "\nsaved in " + file);
     if (isPublished) {
-      Path root = Path.of("../../..");
+      report.checkPublishable();
       Comparison.replaceResults(
-          root.resolve("README.md"), BEGIN, "\n" + report.summary().indent(2) + "  ");
-      Comparison.replaceResults(
-          root.resolve("docs/reference/performance.md"), BEGIN, "\n\n" + table + "\n");
+          Path.of("../../../docs/reference/performance.md"), BEGIN, "\n\n" + table + "\n");
     }
   }
 

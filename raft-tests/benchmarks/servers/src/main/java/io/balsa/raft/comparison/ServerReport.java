@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates the table of the systems, and the sentence for the README. */
+/** Creates the table of the systems. */
 final class ServerReport {
   private record Row(String title, String load, int callers, String metric) {
     boolean contains(Sample sample) {
@@ -72,22 +72,12 @@ final class ServerReport {
         others);
   }
 
-  String summary() {
-    double speed =
-        median(PUTS, "balsa") / Math.max(median(PUTS, "zookeeper"), median(PUTS, "etcd"));
-    double memory = median(MEMORY, "balsa") / median(MEMORY, "etcd");
-    if (Double.isNaN(speed)) {
+  /** Refuses to publish a table in which one of the compared systems is missing. */
+  void checkPublishable() {
+    if (Stream.of("balsa", "zookeeper", "etcd").anyMatch(system -> best(PUTS, system).isEmpty())) {
       throw new IllegalArgumentException(
           "--publish needs results of balsa, zookeeper and etcd; add the missing ones with --results");
     }
-    return String.format(
-        Locale.ROOT,
-        """
-        With 64 remote callers, writes to a shared map run at %.1f times the rate of the faster of ZooKeeper and etcd,
-        and a node starts with %.1f times the memory of etcd.
-        """,
-        speed,
-        memory);
   }
 
   private static String line(String title, Stream<String> cells) {
@@ -106,10 +96,6 @@ final class ServerReport {
   private static double spread(List<Sample> cell) {
     var values = cell.stream().mapToDouble(Sample::value).summaryStatistics();
     return values.getMax() / values.getMin();
-  }
-
-  private double median(Row row, String system) {
-    return Report.median(best(row, system));
   }
 
   /** Returns the rounds of the better number of connections. Only rates have more than one. */

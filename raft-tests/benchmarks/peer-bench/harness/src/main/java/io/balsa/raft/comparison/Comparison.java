@@ -120,19 +120,29 @@ public final class Comparison {
 
   /** Replaces the plot, and the results in the documentation. */
   private static void publish(List<Sample> samples, String setup) throws IOException {
-    String summary = Report.summary(samples); // fails before any file has changed
+    Report.checkPublishable(samples);
     Path docs = Path.of("../../../docs/reference");
-    Files.writeString(docs.resolve("comparison.svg"), Plot.create(samples));
+    String plot = Plot.create(samples);
     String measured = "\n\nMeasured on " + LocalDate.now() + ": " + setup + ".\n\n";
     replaceResults(docs.resolve("performance.md"), BEGIN, measured + Report.compact(samples));
-    replaceResults(docs.resolve("../../README.md"), BEGIN, summary);
+    Files.writeString(docs.resolve("comparison.svg"), plot);
   }
 
-  /** Replaces the text between two comments. */
-  static void replaceResults(Path page, String comment, String results) throws IOException {
+  /**
+   * Replaces the text between a marker and the end marker that follows it.
+   *
+   * @throws IOException if either marker is missing; the page is then unchanged
+   */
+  static void replaceResults(Path page, String marker, String results) throws IOException {
     String text = Files.readString(page);
-    int begin = text.indexOf(comment) + comment.length();
-    int end = text.indexOf(END, begin);
+    int begin = text.indexOf(marker) + marker.length();
+    // Only the next comment can end these results. A later end marker belongs to another section.
+    int end = text.indexOf("<!--", begin);
+    if (!text.contains(marker) || !text.startsWith(END, end)) {
+      throw new IOException(
+          "a marker is missing in %s: enclose the results in %s and %s"
+              .formatted(page, marker, END));
+    }
     Files.writeString(page, text.substring(0, begin) + results + text.substring(end));
   }
 

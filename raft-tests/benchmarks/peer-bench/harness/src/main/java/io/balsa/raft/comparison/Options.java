@@ -28,7 +28,7 @@ record Options(Map<String, String> values) {
                             processes only write, and warm up twice as long. Their CPU time is that
                             of all members, and the other resources are those of the leader
         --failovers N       leaders to kill in each round (default 0)
-        --publish           also updates README.md, and the tables and the plot of
+        --publish           also updates the tables and the plot of
                             docs/reference/performance.md. Sets --processes to both
       """;
 

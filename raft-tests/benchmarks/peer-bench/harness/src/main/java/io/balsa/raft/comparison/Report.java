@@ -3,7 +3,6 @@ package io.balsa.raft.comparison;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,39 +38,27 @@ final class Report {
     return report.text.toString();
   }
 
-  /** Returns the sentence of the README that compares Balsa with the fastest other library. */
-  static String summary(List<Sample> samples) {
+  /** Refuses to publish a run in which a write load has nothing to compare. */
+  static void checkPublishable(List<Sample> samples) {
     List<Sample> writes = samples.stream().filter(s -> s.load().startsWith("writes")).toList();
-    DoubleSummaryStatistics ratios = new DoubleSummaryStatistics();
     for (String load : loads(writes)) {
       for (int outstanding : outstanding(writes)) {
-        // Rounds down, so that a tie never reads as a lead.
-        ratios.accept(Math.floor(10 * speedup(writes, load, outstanding)) / 10);
+        checkComparable(writes, load, outstanding);
       }
     }
-    return "\n  Durable writes run at %s to %s times the rate of the fastest of %d other Java Raft libraries, on %d cores.\n  "
-        .formatted(
-            ratios.getMin(),
-            ratios.getMax(),
-            distinct(writes, s -> Comparison.module(s.subject())).size() - 1,
-            Runtime.getRuntime().availableProcessors());
   }
 
-  private static double speedup(List<Sample> writes, String load, int outstanding) {
+  private static void checkComparable(List<Sample> writes, String load, int outstanding) {
     List<Sample> row =
         writes.stream()
             .filter(s -> s.load().equals(load) && s.outstanding() == outstanding)
             .toList();
-    double ratio =
-        best(row, RATE, true)
-            .map(other -> medianOf(row, BALSA, RATE) / medianOf(row, other, RATE))
-            .orElse(Double.NaN);
-    if (Double.isNaN(ratio)) {
+    double other = best(row, RATE, true).map(name -> medianOf(row, name, RATE)).orElse(Double.NaN);
+    if (Double.isNaN(medianOf(row, BALSA, RATE)) || Double.isNaN(other)) {
       throw new IllegalArgumentException(
           "--publish needs results of balsa and of another library: %s, %d in flight"
               .formatted(load, outstanding));
     }
-    return ratio;
   }
 
   /** Returns the tables of the documentation: one for each load, with a row for each library. */
