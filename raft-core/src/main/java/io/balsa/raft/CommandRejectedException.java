@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * type, which has the same message.
  *
  * <p>The decision must be as deterministic as the rest of {@code apply}, and may depend on the
- * state. A node that rejects other commands than the majority is {@linkplain
+ * state. A node that does not reject the same commands as the majority is {@linkplain
  * NodeStatus.State#DIVERGED diverged}. So a release that changes the validation must keep the old
  * rules until its {@linkplain CommandContext#version() version} is active.
  */

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * <ul>
  *   <li>{@link NotExecutedException}: nothing was changed. The message gives the reason.
  *   <li>{@link OutcomeUnknownException}: the leader was lost, or no result arrived within the
- *       timeout. The change may still happen, so read the status before you repeat it.
+ *       timeout. The change may still happen, even if the status does not show it yet.
  *   <li>{@link ClosedException}: nothing was changed, because this object is closed or has failed.
  * </ul>
  */
@@ -91,9 +91,11 @@ public interface GroupAdmin {
   CompletableFuture<Void> holdVersion();
 
   /**
-   * Takes a snapshot on the node, and compacts its log (dissertation section 5.1) except the
-   * {@linkplain RaftNode.Builder#retainedLog retained log}. Nodes also take snapshots automatically
-   * as the log grows. If the node is already writing a snapshot, it takes another one afterwards.
+   * Takes a snapshot on the node (dissertation section 5.1). The node then compacts its log, but
+   * only up to the previous snapshot and without the {@linkplain RaftNode.Builder#retainedLog
+   * retained log}, so that lagging followers can still catch up. The call may therefore free no
+   * disk space. Nodes also take snapshots automatically as the log grows. If the node is already
+   * writing a snapshot, it takes another one afterwards.
    *
    * @return the last index that the snapshot covers, once the snapshot is durable. A {@link
    *     RaftNode} waits without a timeout, because writing a large state can take long. Fails with

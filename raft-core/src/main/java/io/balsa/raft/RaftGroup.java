@@ -39,13 +39,14 @@ public interface RaftGroup {
    * Proposes a command, and retries it across a failover until the timeout. The cluster never
    * executes the command twice (dissertation section 6.3).
    *
-   * <p>The commands of this node or client run in the order of their calls, also across failovers.
-   * A failed command does not stop later ones; with an unknown outcome, it runs before them or
-   * never. A command above 512 KiB delays later ones. Reads and callbacks have no such order.
+   * <p>The commands of this node or client run in the order of their calls, even across failovers.
+   * A failed command does not stop later ones. If its outcome is unknown, it either runs before
+   * them or never runs. A command above 512 KiB is sent in parts, and later commands wait for all
+   * of them. Reads and callbacks are not ordered in this way.
    *
    * <p>Under overload, a command is {@linkplain NotExecutedException#isOverload refused}: at once
-   * if the memory for requests is full, or after half of its timeout behind earlier commands.
-   * Cancelling the future does not withdraw the command.
+   * if the memory for requests is full, or once it has spent half of its timeout waiting behind
+   * earlier commands. Cancelling the future does not withdraw the command.
    *
    * <p>All calls share an implicit session, which opens on demand and closes when it is idle. Use
    * {@link #openSession} for state that must end with this process.
@@ -56,15 +57,17 @@ public interface RaftGroup {
    *     <ul>
    *       <li>{@link CommandRejectedException}: the state machine has rejected the command.
    *       <li>{@link OutcomeUnknownException}: no result arrived within the timeout. The command
-   *           may have been executed once, or may be executed later. Read the state before you
-   *           propose the command again.
+   *           may have run or may still run, even if a read shows no sign of it yet. Proposing it
+   *           again submits a second command, so retry only if the command is idempotent.
    *       <li>{@link SessionLostException}: the session expired while the command was pending, so
-   *           the command may have been executed once. The next command opens another session.
-   *       <li>{@link ResponseLostException}: the command was executed, but its result is lost.
+   *           the command may have been executed once. Retry only if it is idempotent. The next
+   *           command opens a new session.
+   *       <li>{@link ResponseLostException}: the command was executed, but its result is lost. Do
+   *           not retry it.
    *     </ul>
    *
-   * @throws IllegalArgumentException if the command is too large. A client throws above 64 MiB;
-   *     below that size, the future fails if the nodes accept less
+   * @throws IllegalArgumentException if the command is too large. A client does not know the nodes'
+   *     limit, so it throws only above 64 MiB. If the nodes accept less, the future fails instead
    */
   CompletableFuture<byte[]> propose(byte[] command);
 
@@ -124,8 +127,12 @@ public interface RaftGroup {
   CompletableFuture<StaleRead<byte[]>> staleRead(Staleness bound, byte[] query);
 
   /**
-   * Returns a token for the latest state that this object has shown in its results. The token does
-   * not cover a command that has failed, even if it was executed; call {@link #read} first then.
+   * Returns a token that covers every result that this node or client has returned so far. Pass it
+   * to {@link #readAfter} elsewhere to read your own writes there.
+   *
+   * <p>The token does not cover a command whose future has failed, even if the command was
+   * executed. To cover everything that has been executed so far, complete a {@link #read} before
+   * you take the token.
    *
    * @return a token for {@link #readAfter} on any node or client of the cluster
    */
@@ -147,8 +154,9 @@ public interface RaftGroup {
    * StateMachine#query} returns null, the query runs again when a command has {@linkplain
    * CommandContext#changed changed} the topic, and after the restore of a snapshot.
    *
-   * <p>At most 16,384 queries can wait on a node, and half of them from one client. The query of a
-   * client counts until its result or its timeout, even if its future is cancelled.
+   * <p>At most 16,384 queries can wait on a node, and half of them from one client. A client's
+   * query counts against these limits until it has a result or times out, even if you cancel its
+   * future.
    *
    * @param topic names the part of the state that the query reads. The state machine chooses the
    *     names.

@@ -36,8 +36,9 @@ public interface Session extends AutoCloseable {
    *           within the timeout. Proposing again is safe, but the command then runs after later
    *           ones.
    *       <li>{@link OutcomeUnknownException}: no result within the timeout. The command may have
-   *           been executed once, or may be executed later.
-   *       <li>{@link SessionLostException}: the session expired. Open another session.
+   *           been executed once, or may be executed later, so retry only if it is idempotent.
+   *       <li>{@link SessionLostException}: the session expired, and the command may have been
+   *           executed. Open another session, and retry only an idempotent command.
    *       <li>{@link ResponseLostException}: the command was executed, its response is lost.
    *       <li>{@link ClosedException}: the session or the node is closed.
    *     </ul>
@@ -58,10 +59,11 @@ public interface Session extends AutoCloseable {
   CompletableFuture<byte[]> propose(byte[] command, Duration timeout);
 
   /**
-   * Returns whether the cluster certainly has this session. The session counts as open for two
-   * thirds of the session timeout after the transmission of the latest keep-alive that the cluster
-   * has confirmed. So a process learns of its loss before another process can, for example, get its
-   * locks. This requires monotonic clocks that are each wrong by at most 20 %.
+   * Returns whether the session is certain to be still open in the cluster. That is the case for
+   * two thirds of the session timeout, counted from when the latest confirmed keep-alive was sent.
+   * The cluster waits for the whole timeout, so this process learns that it has lost the session
+   * before another process can, for example, take over its locks. This requires monotonic clocks
+   * that are each wrong by at most 20 %.
    *
    * <p>The method only reads the monotonic clock, so its result is also correct immediately after a
    * pause of the process. Once the result is false, it stays false, even if the cluster still

@@ -29,8 +29,9 @@ public interface SnapshotWriter extends Closeable {
    * Releases the captured state, for example a checkpoint of a database. Does nothing by default.
    *
    * <p>The node calls this method exactly once: after {@link #writeTo} has returned or failed, or
-   * instead of it if the snapshot is no longer needed. The call may run beside any method of the
-   * state machine, and may block. A crash skips the call, so remove leftovers at the start.
+   * instead of it if the snapshot is no longer needed. The call may run concurrently with any
+   * method of the state machine, and may block. A crash skips the call, so remove leftovers at
+   * startup.
    *
    * @throws IOException if the state cannot be released. The node logs the exception and continues.
    */

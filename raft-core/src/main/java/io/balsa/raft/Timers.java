@@ -8,11 +8,11 @@ import java.time.Duration;
  * and changes of the leader.
  *
  * <p>A new leader continues from the log time of the last entry, so a change of the leader delays
- * the timers of an idle group. A leader that is closed, or is asked to transfer its leadership,
- * loses less than a second. Otherwise, the delay is at most a quarter of the remaining time or 10
- * seconds, whichever is more, and never above 10 minutes. It is also at most half of the time for
- * which the lost leader has led, or one second. So timers fire even if leaders keep failing, unless
- * each of them leads for less than a second.
+ * the timers of an idle group. After a shutdown or a requested leadership transfer, the delay is
+ * less than a second. After a failure, it is at most a quarter of the timer's remaining time or 10
+ * seconds, whichever is more, and never above 10 minutes. A new leader records the log time more
+ * often at first, which also limits the delay to half of its time in office, or one second. So
+ * timers fire even if leaders keep failing, as long as they last for more than a second.
  *
  * <p>Timers fire in the order of their times, soon after the log time has reached them. When a
  * timer fires, the node passes the command of the timer to {@link StateMachine#apply}, and ignores
@@ -27,16 +27,18 @@ public interface Timers {
 
   /**
    * Schedules a command. The new timer replaces an existing timer with the same name. The call has
-   * no effect if that timer has the same command and the same time, or the same command and both
-   * times have come. So a restored state machine may schedule its pending timers again.
+   * no effect if that timer has the same command and the same time, or if it has the same command
+   * and both times have already passed. So a restored state machine may schedule its pending timers
+   * again.
    *
    * @param name the name, unique among the timers of the state machine; at most 1,000 characters
    * @param logTime the log time at which the timer fires, <b>not a delay</b>: for example {@code
-   *     context.logTime().plusMinutes(1)}. A time in the past counts as the present log time.
+   *     context.logTime().plusMinutes(1)}. A time in the past is treated as the current log time.
    * @param command the command; must not be changed afterwards
    * @throws IllegalArgumentException if the name is too long
-   * @throws UnsupportedOperationException if the state machine keeps its state on disk. A state
-   *     machine on disk compares its deadlines with {@link CommandContext#logTime()}.
+   * @throws UnsupportedOperationException if the state machine keeps its state on disk. Uncaught,
+   *     this exception stops every node. Store deadlines in the state instead, and compare them
+   *     with {@link CommandContext#logTime()}.
    */
   void schedule(String name, Duration logTime, byte[] command);
 

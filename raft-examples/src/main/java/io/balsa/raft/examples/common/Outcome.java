@@ -13,7 +13,7 @@ public sealed interface Outcome<T> {
   record NotExecuted<T>(String reason) implements Outcome<T> {}
 
   /**
-   * The request may have been executed, or may be executed later. Check the state before retrying.
+   * The request may have been executed, or may be executed later. Retry only if it is idempotent.
    */
   record Unknown<T>(String reason) implements Outcome<T> {}
 }

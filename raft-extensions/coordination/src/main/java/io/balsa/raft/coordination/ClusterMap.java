@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
  * {@link RaftNode#read}. A {@link NotExecutedException} also reports a write that needs more memory
  * than the maps have left.
+ *
+ * <p>A process's writes run in the order of their calls, except that lock requests and writes with
+ * {@link Lifetime#ofProcess()} use a separate session, and are not ordered with the other writes.
+ * So wait for a write's result before you release the lock that protects it.
  */
 public final class ClusterMap {
   private final RequestSender sender;
