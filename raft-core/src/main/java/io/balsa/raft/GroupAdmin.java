@@ -41,7 +41,7 @@ public interface GroupAdmin {
    *
    * <p>A new voter first receives the log, and votes when it has caught up. The default timeout is
    * therefore 60 times that of other requests. The cluster executes one membership change at a
-   * time, and refuses another one meanwhile.
+   * time, and refuses another one in the meantime.
    *
    * @param change computes the new configuration from the current one; called at most once
    * @return a future that completes when the new configuration is committed. The future also fails
@@ -51,9 +51,9 @@ public interface GroupAdmin {
   CompletableFuture<Void> changeConfiguration(UnaryOperator<Configuration> change);
 
   /**
-   * Transfers the leadership to another node (dissertation section 3.10), for example before you
-   * shut down the leader. Commands wait during the transfer. The leader refuses further transfers
-   * meanwhile, and for an election timeout after a failure.
+   * Transfers leadership to another node (dissertation section 3.10), for example before you shut
+   * down the leader. Commands wait during the transfer. The leader refuses more transfers in the
+   * meantime, and for an election timeout after a failure.
    *
    * @param target the id of a voter
    * @return a future that completes when the current leader has stepped down
@@ -62,7 +62,7 @@ public interface GroupAdmin {
   CompletableFuture<Void> transferLeadership(String target);
 
   /**
-   * Transfers the leadership to the follower with the longest log, among those whose state machine
+   * Transfers leadership to the follower with the longest log, among those whose state machine
    * keeps up.
    *
    * @return see {@link #transferLeadership(String)}
@@ -72,7 +72,7 @@ public interface GroupAdmin {
   /**
    * Activates a version of the state machine even if a member has not confirmed that it runs this
    * version, for example because the member is permanently lost. After {@link #holdVersion}, this
-   * call permits the automatic activation of later versions again.
+   * call allows the automatic activation of later versions again.
    *
    * @param version at least 1, and at most the version of the leader
    * @return a future that completes when the version is active. The leader refuses the request if a

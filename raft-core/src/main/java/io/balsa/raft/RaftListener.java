@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The node calls one method of a listener at a time, on one of its own threads.
  *   <li>If a listener blocks, the node still calls the other listeners. If a listener throws an
  *       exception, the node logs it and continues. After an exception in {@link #leadershipGained},
- *       the status names a problem until the leadership ends.
+ *       the status reports a problem until the leadership ends.
  *   <li>A slow listener may miss intermediate states, but always gets the latest state.
  *   <li>{@link RaftNode#close} and {@link RaftHost#close} may return before the last calls.
  * </ul>
@@ -61,8 +61,8 @@ public interface RaftListener {
   default void leaderChanged(@Nullable NodeId leader) {}
 
   /**
-   * Called when the log of this node has a new configuration. A change of the members first leads
-   * to a joint configuration. A new leader may undo a configuration that is not committed yet.
+   * Called when the log of this node has a new configuration. A membership change first leads to a
+   * joint configuration. A new leader may undo a configuration that is not committed yet.
    *
    * @param configuration see {@link NodeStatus#configuration()}
    */

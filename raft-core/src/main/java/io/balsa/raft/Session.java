@@ -8,10 +8,9 @@ import java.util.concurrent.CompletableFuture;
  * exactly once (dissertation section 6.3), even if the node must send the command again after the
  * loss of a leader or a message.
  *
- * <p>A session survives changes of the leader and restarts of other nodes, but not a restart of
- * this node. After a restart of this node, the service must open another session. The node keeps
- * the session alive as long as the node can reach the cluster. Close a session that you no longer
- * need.
+ * <p>A session survives leader changes and restarts of other nodes, but not a restart of this node.
+ * After a restart of this node, the service must open another session. The node keeps the session
+ * alive as long as the node can reach the cluster. Close a session that you no longer need.
  *
  * <p>Thread-safe. No method blocks. The commands of a session run in the order of their calls, as
  * for {@link RaftGroup#propose}.

@@ -6,8 +6,8 @@ import java.io.OutputStream;
 
 /**
  * Writes the state that {@link StateMachine#snapshot()} has captured. The state machine applies
- * further commands while the writer runs, so the captured data must not change. To capture the
- * state, use a copy, a persistent data structure, or a snapshot of a database.
+ * more commands while the writer runs, so the captured data must not change. To capture the state,
+ * use a copy, a persistent data structure, or a snapshot of a database.
  */
 @FunctionalInterface
 public interface SnapshotWriter extends Closeable {

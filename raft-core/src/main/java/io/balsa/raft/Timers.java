@@ -5,11 +5,11 @@ import java.time.Duration;
 /**
  * Schedules commands for a later log time. The timers are part of the replicated state and of
  * snapshots, so each timer fires once, at the same index on all nodes. The timers survive restarts
- * and changes of the leader.
+ * and leader changes.
  *
- * <p>A new leader continues from the log time of the last entry, so a change of the leader delays
- * the timers of an idle group. After a shutdown or a requested leadership transfer, the delay is
- * less than a second. After a failure, it is at most a quarter of the timer's remaining time or 10
+ * <p>A new leader continues from the log time of the last entry, so a leader change delays the
+ * timers of an idle group. After a shutdown or a requested leadership transfer, the delay is less
+ * than a second. After a failure, it is at most a quarter of the timer's remaining time or 10
  * seconds, whichever is more, and never above 10 minutes. A new leader records the log time more
  * often at first, which also limits the delay to half of its time in office, or one second. So
  * timers fire even if leaders keep failing, as long as they last for more than a second.

@@ -6,8 +6,8 @@ import io.balsa.raft.status.NodeStatus;
  * Thrown by {@link StateMachine#apply} for an unknown type of command, which a newer version of the
  * service has proposed.
  *
- * <p>After an {@code UnknownCommandException}, the node applies no further commands, so that its
- * state cannot diverge from the other nodes. The node then has the health {@link
+ * <p>After an {@code UnknownCommandException}, the node applies no more commands, so that its state
+ * cannot diverge from the other nodes. The node then has the health {@link
  * NodeStatus.State#OUTDATED}. An outdated node still replicates, votes and forwards commands, but
  * refuses reads and does not become the leader. After a restart with the newer version, the node
  * continues at the same command. For a command that no release will know, throw a {@link

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     address in brackets
  * @param incarnation the random id of the node's data directory, which distinguishes nodes that had
  *     the same node id; null if unknown
- * @param priority leadership priority, 0 to 100, default 0. A leader transfers its leadership to an
+ * @param priority leadership priority, 0 to 100, default 0. A leader transfers leadership to an
  *     up-to-date voter of higher priority. Elections ignore the priority.
  */
 public record Member(NodeId id, String address, @Nullable UUID incarnation, int priority) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Threads.</b> All methods may block. Several threads may call {@link #read} while the
- *       storage is open, also during a write. Other calls never overlap.
+ *       storage is open, even during a write. Other calls never overlap.
  *   <li><b>Failures.</b> After an exception of any method, the node reports a failed storage and
  *       acknowledges nothing. It calls {@link #close} and {@link #open} until the storage works
  *       again. An {@link Error} fails the node.
@@ -35,8 +35,8 @@ public interface LogStorage {
 
   /**
    * Opens the storage, and creates it if it does not exist. Called first, and again after {@link
-   * #close}. The records that {@link #read} then returns must be durable, also those of a write
-   * that had not returned.
+   * #close}. The records that {@link #read} then returns must be durable, including those of a
+   * write that had not returned.
    *
    * @throws Exception if the storage cannot be opened; it must hold no resources in this case
    */

@@ -73,7 +73,7 @@ public interface Network extends Closeable {
 
     /**
      * Closes the connection after the earlier frames, or cancels the attempt to open it. Called
-     * once, also after {@link Listener#closed}.
+     * once, even after {@link Listener#closed}.
      */
     void close();
 

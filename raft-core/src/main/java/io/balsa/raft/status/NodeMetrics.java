@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The counters and latencies of a node since its start, and the resources that the node uses now.
+ * The counters and latencies of a node since it started, and the resources that the node uses now.
  * Only the library implements this interface, and later releases add methods.
  *
  * <p>The leader records the durations {@code queue}, {@code leaderDisk}, {@code replication} and
@@ -126,8 +126,8 @@ public interface NodeMetrics {
   /** The number of times that a node became the leader, for each reason. */
   interface LeaderChanges {
     /**
-     * Returns how often the node had found no leader since its start, for example because all nodes
-     * started at the same time.
+     * Returns how often the node had found no leader since it started, for example because all
+     * nodes started at the same time.
      */
     long start();
 

@@ -74,8 +74,8 @@ public final class FileStorage implements Storage {
   }
 
   /**
-   * Returns the storage for a directory whose log, term and vote are in a storage of the service.
-   * The directory keeps the snapshots. This method changes nothing.
+   * Returns the storage for a directory whose log, term and vote are in your own {@link
+   * LogStorage}. The directory keeps the snapshots. This method changes nothing.
    *
    * <p>The directory and the log storage belong together. The node refuses to start if only one of
    * them is empty, or if they were used with others. The log storage may keep its files in a

@@ -13,8 +13,8 @@ public interface ClusterStatus {
   @Nullable Member leader();
 
   /**
-   * Returns the voters and learners; during a change of the members, also the members that are
-   * being removed.
+   * Returns the voters and learners; during a membership change, also the members that are being
+   * removed.
    */
   List<Member> members();
 

@@ -207,7 +207,7 @@ public final class ClusterMap {
   }
 
   /**
-   * Reports all present entries to a listener, and then the changes, until the watch or the {@link
+   * Reports all current entries to a listener, and then the changes, until the watch or the {@link
    * Coordination} is closed. The first call has all entries, or an empty map. Each further call
    * leads to a later state of the map: it has one or more whole {@linkplain #update updates}, with
    * only the latest value of each key.

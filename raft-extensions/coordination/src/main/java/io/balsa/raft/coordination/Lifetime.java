@@ -48,7 +48,7 @@ public final class Lifetime {
    * has an entry of another process. Then it logs an error and gives up the entry, so each process
    * needs its own key. Another process can remove or replace the entry at any time. The writer does
    * not notice that, and writes a removed entry again only after the loss of its session. To remove
-   * the entry for ever, remove it through the same {@code Coordination}.
+   * the entry forever, remove it through the same {@code Coordination}.
    *
    * @return the lifetime
    */

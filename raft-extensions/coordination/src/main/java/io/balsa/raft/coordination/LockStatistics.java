@@ -8,7 +8,7 @@ import java.util.List;
  * @param held the locks that the process has, for example {@code lock/printer} or {@code
  *     election/reports}
  * @param waiting the number of requests that have no result yet
- * @param lost the number of locks that the process has lost since its start, because its session
+ * @param lost the number of locks that the process has lost since it started, because its session
  *     with the cluster ended, or because their {@linkplain Grant#limit time limit} was over
  */
 public record LockStatistics(List<String> held, int waiting, long lost) {}
