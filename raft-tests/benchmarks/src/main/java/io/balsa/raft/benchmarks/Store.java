@@ -1,8 +1,8 @@
 package io.balsa.raft.benchmarks;
 
+// docs/start/tutorial.md begins
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.EntryHash;
-// docs/start/tutorial.md begins
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
