@@ -21,7 +21,7 @@ enum ContractRule {
   OLD_COMMANDS(
       "a release must execute old commands as before: keep stored names (of a field or enum constant with @JsonProperty), and put new checks and results behind context.version()"),
   OLD_DIGESTS(
-      "old commands must lead to the same digest() as before: keep stored names with @JsonProperty, put a new formula or effect behind context.version(), and use no hashCode of an enum"),
+      "old commands must lead to the same digest() as before: keep stored names with @JsonProperty, put a new formula or effect behind context.version(), and hash with EntryHash, because the hashCode of an enum differs between processes"),
   OLD_SNAPSHOTS(
       "a release must restore old snapshots: keep stored names with @JsonProperty, let constructors accept all old values, and expect null in a new field"),
   OLD_STATES(

@@ -90,7 +90,7 @@ public final class SlowRequest {
   private Explanation explainMissingResult() {
     return withProblems(
         ("Requests on %s got no result, and the events do not show the outcome. A session repeats"
-                + " its requests. Without a session, read the state before you repeat a command.")
+                + " its requests. Without a session, repeat only idempotent commands.")
             .formatted(node));
   }
 
@@ -134,7 +134,7 @@ public final class SlowRequest {
     String outcome;
     if (changes.size() > 1 || removed == 0) {
       outcome =
-          "the events do not show the outcome, because the log of %s was replaced several times or by a snapshot. Read the state."
+          "the events do not show the outcome, because the log of %s was replaced several times or by a snapshot. Repeat the command only if it is idempotent."
               .formatted(node);
     } else if (status == null || status.commitIndex() < Math.min(last, removed)) {
       outcome =
