@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -571,13 +572,27 @@ final class OtherGroup {
   }
 
   /**
+   * Returns whether a creation has got no further than its joint configuration, in which every
+   * quorum includes the creator. A creator whose directory is deleted while it runs can still send
+   * that configuration. No node has been ready then, so the guarantees leave this to an operator.
+   */
+  private boolean needsItsCreator(Replica replica) {
+    return !replica.status.configuration().isSimple()
+        && replicas().stream()
+            .filter(other -> Objects.equals(other.cluster(), replica.cluster()))
+            .map(other -> other.status.configuration())
+            .allMatch(known -> known.isFounding() || !known.isSimple());
+  }
+
+  /**
    * An operator must remove a replica if it knows no member, or a later configuration than they do.
    */
   private void discardOrphans() {
     List<Replica> members = members();
     for (Replica replica : replicas()) {
       if (deleted.contains(replica.cluster())
-          || (clusterId != null && orphaned.contains(replica.cluster()))) {
+          || (orphaned.contains(replica.cluster())
+              && (clusterId != null || needsItsCreator(replica)))) {
         call(replica.host, host -> host.purgeGroup(name));
       } else if (isSettled()
           && requireNonNull(clusterId).equals(replica.cluster())
