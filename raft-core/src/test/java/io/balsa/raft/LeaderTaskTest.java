@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.fakes.Spin;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +47,7 @@ class LeaderTaskTest {
     listener.leadershipLost(1);
     file.interrupted.join();
     assertThat(listener.isStopping()).isTrue();
-    file.repaired.complete(null);
+    assertThat(file.repaired.complete(null)).as("the disk was still hanging").isTrue();
   }
 
   @Test
@@ -56,10 +57,12 @@ class LeaderTaskTest {
         new LeaderTask(
             term -> {
               events.add("begin " + term);
-              while (released.getCount() > 0
-                  || (term == 1 && !Thread.currentThread().isInterrupted())) {
-                Thread.onSpinWait(); // ignores the interrupt
-              }
+              // An interrupt alone does not end the task.
+              Spin.until(
+                  "the task is released",
+                  () ->
+                      released.getCount() == 0
+                          && (term != 1 || Thread.currentThread().isInterrupted()));
               events.add("end " + term + (Thread.interrupted() ? " interrupted" : ""));
             });
     listener.leadershipGained(1);

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.fakes.Spin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +32,7 @@ class CallbackExecutorTest {
     int ticks = 0;
     while (threads.get() <= blocked) {
 
-      while (callbacks.busyThreads() < threads.get()) {
-        Thread.yield(); // the threads start at the speed of this machine
-      }
+      Spin.until("all threads have started", () -> callbacks.busyThreads() >= threads.get());
       callbacks.tick(1, 1);
       ticks++;
     }
@@ -57,15 +56,20 @@ class CallbackExecutorTest {
             executed.countDown();
           });
     }
-    while (callbacks.busyThreads() < 20) {
-      callbacks.tick(1, Long.MAX_VALUE);
-    }
+    Spin.until(
+        "each callback has a thread",
+        () -> {
+          callbacks.tick(1, Long.MAX_VALUE);
+          return callbacks.busyThreads() >= 20;
+        });
     released.countDown();
     executed.await();
-    while (liveThreads() > 1) {
-      callbacks.tick(1, 100);
-      Thread.yield();
-    }
+    Spin.until(
+        "the idle threads have ended",
+        () -> {
+          callbacks.tick(1, 100);
+          return liveThreads() <= 1;
+        });
     CountDownLatch next = new CountDownLatch(1);
     callbacks.execute(next::countDown);
     next.await();

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.fakes.Spin;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,7 @@ class PollThreadTest {
     for (int i = 0; i < 100; i++) {
       int before = calls.get();
       runner.wake();
-      while (calls.get() == before) {
-        Thread.onSpinWait();
-      }
+      Spin.until("a poll follows the wake-up", () -> calls.get() > before);
     }
     int before = calls.get();
     runner.stop();
@@ -52,10 +51,11 @@ class PollThreadTest {
   }
 
   private static void awaitWaiting(Thread thread, AtomicBoolean returned) {
-    while (!returned.get()
-        && (thread.isInterrupted() || thread.getState() != Thread.State.TIMED_WAITING)) {
-      Thread.onSpinWait();
-    }
+    Spin.until(
+        "the thread waits or has returned",
+        () ->
+            returned.get()
+                || (!thread.isInterrupted() && thread.getState() == Thread.State.TIMED_WAITING));
   }
 
   @Test
@@ -68,9 +68,7 @@ class PollThreadTest {
             throw new OutOfMemoryError("test");
           }
         });
-    while (calls.get() < 4) { // without a wake-up
-      Thread.onSpinWait();
-    }
+    Spin.until("polls follow without a wake-up", () -> calls.get() >= 4);
     runner.stop();
     assertThat(calls).as("the last poll").hasValue(5);
   }

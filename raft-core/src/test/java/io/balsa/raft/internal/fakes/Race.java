@@ -90,7 +90,7 @@ public final class Race {
       if (spins < SPINS_BEFORE_YIELD) {
         Thread.onSpinWait();
       } else {
-        Thread.yield();
+        Spin.until("the other thread arrives", () -> arrivals.get() >= both);
       }
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.fakes.Spin;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -77,9 +78,8 @@ class BackgroundLoggerTest {
     CountDownLatch hasWaited = new CountDownLatch(1);
     Runnable untilNextTask =
         () -> {
-          while (BackgroundLogger.WRITER.getQueue().isEmpty()) {
-            Thread.yield();
-          }
+          Spin.until(
+              "the next task is queued", () -> !BackgroundLogger.WRITER.getQueue().isEmpty());
           hasWaited.countDown();
         };
     new BackgroundLogger(new Target(untilNextTask)).error("the cause");

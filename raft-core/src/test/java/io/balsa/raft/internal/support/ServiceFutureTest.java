@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.internal.fakes.Race;
+import io.balsa.raft.internal.fakes.Spin;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -36,10 +37,11 @@ class ServiceFutureTest {
     }
 
     Caller<T> awaitBlocked() {
-      while (thread.getState() != Thread.State.WAITING
-          && thread.getState() != Thread.State.TIMED_WAITING) {
-        Thread.yield();
-      }
+      Spin.until(
+          "the caller waits",
+          () ->
+              thread.getState() == Thread.State.WAITING
+                  || thread.getState() == Thread.State.TIMED_WAITING);
       return this;
     }
 

@@ -156,6 +156,7 @@ class ClusterPageTest {
             address -> RaftAdmin.connectInsecure(address, "default"),
             time::get)) {
       while (watch.members().isEmpty()) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         watch.refresh();
       }
       for (int i = 0; i < 20; i++) {
@@ -165,6 +166,7 @@ class ClusterPageTest {
       assertThat(first.samples()).as("the second response").isNull();
       time.addAndGet(TimeUnit.MILLISECONDS.toNanos(ClusterWatch.PERIOD_MILLIS));
       while (first.samples() == null) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         watch.refresh();
       }
     }

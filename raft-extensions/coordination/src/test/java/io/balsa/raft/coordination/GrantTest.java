@@ -332,6 +332,7 @@ class GrantTest {
               return other.isDone();
             });
     while (caller.join().getState() != Thread.State.TIMED_WAITING) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       Thread.yield();
     }
     request.complete(null);
@@ -417,6 +418,7 @@ class GrantTest {
 
   private static void awaitWaiting(Thread thread) {
     while (thread.getState() != Thread.State.TIMED_WAITING) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       assertThat(thread.isAlive()).isTrue();
       Thread.yield();
     }

@@ -105,6 +105,7 @@ class MapWatchTest {
     @SuppressWarnings("unchecked")
     void answer(int query, MapChanges changes) {
       while (queries.size() <= query) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         Thread.yield();
       }
       ((CompletableFuture<MapChanges>) queries.get(query)).complete(changes);

@@ -47,6 +47,7 @@ class ReentrantAdapterTest {
     lock.lock();
     CompletableFuture<Void> closed = CompletableFuture.runAsync(ann::close);
     while (lock.tryLock()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       lock.unlock();
     }
     closed.join();

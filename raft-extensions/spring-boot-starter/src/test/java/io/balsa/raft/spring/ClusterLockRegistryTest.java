@@ -30,6 +30,7 @@ class ClusterLockRegistryTest {
     registry.obtain("held").lock();
     WeakReference<String> order = obtainOnce();
     while (order.get() != null) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       System.gc();
       registry.obtain("other");
     }

@@ -113,6 +113,7 @@ class ReplicasTest {
       ClientEndpoint endpoint = client.getBean(ClientEndpoint.class);
       ClientEndpoint.Status status = endpoint.status();
       while (!status.problem().isEmpty()) { // an election is possible at any time
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         status = endpoint.status();
       }
       assertThat(status.client()).isEqualTo("web");

@@ -87,6 +87,7 @@ class ShedLockContractTest {
     protected void assertUnlocked(String name) {
       List<LockInfo> grants = grants(name);
       while (!grants.isEmpty()) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         assertThat(isValid(name)).as("%s", grants).isFalse();
         grants = grants(name);
       }

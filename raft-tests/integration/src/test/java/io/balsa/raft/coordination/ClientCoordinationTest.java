@@ -9,6 +9,7 @@ import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.examples.demo.FreePorts;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -94,9 +95,7 @@ class ClientCoordinationTest extends CoordinationTest {
     nodes.clear();
     startNodes();
     Coordination.of(nodes.get(0)).map("m").put("a", "new").get();
-    while (!copy.equals(Map.of("a", "new")) && !Thread.interrupted()) {
-      Thread.onSpinWait();
-    }
+    Await.until("the copy follows the new cluster", () -> copy.equals(Map.of("a", "new")));
   }
 
   /** The task of the holder may still run. */
@@ -122,9 +121,7 @@ class ClientCoordinationTest extends CoordinationTest {
         coordination.lock("a").acquire().close();
       }
     }
-    while (nodes.get(0).metrics().sessions() > before && !Thread.interrupted()) {
-      Thread.onSpinWait();
-    }
+    Await.until("the sessions have ended", () -> nodes.get(0).metrics().sessions() <= before);
   }
 
   @AfterEach

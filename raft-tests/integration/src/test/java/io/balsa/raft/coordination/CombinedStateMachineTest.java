@@ -13,6 +13,7 @@ import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.StateMachineDriver;
+import io.balsa.raft.testkit.internal.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -185,9 +186,8 @@ class CombinedStateMachineTest {
           Session session = node.openSession(Duration.ofMinutes(1)).join();
           send(session, acquire(session));
           session.close();
-          while (node.status().health().state() != NodeStatus.State.FAILED) {
-            Thread.onSpinWait();
-          }
+          Await.until(
+              "the node fails", () -> node.status().health().state() == NodeStatus.State.FAILED);
           skip = "default:" + failedAt[0];
         } else {
           assertThat(node.read(orders -> locks.lockCount()).join()).isZero();

@@ -12,6 +12,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.FastEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -119,16 +119,16 @@ class CoordinationFailuresTest {
     Grant.Task ignores =
         grant -> {
           grant.limit(Duration.ofMillis(1));
-          while (!node.status().health().has(Condition.TASK_FAILED)) {
-            Thread.interrupted();
-            LockSupport.parkNanos(10_000_000);
-          }
+          Await.until(
+              "the node reports the task",
+              () -> {
+                Thread.interrupted();
+                return node.status().health().has(Condition.TASK_FAILED);
+              });
         };
     assertThatThrownBy(() -> process(one, LONG).lock("a").run(ignores))
         .isInstanceOf(GrantLostException.class);
-    while (!node.status().health().problem().isEmpty()) {
-      Thread.yield();
-    }
+    Await.until("the node is healthy again", () -> node.status().health().problem().isEmpty());
   }
 
   @Test
@@ -148,10 +148,10 @@ class CoordinationFailuresTest {
     elected.join().limit(Duration.ofMillis(1));
     file.interrupted.join();
     nextAction.join();
-    while (!nodes.get(one).status().health().has(Condition.TASK_FAILED)) {
-      LockSupport.parkNanos(10_000_000);
-    }
-    file.repaired.complete(null);
+    Await.until(
+        "the node reports the task",
+        () -> nodes.get(one).status().health().has(Condition.TASK_FAILED));
+    assertThat(file.repaired.complete(null)).as("the disk was still hanging").isTrue();
   }
 
   @Test
@@ -166,7 +166,7 @@ class CoordinationFailuresTest {
     file.interrupted.join();
     assertThat(states.get(leader).locks().list("election/", 0)).allMatch(LockInfo::released);
     next.join();
-    file.repaired.complete(null);
+    assertThat(file.repaired.complete(null)).as("the disk was still hanging").isTrue();
   }
 
   private void isolate(int node) {
@@ -177,9 +177,7 @@ class CoordinationFailuresTest {
   /** Waits until a lock has the expected number of claims on a node. */
   private void awaitClaims(int node, String lock, int count) throws Exception {
     nodes.get(node).withTimeout(LONG).read(service -> null).get();
-    while (claims(node, lock) != count) {
-      Thread.onSpinWait();
-    }
+    Await.until("the lock has " + count + " claims", () -> claims(node, lock) == count);
   }
 
   private int claims(int node, String lock) {

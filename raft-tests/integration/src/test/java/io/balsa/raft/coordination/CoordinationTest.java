@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Transport;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -323,9 +324,7 @@ class CoordinationTest {
         .isNull();
     assertThat(leases.replace("page17", "ann", version, Lifetime.of(MILLISECOND)).join())
         .isNotNull();
-    while (leases.get("page17").get() != null) {
-      Thread.onSpinWait();
-    }
+    Await.until("the entry expires", () -> leases.get("page17").join() == null);
   }
 
   @Test
@@ -353,9 +352,7 @@ class CoordinationTest {
       entry = workers.get("ann").get();
     }
     ann.close();
-    while (workers.get("ann").get() != null) {
-      Thread.onSpinWait();
-    }
+    Await.until("the entry is removed", () -> workers.get("ann").join() == null);
     String last = "";
     while (!last.equals("removed") || !changes.isEmpty()) { // a watch can skip short changes
       last = changes.poll(1, TimeUnit.MINUTES);

@@ -9,6 +9,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.internal.Await;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MockClock;
@@ -21,8 +22,6 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,7 +96,7 @@ class RaftMetricsTest {
     assertThat(health("state", "OK")).isEqualTo(1);
     assertThat(gauge("is.leader")).isEqualTo(1);
     assertThat(gauge("has.leader")).isEqualTo(1);
-    await(() -> gauge("index.applied") > 0);
+    Await.until("an entry is applied", () -> gauge("index.applied") > 0);
     assertThat(
             registry
                 .get("balsa.raft.leader.changes")
@@ -114,11 +113,11 @@ class RaftMetricsTest {
   void showsAConditionWhileItHolds() throws Exception {
     CompletableFuture<Void> released = new CompletableFuture<>();
     node.read(state -> released.join());
-    await(() -> health("condition", "APPLY_BLOCKED") == 1);
+    Await.until("the condition is reported", () -> health("condition", "APPLY_BLOCKED") == 1);
     assertThat(health("state", "BLOCKED")).isOne();
     assertThat(health("condition", "KEYS")).isZero();
     released.complete(null);
-    await(() -> health("condition", "APPLY_BLOCKED") == 0);
+    Await.until("the condition has ended", () -> health("condition", "APPLY_BLOCKED") == 0);
   }
 
   @Test
@@ -166,16 +165,18 @@ class RaftMetricsTest {
     MemoryNetwork network = new MemoryNetwork();
     try (RaftNode<Echo> n2 = startMember("n2", network);
         RaftNode<Echo> n3 = startMember("n3", network)) {
-      await(() -> n2.status().leader() != null);
+      Await.until("n2 knows a leader", () -> n2.status().leader() != null);
       RaftNode<?> leader = n2.status().leader().equals(n2.status().id()) ? n2 : n3;
       String follower = leader == n2 ? "n3" : "n2";
       SimpleMeterRegistry ofLeader = new SimpleMeterRegistry();
       new RaftMetrics(leader).bindTo(ofLeader);
-      await(() -> lag(ofLeader, follower) != null && lag(ofLeader, follower).value() == 0);
+      Await.until(
+          "the follower has no lag",
+          () -> lag(ofLeader, follower) != null && lag(ofLeader, follower).value() == 0);
       assertThat(ofLeader.get("balsa.raft.send.queue").tag("peer", follower).gauge().value())
           .isZero();
       leader.changeConfiguration(c -> c.without(follower)).get(2, TimeUnit.MINUTES);
-      await(() -> lag(ofLeader, follower) == null);
+      Await.until("the gauge is removed", () -> lag(ofLeader, follower) == null);
     }
   }
 
@@ -189,12 +190,6 @@ class RaftMetricsTest {
 
   private static Gauge lag(SimpleMeterRegistry registry, String peer) {
     return registry.find("balsa.raft.follower.lag").tag("peer", peer).gauge();
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   private double health(String kind, String name) {

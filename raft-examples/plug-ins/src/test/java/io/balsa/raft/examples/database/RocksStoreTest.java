@@ -10,6 +10,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -147,9 +148,9 @@ class RocksStoreTest {
           store.read(
               db -> {
                 applier.start();
-                while (applier.getState() != Thread.State.WAITING && !restore.isDone()) {
-                  Thread.yield();
-                }
+                Await.until(
+                    "the restore waits or has ended",
+                    () -> applier.getState() == Thread.State.WAITING || restore.isDone());
                 assertThat(restore).isNotDone();
                 return content(db);
               });

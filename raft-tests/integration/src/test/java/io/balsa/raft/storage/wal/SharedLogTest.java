@@ -18,6 +18,7 @@ import io.balsa.raft.storage.SimulatedLog;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -97,10 +98,11 @@ class SharedLogTest {
 
   private static void startAndAwaitBlocked(Thread thread) {
     thread.start();
-    while (thread.getState() != Thread.State.WAITING
-        && thread.getState() != Thread.State.TERMINATED) {
-      Thread.onSpinWait();
-    }
+    Await.until(
+        "the thread waits or has ended",
+        () ->
+            thread.getState() == Thread.State.WAITING
+                || thread.getState() == Thread.State.TERMINATED);
   }
 
   @Test
@@ -230,9 +232,12 @@ class SharedLogTest {
       startAndAwaitBlocked(worker);
       Thread closing = thread(host::close);
       closing.start();
-      while (closing.getState() != Thread.State.BLOCKED) {
-        assertThat(closing.isAlive()).isTrue();
-      }
+      Await.until(
+          "the closing thread is blocked",
+          () -> {
+            assertThat(closing.isAlive()).isTrue();
+            return closing.getState() == Thread.State.BLOCKED;
+          });
       diskWorks.complete(null);
       closing.join();
       worker.join();

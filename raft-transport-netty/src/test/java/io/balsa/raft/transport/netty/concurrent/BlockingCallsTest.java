@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.transport.netty.TestNode;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
@@ -21,9 +22,7 @@ class BlockingCallsTest {
   void reusesAnIdleThread() throws Exception {
     for (int i = 0; i < LIMIT; i++) {
       Thread thread = calls.submit(Thread::currentThread).get();
-      while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
-        Thread.yield();
-      }
+      TestNode.until(() -> !thread.isAlive() || thread.getState() == Thread.State.TIMED_WAITING);
     }
     assertThat(calls.getLargestPoolSize()).isLessThan(LIMIT / 2);
   }

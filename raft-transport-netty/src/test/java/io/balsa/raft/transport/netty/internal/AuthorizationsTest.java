@@ -6,6 +6,7 @@ import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.status.NodeStatus.Problem;
 import io.balsa.raft.transport.netty.Authorizer;
+import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.AccessRules;
 import java.nio.channels.spi.AbstractInterruptibleChannel;
@@ -30,6 +31,11 @@ class AuthorizationsTest {
     } catch (InterruptedException e) {
       return false;
     }
+  }
+
+  /** Asks until an earlier refusal, which is valid for a second, has expired. */
+  private void awaitPermission(Authorizations authorizations) {
+    TestNode.until(() -> ask(authorizations, reactor, "ann").orTimeout(2, TimeUnit.MINUTES).join());
   }
 
   private static boolean ask(Authorizations authorizations, Reactor reactor) throws Exception {
@@ -76,9 +82,7 @@ class AuthorizationsTest {
   void authorizerThatNeverReturnsIsCalledAgain() throws Exception {
     Authorizations authorizations = withBlockedFirstCall(Duration.ofMillis(50));
     assertThat(ask(authorizations, reactor)).isFalse();
-    while (!ask(authorizations, reactor)) {
-      Thread.yield(); // the refusal is valid for a second
-    }
+    awaitPermission(authorizations);
     assertThat(calls).hasValueGreaterThan(1);
     released.countDown();
     reactor.close(Duration.ofSeconds(10));
@@ -135,9 +139,7 @@ class AuthorizationsTest {
     for (CompletableFuture<Boolean> decision : blocked) {
       assertThat(decision.get(2, TimeUnit.MINUTES)).isFalse();
     }
-    while (!ask(authorizations, reactor)) {
-      Thread.yield(); // the refusal is valid for a second
-    }
+    awaitPermission(authorizations);
     released.countDown();
     reactor.close(Duration.ofSeconds(10));
   }
@@ -146,7 +148,7 @@ class AuthorizationsTest {
   @Test
   void callOnAHangingDiskBlocksNeitherTheEventLoopNorTheClose() throws Exception {
     CompletableFuture<Void> interrupted = new CompletableFuture<>();
-    CompletableFuture<Void> repaired = new CompletableFuture<>();
+    CompletableFuture<Void> repaired = new CompletableFuture<Void>().orTimeout(5, TimeUnit.MINUTES);
     CompletableFuture<Void> reading = new CompletableFuture<>();
     class File extends AbstractInterruptibleChannel {
       boolean read() {

@@ -111,6 +111,7 @@ class ClientMemoryBudgetTest {
       assertThat(connect(node, Hello.ADMIN, open)).isEqualTo(Refusal.NONE);
       open.remove(0).close();
       while (connect(node, Hello.CLIENT, open) == Refusal.FULL) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         Thread.yield(); // until the node has noticed the end of the connection
       }
     } finally {

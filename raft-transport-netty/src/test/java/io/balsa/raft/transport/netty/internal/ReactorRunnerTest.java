@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.bootstrap.ServerBootstrap;
@@ -58,9 +59,7 @@ class ReactorRunnerTest {
   }
 
   private void awaitPollAfter(int before) {
-    while (polls.get() == before) {
-      Thread.onSpinWait();
-    }
+    TestNode.until(() -> polls.get() > before);
   }
 
   @AfterEach
@@ -170,9 +169,7 @@ class ReactorRunnerTest {
           poll();
           throw new OutOfMemoryError("test");
         });
-    while (polls.get() < 10) {
-      Thread.onSpinWait();
-    }
+    TestNode.until(() -> polls.get() >= 10);
     assertThat(threads).hasSize(1);
     runner.stop();
   }
@@ -187,9 +184,7 @@ class ReactorRunnerTest {
             runner.wake();
           }
         });
-    while (polls.get() < 3) {
-      Thread.onSpinWait();
-    }
+    TestNode.until(() -> polls.get() >= 3);
     runner.stop();
   }
 
@@ -212,9 +207,7 @@ class ReactorRunnerTest {
         () -> {
           throw new NoClassDefFoundError("test");
         });
-    while (ends.get() == 0) {
-      Thread.onSpinWait();
-    }
+    TestNode.until(() -> ends.get() > 0);
     awaitPollAfter(polls.get());
     runner.stop();
   }

@@ -78,6 +78,7 @@ class SendQueueTest {
                         () -> IntStream.range(0, 10_000).forEach(i -> queue.offer(frameOf(1000)))))
             .toList();
     while (!offers.stream().allMatch(CompletableFuture::isDone)) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       queue.poll();
       assertThat(all.get()).isLessThanOrEqualTo(100_000 + 4 * 1000);
     }
