@@ -14,11 +14,31 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Passes the status from the event loop to other threads and to the listeners. An event loop cannot
- * report that it does not run, so the reader judges that from the age of the status. Thread-safe.
- */
+/** Passes the status from the event loop to other threads and to the listeners. Thread-safe. */
 public final class StatusPublisher {
+  /*
+   * Overview
+   *
+   * Health checks need a status most when the node is in trouble, so they cannot ask the event loop
+   * and wait. Instead, the loop publishes an immutable status at the end of a poll. But a loop that
+   * is stuck would then look like a healthy leader forever. So current() judges on the reader's
+   * thread: it overrides the published status if a thread of the node has failed, or if the loop
+   * has been silent for too long. A quiescent loop is silent by design, so there the ticks of its
+   * host count instead.
+   *
+   * Listeners do not ask, and must be told. While this node's loop is stuck, the others elect a new
+   * leader, and a leader task here would keep running beside its successor. So two kinds of thread
+   * update the listeners: the event loop in publish(), and the watchdog (see NodeLoop) in watch(),
+   * which reports the leadership as lost.
+   *
+   * The two take no common lock, so either can overwrite a newer update of the other. That is
+   * repaired because each update is a complete state, and both sides repeat theirs. If the watchdog
+   * overwrites the update of a loop that has just resumed, it wakes the loop afterwards, whose next
+   * publish() restores the truth; at worst, listeners see the leadership end and begin again. If
+   * the loop overwrites the watchdog and gets stuck again, a later run of the watchdog reports that
+   * anew.
+   */
+
   /** The silence after which the node is not ready, in election timeouts. */
   private static final int SILENT = 2;
 

@@ -1,5 +1,12 @@
 /**
- * The runtime of a node: the event loop around the algorithm, and the threads for the log, reads
- * from disk, the state machine and snapshots. Not exported.
+ * The event loop of a node, and the code that assembles the node's parts around it. Not exported.
+ *
+ * <p>Start with the overviews in {@code NodeRuntime} and {@code NodeLoop}. The section "Threads" of
+ * {@code docs/internals/architecture.md} has the table of all threads with the state that each
+ * owns, and the lock order.
+ *
+ * <p>The other parts of a node are in the subpackages. Most classes here are package-private and
+ * depend on {@code NodeContext} or {@code Driver}, so splitting this package further would make
+ * those public or create cycles.
  */
 package io.balsa.raft.internal;

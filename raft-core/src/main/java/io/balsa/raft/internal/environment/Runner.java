@@ -3,8 +3,10 @@ package io.balsa.raft.internal.environment;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls a poll method periodically, and after each call of {@link #wake}. Two calls of the poll
- * method never overlap.
+ * A serial executor for one recurring task, the poll method, which it runs periodically and after
+ * each call of {@link #wake}. Two polls never overlap, and each happens-before the next, although
+ * they may run on different threads. Unlike an {@code Executor}, a runner queues nothing: many
+ * wake-ups can result in one poll, which handles all waiting work as a batch.
  */
 public interface Runner {
 

@@ -15,21 +15,42 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
-/**
- * Threads that many runners share.
- *
- * <ul>
- *   <li>A runner that is due is in the queue. In a round, a thread polls the first runner of the
- *       queue until the queue is empty.
- *   <li>The only thread of a pool wakes the threads of other pools at the end of its round, so that
- *       they find much work at once. If it blocks, they find the work at their next tick.
- *   <li>On busy processors, a thread that wakes displaces the thread that feeds it. So it yields
- *       before a round with many runners, and the rounds become fewer and larger.
- *   <li>While all threads are blocked, the number of threads doubles with each tick, up to a limit.
- *       The additional threads end some time after the blocking has ended.
- * </ul>
- */
+/** The threads that the {@link PooledRunner}s of a host share for one kind of work. */
 final class RunnerPool {
+  /*
+   * Overview
+   *
+   * With many busy groups, each poll does very little, and a wake-up or an fsync per poll would
+   * cost much of the throughput. So a worker serves the runners in rounds: it polls those in "due"
+   * until the queue is empty or MAX_POLLS is reached, and then runs the steps that they have
+   * deferred, such as a shared fsync. A ThreadPoolExecutor has no such end of a round, and insists
+   * on owning its threads. Here each worker is itself a Runner, which can be the transport's thread
+   * or a simulated one.
+   *
+   * Wake-ups. execute() first adds the runner to "due", and then takes a worker from "idle" to wake
+   * it. At the end of a round, a worker first adds itself to "idle", and then checks "due" again.
+   * Each side writes before it reads, with volatile semantics, so at least one of them sees the
+   * other, and no runner is left in the queue while all workers sleep.
+   *
+   * Deferred wake-ups. The pools form a pipeline: event loops produce work for the log and
+   * application threads, and the log thread for the event loops. A consumer that was woken for the
+   * first group would begin a round, and an fsync, for that group alone. So during its round, the
+   * producer thread registers as "feeder" in its consumer pools. Its calls of execute() then only
+   * enqueue, and it wakes each pool once at the end. If the log thread blocks before that, the
+   * event loops find their work at the next tick. On busy CPUs, a woken worker also tends to
+   * preempt its producer, so it yields once before a round with many runners.
+   *
+   * Ticks and growth. A pool has no timer. The thread of the event loops, which never blocks, ticks
+   * all four pools from its own pool's periodic task (HostEnvironment.tickIfDue), and owns the
+   * counters that tick() uses. A tick wakes the periodic runners. It also keeps the blocked code of
+   * some groups from starving the others: while no worker is idle and no poll ends, each tick
+   * doubles the workers, up to "maxThreads". The extra ones end when they are idle and the pool has
+   * not grown for SURPLUS_TICKS.
+   *
+   * Shutdown. A host closes its groups one after the other, and must not wait 5 s for each of
+   * hundreds of blocked runners. awaitEnd() therefore numbers its waits, and does not wait for a
+   * poll that has already outlasted a whole timed-out wait.
+   */
 
   /** The number of polls after which a thread can do something else, for example read sockets. */
   private static final int MAX_POLLS = 256;
@@ -64,7 +85,7 @@ final class RunnerPool {
   /** The thread that wakes this pool at the end of its round, not before. */
   private volatile Thread feeder;
 
-  /** The number of waits for the end of a poll, and the latest of them that was in vain. */
+  /** The number of waits for the end of a poll, and the number of the last that timed out. */
   private final AtomicInteger waits = new AtomicInteger();
 
   private volatile int lastInVain;
@@ -180,7 +201,7 @@ final class RunnerPool {
 
   /**
    * Waits up to 5 s for the end of a runner. If its poll was already running during an earlier wait
-   * in vain, the poll counts as blocked, and the call returns at once.
+   * that timed out, the poll counts as blocked, and the call returns at once.
    */
   void awaitEnd(CompletableFuture<Void> ended, int waitsBeforePoll) {
     if (waitsBeforePoll >= lastInVain) {

@@ -4,10 +4,34 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The futures of this node's service that may not be complete. Each fails at its deadline, wherever
- * its request is. Confined to the event loop.
+ * Fails the futures of the requests that were submitted on this node at their deadlines. Confined
+ * to the event loop, except {@link Slot#clear}, and {@link #close} after the last poll.
  */
 public final class RequestTimeouts {
+  /*
+   * Overview
+   *
+   * A request may be waiting for a leader, on its way to another node, in the log, or queued behind
+   * a blocked state machine. Its caller must get an outcome on time in each case, so the event loop
+   * registers every future here when it first sees the request, and scans them at its ticks. Only
+   * the future fails; the request itself may go on. CompletableFuture.orTimeout would not do,
+   * because it ignores the Environment's clock, which the simulator replaces, and its exception
+   * does not say whether the request may have been executed.
+   *
+   * Slots. A completed future holds its result, and the results of a single tick can fill the heap.
+   * The thread that completes a future must therefore drop our reference at once, but may not touch
+   * "slots". So each future sits in a Slot, which that thread overwrites with the constant DONE.
+   * This write is a deliberate data race. It follows the completion, so the event loop reads either
+   * DONE or the original future, which is thread-safe and done as well. A stale read only keeps the
+   * result a little longer, so the field needs no synchronization.
+   *
+   * Not covered is the future that propose() returns to the application. Its command belongs to a
+   * session, which may hold it back or send it several times. The event loop sees only these
+   * attempts, each with an internal future of its own, and CommandWindow enforces the caller's
+   * deadline. Once the session has passed the outcome to the callback executor, no timeout watches
+   * the caller's future any more.
+   */
+
   private static final int FEW = 1024;
 
   /** The largest number of ticks between two checks, a fifth of an election timeout. */

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A task that runs once, on the first thread that needs it. */
+/**
+ * A task that runs once, on the first thread that needs it. Other threads wait for it without being
+ * interruptible, and get the same outcome. {@link SharedFsync} explains its use.
+ */
 final class SharedTask {
   private final SharedLog.Write action;
   private final AtomicBoolean started = new AtomicBoolean();

@@ -51,34 +51,75 @@ public final class Tls {
     return new Builder();
   }
 
+  /**
+   * Returns the name of the cluster, which is part of each {@link Principal}.
+   *
+   * @return the name
+   */
   public String clusterName() {
     return clusterName;
   }
 
+  /**
+   * Returns the PEM file with this process's certificate and its intermediate certificates.
+   *
+   * @return the file, or null if {@link #keyManagers()} supplies the certificate
+   */
   public @Nullable Path certificateChain() {
     return certificateChain;
   }
 
+  /**
+   * Returns the PEM file with the private key of the certificate.
+   *
+   * @return the file, or null if {@link #keyManagers()} supplies the key
+   */
   public @Nullable Path privateKey() {
     return privateKey;
   }
 
+  /**
+   * Returns the PEM file with the trusted certificate authorities.
+   *
+   * @return the file, or null if {@link #trustManagers()} decides whom to trust
+   */
   public @Nullable Path trustedAuthorities() {
     return trustedAuthorities;
   }
 
+  /**
+   * Returns the source of this process's key and certificate; see {@link
+   * Builder#keyManagers(Supplier)}.
+   *
+   * @return the source, or null if they come from PEM files
+   */
   public @Nullable Supplier<KeyManager[]> keyManagers() {
     return keyManagers;
   }
 
+  /**
+   * Returns the source of the trust manager; see {@link Builder#trustManagers(Supplier)}.
+   *
+   * @return the source, or null if the authorities come from a PEM file
+   */
   public @Nullable Supplier<TrustManager[]> trustManagers() {
     return trustManagers;
   }
 
+  /**
+   * Returns the function that maps certificates to nodes and clients.
+   *
+   * @return the function, by default {@link IdentityMapper#RAFT_URI}
+   */
   public IdentityMapper identities() {
     return identities;
   }
 
+  /**
+   * Returns the authorizer, which permits or refuses the actions of nodes and clients.
+   *
+   * @return the authorizer, by default {@link Authorizer#DEFAULT}
+   */
   public Authorizer authorizer() {
     return authorizer;
   }
