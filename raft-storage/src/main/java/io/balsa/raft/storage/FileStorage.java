@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileStorage implements Storage {
   private final DataDirectory directory;
 
-  /** The storage of the service for the log; null for the bundled log. */
+  /** The storage of the application for the log; null for the bundled log. */
   private final @Nullable LogStorage records;
 
   /** The name of the group, null if the directory has no other groups. */

@@ -31,7 +31,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of all groups in the {@link LogStorage} of a service. Thread-safe.
+ * The logs of all groups in the {@link LogStorage} of an application. Thread-safe.
  *
  * <ul>
  *   <li>Log {@code n} has the entries of group {@code n}. Log 0 has the {@link Root} at index 0,

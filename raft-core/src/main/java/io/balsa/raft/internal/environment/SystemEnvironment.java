@@ -8,7 +8,7 @@ enum SystemEnvironment implements Environment {
   INSTANCE;
 
   /**
-   * How often a thread for code of the service looks for more work before it sleeps. Results often
+   * How often a thread for application code looks for more work before it sleeps. Results often
    * follow each other within microseconds, and to sleep and wake takes longer.
    */
   private static final int SPINS = 200;

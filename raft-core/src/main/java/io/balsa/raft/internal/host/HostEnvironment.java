@@ -21,9 +21,9 @@ import java.util.random.RandomGenerator;
  *   <li>The thread of the transport runs the event loops. One clock ticks all groups.
  *   <li>One thread writes the log. In each round, it writes the entries of all groups, and then
  *       syncs them together.
- *   <li>As many threads as there are processors run code of the service and read the disk, and more
- *       while calls block. They also look after the groups, because the thread of the event loops
- *       may be stuck.
+ *   <li>As many threads as there are processors run application code and read the disk, and more
+ *       while calls block. They also run the watchdogs of the groups, because the thread of the
+ *       event loops may be stuck.
  *   <li>Two threads write snapshots, and more while these take long. So no command waits for the
  *       snapshot of another group.
  * </ul>
@@ -53,7 +53,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param transport runs the event loops
    * @param electionTimeout the time between two checks
    * @param link gets the ticks, on the thread of the event loops
-   * @param check looks after the groups, on a thread for code of the service
+   * @param check runs the watchdogs of the groups, on a thread for application code
    */
   public HostEnvironment(
       Environment machine,
@@ -75,7 +75,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     service =
         new RunnerPool(
             machine,
-            // A service runner would spin after each round, although the next one is far away.
+            // An application runner would spin after each round, although the next one is far away.
             number -> machine.runner(name + "-service-" + number, checkNanos),
             Integer.MAX_VALUE,
             this::checkIfDue);
@@ -133,7 +133,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     return new PooledRunner(log, periodNanos);
   }
 
-  /** Returns a runner without a period, because the host itself looks after its groups. */
+  /** Returns a runner without a period, because the host itself runs the watchdogs. */
   @Override
   public Runner serviceRunner(String name, long periodNanos) {
     return new PooledRunner(service, 0);

@@ -231,7 +231,7 @@ final class RunnerPool {
     volatile long polls;
     volatile boolean isSurplus;
 
-    /** The tick at which this thread has last run the clock within a round. */
+    /** The tick at which this thread has last run the periodic task within a round. */
     private long clockedAt;
 
     /** The runners whose polls end with this round. */

@@ -10,7 +10,7 @@ import java.time.Duration;
 /** The access of one node to the network: its own transport, or a share in that of its host. */
 public interface Endpoint extends AutoCloseable {
   /**
-   * Joins the group.
+   * Registers the node for the packets of its group. This does not make it a member.
    *
    * @param address the address of this node among the members, or null if it is not known
    * @param hasLog whether the node has the log of a cluster, or is about to write its own. A node

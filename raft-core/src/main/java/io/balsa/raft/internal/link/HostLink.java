@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * has one, too.
  *
  * <ul>
- *   <li>The nodes of each group present their identities to each other: {@link
+ *   <li>The nodes of each group announce their identities to each other: {@link
  *       Packet.HostedGroups}. They repeat them until they accept each other.
  *   <li>A host sends heartbeats, because its idle groups send none. A single node only replies.
  *   <li>The transport is never called under the lock: see {@link #flush}.
@@ -62,7 +62,7 @@ public final class HostLink implements Transport.Receiver {
 
   /** Starts and deletes the groups of a host. The methods return quickly. */
   public interface Owner {
-    /** Another process has reported this host's place in a cluster. */
+    /** Another process has reported this host's membership status in a cluster. */
     void onStanding(HostedGroup report);
 
     boolean isDeleted(String group, UUID clusterId);
@@ -167,7 +167,7 @@ public final class HostLink implements Transport.Receiver {
     repeatIdentities(now);
   }
 
-  /** Presents the identities that other processes may have missed. */
+  /** Announces the identities that other processes may have missed. */
   void repeatIdentities(long now) {
     synchronized (this) {
       processes.forEach(

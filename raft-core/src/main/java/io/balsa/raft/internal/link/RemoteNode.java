@@ -26,19 +26,19 @@ final class RemoteNode {
   /** The process that has {@link #presented} its node, or null. */
   ProcessId process;
 
-  /** The identity that the other node has presented, or null. */
+  /** The identity that the other node has announced, or null. */
   volatile Packet.HostedGroup presented;
 
-  /** The identity that the local node has presented to the other one, or null. */
+  /** The identity that the local node has announced to the other one, or null. */
   Packet.HostedGroup sent;
 
   long sentAt;
 
-  /** Whether the local node has been told of the presented one, and so must learn of its loss. */
+  /** Whether the local node has been told of the announced one, and so must learn of its loss. */
   boolean isIdentified;
 
   /**
-   * Whether the connection was lost since the other node presented itself. The other node may not
+   * Whether the connection was lost since the other node announced itself. The other node may not
    * have noticed the loss, and then sends to a closed channel.
    */
   volatile boolean isLost;
@@ -101,7 +101,7 @@ final class RemoteNode {
     return isDue;
   }
 
-  /** A second process has presented the incarnation of the accepted one. */
+  /** A second process has announced the incarnation of the accepted one. */
   void onDuplicate(ProcessId second, long now) {
     if (!second.equals(duplicate)) {
       duplicateSince = now;

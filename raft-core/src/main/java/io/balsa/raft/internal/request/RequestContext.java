@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /**
- * The parts of a node that the requests of its service use.
+ * The parts of a node that the requests of its application use.
  *
  * @param budget limits the memory of requests without a result
  * @param readTokenIndex the highest log index whose effects were visible to a caller. The node

@@ -3,7 +3,7 @@ package io.balsa.raft.internal.support;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Interrupts threads that run code of the service. Thread-safe.
+ * Interrupts threads that run application code. Thread-safe.
  *
  * <p>{@link Thread#interrupt} closes the channel that the thread uses, and waits for the end of its
  * call. So an interrupt blocks as long as a disk or a network file system hangs.

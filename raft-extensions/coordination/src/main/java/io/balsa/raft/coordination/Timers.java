@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs delayed tasks, each on a thread of its own. The timer thread and the common pool of the JDK
- * are not used, because the service can block them. Idle threads end, so there is nothing to close.
+ * are not used, because the application can block them. Idle threads end, so there is nothing to
+ * close.
  */
 final class Timers {
   private static final long IDLE_SECONDS = 5;

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * The logs of all groups in a data directory: the bundled {@link SharedLog}, or a {@code RecordLog}
- * in the storage of the service. Thread-safe.
+ * in the storage of the application. Thread-safe.
  */
 public interface HostLog extends Closeable {
   /** Returns a sorted view of the names of all groups. */
