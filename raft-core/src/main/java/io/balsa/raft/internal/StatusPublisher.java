@@ -28,8 +28,8 @@ public final class StatusPublisher {
    *
    * Listeners do not ask, and must be told. While this node's loop is stuck, the others elect a new
    * leader, and a leader task here would keep running beside its successor. So two kinds of thread
-   * update the listeners: the event loop in publish(), and the watchdog (see NodeLoop) in watch(),
-   * which reports the leadership as lost.
+   * update the listeners: the event loop in publish(), and the watchdog (see NodeLoop) in
+   * runWatchdog(), which reports the leadership as lost.
    *
    * The two take no common lock, so either can overwrite a newer update of the other. That is
    * repaired because each update is a complete state, and both sides repeat theirs. If the watchdog
@@ -63,7 +63,7 @@ public final class StatusPublisher {
   /** The first error of any thread of the node. */
   private volatile Throwable error;
 
-  /** The time at which {@link #watch} first saw the present silence, or null. */
+  /** The time at which {@link #runWatchdog} first saw the present silence, or null. */
   private Long silenceSeenAt;
 
   private boolean isSilenceLogged;
@@ -162,7 +162,7 @@ public final class StatusPublisher {
    * Ends the leadership for the listeners, and old sessions, while the event loop is silent,
    * because other nodes have taken over by then. Called periodically.
    */
-  void watch() {
+  void runWatchdog() {
     Health health = unpublishedHealth();
     if (health != null) {
       listeners.update(0, statusWith(health));

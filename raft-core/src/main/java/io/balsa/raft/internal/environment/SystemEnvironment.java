@@ -22,7 +22,7 @@ enum SystemEnvironment implements Environment {
   }
 
   @Override
-  public Runner serviceRunner(String name, long periodNanos) {
+  public Runner applicationRunner(String name, long periodNanos) {
     return new PollThread(name, periodNanos, SPINS);
   }
 

@@ -37,13 +37,13 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   private final long tickNanos;
   private final HostLink link;
   private final RunnerPool log;
-  private final RunnerPool service;
+  private final RunnerPool application;
   private final RunnerPool snapshots;
   private final RunnerPool loops;
-  private final Runnable check;
-  private final long checkNanos;
+  private final Runnable watchdog;
+  private final long watchdogNanos;
   private final LogLimiter logLimiter;
-  private volatile long checkedAt;
+  private volatile long watchdogRanAt;
 
   /**
    * Starts the threads.
@@ -51,9 +51,9 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param machine creates the threads
    * @param host the id of the host, for the names of the threads
    * @param transport runs the event loops
-   * @param electionTimeout the time between two checks
+   * @param electionTimeout the time between two runs of the watchdog
    * @param link gets the ticks, on the thread of the event loops
-   * @param check runs the watchdogs of the groups, on a thread for application code
+   * @param watchdog runs the watchdogs of the groups, on a thread for application code
    */
   public HostEnvironment(
       Environment machine,
@@ -61,24 +61,24 @@ public final class HostEnvironment implements Environment, AutoCloseable {
       Transport transport,
       Duration electionTimeout,
       HostLink link,
-      Runnable check) {
+      Runnable watchdog) {
     this.machine = machine;
-    this.check = check;
+    this.watchdog = watchdog;
     limits = ofGroup(machine.limits());
-    checkNanos = electionTimeout.toNanos();
-    tickNanos = checkNanos / HostLink.TICKS;
+    watchdogNanos = electionTimeout.toNanos();
+    tickNanos = watchdogNanos / HostLink.TICKS;
     this.link = link;
-    checkedAt = machine.nanoTime();
+    watchdogRanAt = machine.nanoTime();
     logLimiter = new LogLimiter(20, Duration.ofMinutes(1), machine::nanoTime);
     String name = "balsa-" + host;
     log = new RunnerPool(machine, number -> machine.runner(name + "-log", 0), 1, () -> {});
-    service =
+    application =
         new RunnerPool(
             machine,
             // An application runner would spin after each round, although the next one is far away.
-            number -> machine.runner(name + "-service-" + number, checkNanos),
+            number -> machine.runner(name + "-service-" + number, watchdogNanos),
             Integer.MAX_VALUE,
-            this::checkIfDue);
+            this::runWatchdogIfDue);
     snapshots =
         new RunnerPool(
             machine,
@@ -91,10 +91,10 @@ public final class HostEnvironment implements Environment, AutoCloseable {
             number -> transport.runner(machine, name + "-loop", Duration.ofNanos(tickNanos)),
             1,
             this::tickIfDue);
-    loops.feeds(log, service);
-    log.feeds(loops);
+    loops.producesFor(log, application);
+    log.producesFor(loops);
     try {
-      service.start(machine.processors());
+      application.start(machine.processors());
       snapshots.start(2);
       log.start(1);
       loops.start(1);
@@ -109,17 +109,17 @@ public final class HostEnvironment implements Environment, AutoCloseable {
     if (now - loops.tickedAt >= tickNanos) {
       loops.tick(now);
       log.tick(now);
-      service.tick(now);
+      application.tick(now);
       snapshots.tick(now);
       link.tick(now);
     }
   }
 
-  private void checkIfDue() {
+  private void runWatchdogIfDue() {
     long now = machine.nanoTime();
-    if (now - checkedAt >= checkNanos) {
-      checkedAt = now;
-      check.run();
+    if (now - watchdogRanAt >= watchdogNanos) {
+      watchdogRanAt = now;
+      watchdog.run();
     }
   }
 
@@ -135,8 +135,8 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   /** Returns a runner without a period, because the host itself runs the watchdogs. */
   @Override
-  public Runner serviceRunner(String name, long periodNanos) {
-    return new PooledRunner(service, 0);
+  public Runner applicationRunner(String name, long periodNanos) {
+    return new PooledRunner(application, 0);
   }
 
   @Override
@@ -213,7 +213,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   /** Runs a task once on a thread of its own, and waits at most 5 s for its end. */
-  public void attempt(Runnable task) {
+  public void runWithTimeout(Runnable task) {
     Runner runner = machine.runner("balsa-close", 0);
     AtomicBoolean isDue = new AtomicBoolean(true); // the stop can cause a second poll
     runner.start(
@@ -228,9 +228,9 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /** Ends the threads. The groups are closed. Waits only a limited time for blocked threads. */
   @Override
   public void close() {
-    attempt(
+    runWithTimeout(
         () -> {
-          service.close();
+          application.close();
           snapshots.close();
         });
     log.close();

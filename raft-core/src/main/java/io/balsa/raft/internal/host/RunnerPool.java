@@ -35,10 +35,10 @@ final class RunnerPool {
    * Deferred wake-ups. The pools form a pipeline: event loops produce work for the log and
    * application threads, and the log thread for the event loops. A consumer that was woken for the
    * first group would begin a round, and an fsync, for that group alone. So during its round, the
-   * producer thread registers as "feeder" in its consumer pools. Its calls of execute() then only
-   * enqueue, and it wakes each pool once at the end. If the log thread blocks before that, the
-   * event loops find their work at the next tick. On busy CPUs, a woken worker also tends to
-   * preempt its producer, so it yields once before a round with many runners.
+   * producer thread registers as "producerThread" in its consumer pools. Its calls of execute()
+   * then only enqueue, and it wakes each pool once at the end. If the log thread blocks before
+   * that, the event loops find their work at the next tick. On busy CPUs, a woken worker also tends
+   * to preempt its producer, so it yields once before a round with many runners.
    *
    * Ticks and growth. A pool has no timer. The thread of the event loops, which never blocks, ticks
    * all four pools from its own pool's periodic task (HostEnvironment.tickIfDue), and owns the
@@ -69,7 +69,7 @@ final class RunnerPool {
   final Environment environment;
   private final IntFunction<Runner> threads;
   private final int maxThreads;
-  private final Runnable clock;
+  private final Runnable periodicTask;
   private final RunnerQueue due = new RunnerQueue();
   private final List<Worker> workers = new CopyOnWriteArrayList<>();
 
@@ -80,15 +80,15 @@ final class RunnerPool {
   final Queue<PooledRunner> periodic = new ConcurrentLinkedQueue<>();
 
   /** The pools whose runners the polls of this pool wake. */
-  private List<RunnerPool> next = List.of();
+  private List<RunnerPool> consumers = List.of();
 
   /** The thread that wakes this pool at the end of its round, not before. */
-  private volatile Thread feeder;
+  private volatile Thread producerThread;
 
   /** The number of waits for the end of a poll, and the number of the last that timed out. */
   private final AtomicInteger waits = new AtomicInteger();
 
-  private volatile int lastInVain;
+  private volatile int lastTimedOutWait;
 
   /** The time of the latest tick. */
   volatile long tickedAt;
@@ -106,13 +106,15 @@ final class RunnerPool {
    * @param environment waits for polls
    * @param threads creates the thread with a number, from 1 on
    * @param maxThreads the largest number of threads
-   * @param clock runs before each round of a thread, and within long rounds of several threads
+   * @param periodicTask runs before each round of a thread, and within long rounds of several
+   *     threads
    */
-  RunnerPool(Environment environment, IntFunction<Runner> threads, int maxThreads, Runnable clock) {
+  RunnerPool(
+      Environment environment, IntFunction<Runner> threads, int maxThreads, Runnable periodicTask) {
     this.environment = environment;
     this.threads = threads;
     this.maxThreads = maxThreads;
-    this.clock = clock;
+    this.periodicTask = periodicTask;
     tickedAt = environment.nanoTime();
   }
 
@@ -133,8 +135,8 @@ final class RunnerPool {
   }
 
   /** Sets the pools that the only thread of this pool wakes at the end of its rounds. */
-  void feeds(RunnerPool... pools) {
-    next = List.of(pools);
+  void producesFor(RunnerPool... pools) {
+    consumers = List.of(pools);
   }
 
   /** Returns whether polls can block, so that the pool may need more than one thread. */
@@ -145,7 +147,7 @@ final class RunnerPool {
   /** Lets a thread poll a runner, if the runner has the expected state. */
   void execute(PooledRunner runner, PooledRunner.State expected) {
     due.add(runner, expected);
-    if (feeder == null || feeder != Thread.currentThread()) {
+    if (producerThread == null || producerThread != Thread.currentThread()) {
       wakeThread();
     }
   }
@@ -157,8 +159,8 @@ final class RunnerPool {
     }
   }
 
-  private void setFeeder(Thread thread) {
-    feeder = thread;
+  private void setProducerThread(Thread thread) {
+    producerThread = thread;
     if (thread == null && !due.isEmpty()) {
       wakeThread();
     }
@@ -204,11 +206,11 @@ final class RunnerPool {
    * that timed out, the poll counts as blocked, and the call returns at once.
    */
   void awaitEnd(CompletableFuture<Void> ended, int waitsBeforePoll) {
-    if (waitsBeforePoll >= lastInVain) {
+    if (waitsBeforePoll >= lastTimedOutWait) {
       int number = waits.incrementAndGet();
       environment.await(ended, STOP_TIMEOUT);
       if (!ended.isDone()) {
-        lastInVain = number;
+        lastTimedOutWait = number;
       }
     }
   }
@@ -232,7 +234,7 @@ final class RunnerPool {
     volatile boolean isSurplus;
 
     /** The tick at which this thread has last run the periodic task within a round. */
-    private long clockedAt;
+    private long periodicTaskRanAt;
 
     /** The runners whose polls end with this round. */
     private final Deque<PooledRunner> unfinished = new ArrayDeque<>();
@@ -242,7 +244,7 @@ final class RunnerPool {
     }
 
     void poll() {
-      clock.run();
+      periodicTask.run();
       idle.remove(this);
       if (isSurplus) {
         end();
@@ -251,12 +253,12 @@ final class RunnerPool {
       if (due.size() >= MANY_DUE) {
         runner.yieldProcessor();
       }
-      next.forEach(pool -> pool.setFeeder(Thread.currentThread()));
+      consumers.forEach(pool -> pool.setProducerThread(Thread.currentThread()));
       try {
         pollDue();
         finishPolls();
       } finally {
-        next.forEach(pool -> pool.setFeeder(null));
+        consumers.forEach(pool -> pool.setProducerThread(null));
       }
       idle.addFirst(this);
       // A runner that came before this line has not woken this worker.
@@ -281,9 +283,10 @@ final class RunnerPool {
           unfinished.push(polled);
         }
         polls = polls + 1;
-        if (runsUserCode() && clockedAt != tickedAt) { // a round of slow polls can take minutes
-          clockedAt = tickedAt;
-          clock.run();
+        // A round of slow polls can take minutes.
+        if (runsUserCode() && periodicTaskRanAt != tickedAt) {
+          periodicTaskRanAt = tickedAt;
+          periodicTask.run();
         }
         polled = i < MAX_POLLS ? due.poll() : null;
       }

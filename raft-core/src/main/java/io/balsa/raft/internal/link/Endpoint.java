@@ -17,7 +17,8 @@ public interface Endpoint extends AutoCloseable {
    *     without a log accepts any cluster, whose entries would then mix with its own
    * @param receiver gets events, possibly before this method returns
    */
-  Link join(String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
+  Link register(
+      String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
       throws IOException;
 
   /** Creates the runner for the event loop; see {@link Transport#runner}. */

@@ -13,7 +13,7 @@ public final class GroupEndpoint implements Endpoint {
   private final Supplier<Runner> loops;
   private final UUID invitedBy;
   private final Runnable onClosed;
-  private SharedLink link;
+  private GroupLink link;
 
   /**
    * Creates the endpoint.
@@ -30,9 +30,9 @@ public final class GroupEndpoint implements Endpoint {
   }
 
   @Override
-  public Link join(
+  public Link register(
       String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver) {
-    link = host.join(group, identity, address, hasLog, invitedBy, receiver);
+    link = host.register(group, identity, address, hasLog, invitedBy, receiver);
     return link;
   }
 

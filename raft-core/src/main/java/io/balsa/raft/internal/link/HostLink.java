@@ -100,7 +100,7 @@ public final class HostLink implements Transport.Receiver {
   private final Map<Long, Absence> absences = new HashMap<>();
 
   /** The links until their nodes are closed. A failed node still tells clients its reason. */
-  private final Map<String, SharedLink> groups = new ConcurrentSkipListMap<>();
+  private final Map<String, GroupLink> groups = new ConcurrentSkipListMap<>();
 
   private final NavigableMap<ProcessId, RemoteProcess> processes = new TreeMap<>();
 
@@ -132,7 +132,7 @@ public final class HostLink implements Transport.Receiver {
     transport.start(new ProcessId(self, number), scope, this);
   }
 
-  synchronized SharedLink join(
+  synchronized GroupLink register(
       String group,
       Identity identity,
       String address,
@@ -140,12 +140,12 @@ public final class HostLink implements Transport.Receiver {
       UUID invitedBy,
       Link.Receiver receiver) {
     Member own = address == null ? null : new Member(self, address);
-    SharedLink link = new SharedLink(this, group, identity, own, hasLog, invitedBy, receiver);
+    GroupLink link = new GroupLink(this, group, identity, own, hasLog, invitedBy, receiver);
     groups.put(group, link);
     return link;
   }
 
-  void forget(SharedLink closed) {
+  void forget(GroupLink closed) {
     groups.remove(closed.group, closed);
   }
 
@@ -176,15 +176,15 @@ public final class HostLink implements Transport.Receiver {
             if (process.dueAt != null && now - process.dueAt >= 0) {
               process.dueAt = null;
               process.needsPacket |= !process.isAlive;
-              presentAll(id.node());
+              announceAll(id.node());
             }
           });
     }
     flush();
   }
 
-  private void presentAll(NodeId to) {
-    groups.values().forEach(group -> group.presentIfDue(to));
+  private void announceAll(NodeId to) {
+    groups.values().forEach(group -> group.announceIfDue(to));
   }
 
   // ---- called by the groups, under the lock
@@ -194,12 +194,12 @@ public final class HostLink implements Transport.Receiver {
   }
 
   /** Queues an identity for all processes with an id. */
-  void present(NodeId to, HostedGroup identity) {
-    processesOf(to).keySet().forEach(process -> present(process, identity));
+  void announce(NodeId to, HostedGroup identity) {
+    processesOf(to).keySet().forEach(process -> announce(process, identity));
   }
 
   /** Queues an identity, which the group checks again later, because it can be lost. */
-  void present(ProcessId to, HostedGroup identity) {
+  void announce(ProcessId to, HostedGroup identity) {
     RemoteProcess process = processes.get(to);
     if (process != null) {
       process.unsent.put(identity.name(), identity);
@@ -236,8 +236,8 @@ public final class HostLink implements Transport.Receiver {
   }
 
   /** Opens the channels between a node of this process and a node of another one. */
-  void addChannel(SharedLink group, RemoteNode remote, UUID own) {
-    UUID other = remote.presented.incarnation();
+  void addChannel(GroupLink group, RemoteNode remote, UUID own) {
+    UUID other = remote.announced.incarnation();
     remote.inbound = channel(other, own);
     remote.lastInbound = remote.inbound;
     channels.put(remote.inbound, new Channel(remote.process, group.group, group.receiver));
@@ -250,7 +250,7 @@ public final class HostLink implements Transport.Receiver {
       absences.put(remote.lastInbound, new Absence(absence, nanoTime()));
     }
     removeChannel(remote);
-    present(remote.id, absence);
+    announce(remote.id, absence);
   }
 
   void removeChannel(RemoteNode remote) {
@@ -363,9 +363,9 @@ public final class HostLink implements Transport.Receiver {
     if (absence == null) {
       return;
     }
-    SharedLink successor = groups.get(absence.report.name());
+    GroupLink successor = groups.get(absence.report.name());
     if (successor == null || successor.closedBecause != null) {
-      present(to, absence.report);
+      announce(to, absence.report);
     } else {
       successor.onPacketForPredecessor(to);
     }
@@ -380,7 +380,7 @@ public final class HostLink implements Transport.Receiver {
     process.needsPacket |= !process.isAlive || (packet.needsReply() && owner == null);
     if (!process.isAlive) {
       process.isAlive = true;
-      presentAll(from.node());
+      announceAll(from.node());
     }
     for (HostedGroup identity : packet.groups()) {
       onIdentity(from, identity);
@@ -394,19 +394,19 @@ public final class HostLink implements Transport.Receiver {
       boolean claimsName =
           identity.incarnation() != null || identity.standing() == Standing.NAME_TAKEN;
       if (claimsName && owner.isDeleted(name, identity.clusterId())) {
-        present(from, absence(name, identity.clusterId(), Standing.DELETED));
+        announce(from, absence(name, identity.clusterId(), Standing.DELETED));
         return;
       } else if (identity.standing() != Standing.UNKNOWN) {
         owner.onStanding(identity);
       }
     }
-    SharedLink group = groups.get(name);
+    GroupLink group = groups.get(name);
     if (group != null) {
-      group.onPresented(from, identity);
+      group.onAnnounced(from, identity);
     } else if (owner != null && identity.standing() == Standing.FOUNDING_MEMBER) {
       UUID moved = owner.movedCluster(name);
       if (moved != null && !moved.equals(identity.clusterId())) {
-        present(from, absence(name, moved, Standing.NAME_TAKEN));
+        announce(from, absence(name, moved, Standing.NAME_TAKEN));
       }
     }
   }
@@ -428,7 +428,7 @@ public final class HostLink implements Transport.Receiver {
   private void onLost(ProcessId peer) {
     groups.values().forEach(group -> group.onLost(peer));
     if (isConnected(peer.node())) {
-      presentAll(peer.node()); // a restarted process has waited for this place
+      announceAll(peer.node()); // a restarted process has waited for this place
     }
   }
 
@@ -438,7 +438,7 @@ public final class HostLink implements Transport.Receiver {
     if (owner != null && owner.serve(group, request, reply)) {
       return;
     }
-    SharedLink link =
+    GroupLink link =
         request instanceof ClientRequest.Groups
             ? groups.values().stream().findAny().orElse(null)
             : groups.get(group);

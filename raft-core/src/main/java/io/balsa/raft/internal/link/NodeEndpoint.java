@@ -21,11 +21,11 @@ public final class NodeEndpoint implements Endpoint {
   }
 
   @Override
-  public Link join(
+  public Link register(
       String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
       throws IOException {
     host = new HostLink(identity.nodeId(), transport, environment, electionTimeout, null);
-    Link link = host.join(group, identity, address, hasLog, null, receiver);
+    Link link = host.register(group, identity, address, hasLog, null, receiver);
     host.start(group);
     return link;
   }

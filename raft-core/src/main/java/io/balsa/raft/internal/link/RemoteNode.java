@@ -23,11 +23,11 @@ final class RemoteNode {
 
   final NodeId id;
 
-  /** The process that has {@link #presented} its node, or null. */
+  /** The process that has {@link #announced} its node, or null. */
   ProcessId process;
 
   /** The identity that the other node has announced, or null. */
-  volatile Packet.HostedGroup presented;
+  volatile Packet.HostedGroup announced;
 
   /** The identity that the local node has announced to the other one, or null. */
   Packet.HostedGroup sent;

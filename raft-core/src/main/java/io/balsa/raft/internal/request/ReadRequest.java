@@ -6,7 +6,7 @@ import io.balsa.raft.StaleRead;
 import io.balsa.raft.Staleness;
 import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.monitor.LatencyRecorder;
-import io.balsa.raft.internal.support.ServiceFuture;
+import io.balsa.raft.internal.support.ApplicationFuture;
 import java.time.Duration;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -83,7 +83,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
       context.measurements().completedRead(latency, startedAt, appliedIndex);
     }
     if (!future.offer(result, false)) {
-      refuse("this node is overloaded: " + ServiceFuture.NO_ROOM);
+      refuse("this node is overloaded: " + ApplicationFuture.NO_ROOM);
     }
     return true;
   }
@@ -119,7 +119,7 @@ public abstract sealed class ReadRequest<T> implements LoopEvent.Request {
    * node, too. A caller in this process continues to wait.
    */
   public void blocksNode() {
-    if (context.callbacks() == ServiceFuture.IN_PLACE && !hasBlockedNode) {
+    if (context.callbacks() == ApplicationFuture.DIRECT_EXECUTOR && !hasBlockedNode) {
       hasBlockedNode = true;
       failed(
           NotExecutedException.permanent(

@@ -5,7 +5,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.event.Completion;
-import io.balsa.raft.internal.support.ServiceFuture;
+import io.balsa.raft.internal.support.ApplicationFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * The future of a request with a deadline. At the deadline it fails, so that the caller need not
  * wait longer. The request itself may continue, and releases its memory when it ends.
  */
-public class RequestFuture<T> extends ServiceFuture<T> {
+public class RequestFuture<T> extends ApplicationFuture<T> {
 
   private final long deadline;
   private final boolean mayBeExecuted;

@@ -1,8 +1,8 @@
 package io.balsa.raft.internal.session;
 
 import io.balsa.raft.Session;
+import io.balsa.raft.internal.support.ApplicationFuture;
 import io.balsa.raft.internal.support.BackgroundLogger;
-import io.balsa.raft.internal.support.ServiceFuture;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -14,7 +14,7 @@ final class EndNotifier {
   private final Executor callbacks;
 
   /** The futures that run the actions, until they are on their way to a thread. */
-  private final Queue<ServiceFuture<Void>> notices = new ConcurrentLinkedQueue<>();
+  private final Queue<ApplicationFuture<Void>> notices = new ConcurrentLinkedQueue<>();
 
   private volatile boolean isAnnounced;
 
@@ -23,7 +23,7 @@ final class EndNotifier {
   }
 
   void add(long session, Runnable action) {
-    ServiceFuture<Void> notice = new ServiceFuture<>(callbacks);
+    ApplicationFuture<Void> notice = new ApplicationFuture<>(callbacks);
     notice.prioritize();
     notice.thenRun(() -> run(session, action));
     notices.add(notice);
@@ -35,7 +35,7 @@ final class EndNotifier {
   /** Announces that the cluster may have ended the session. This is never taken back. */
   void announce() {
     isAnnounced = true;
-    ServiceFuture<Void> notice;
+    ApplicationFuture<Void> notice;
     while ((notice = notices.peek()) != null) {
       notice.succeed(null);
       notices.remove(notice);

@@ -4,14 +4,14 @@ import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
-import io.balsa.raft.internal.support.ServiceFuture;
+import io.balsa.raft.internal.support.ApplicationFuture;
 
 /** A command of a session, from its call to its outcome. Times are of the monotonic clock. */
 final class PendingCommand {
   final byte[] bytes;
   final long calledAt;
   final long deadline;
-  final ServiceFuture<byte[]> future;
+  final ApplicationFuture<byte[]> future;
 
   /** The number in the session, or 0 if the command was never sent. */
   long sequence;
@@ -36,7 +36,7 @@ final class PendingCommand {
   /** The reason why there is no result so far. */
   Throwable failure;
 
-  PendingCommand(byte[] bytes, long calledAt, long deadline, ServiceFuture<byte[]> future) {
+  PendingCommand(byte[] bytes, long calledAt, long deadline, ApplicationFuture<byte[]> future) {
     this.bytes = bytes;
     this.calledAt = calledAt;
     this.deadline = deadline;

@@ -29,7 +29,7 @@ public final class Interrupts {
     if (target != null
         && target != Thread.currentThread()
         && target.getState() == Thread.State.RUNNABLE) {
-      sendElsewhere(interrupt);
+      sendAsync(interrupt);
     } else {
       interrupt.run();
     }
@@ -40,7 +40,7 @@ public final class Interrupts {
    *
    * @param interrupt the action
    */
-  public static void sendElsewhere(Runnable interrupt) {
+  public static void sendAsync(Runnable interrupt) {
     Thread thread = new Thread(null, interrupt, "balsa-interrupt", 0, false);
     thread.setDaemon(true);
     thread.start();

@@ -18,16 +18,16 @@ class MailboxTest {
           });
 
   @Test
-  void gatheredItemsWakeReaderAtEnd() {
-    mailbox.setGathering(true);
-    mailbox.putGathered(1);
-    mailbox.putGathered(2);
+  void deferredItemsWakeReaderAtEnd() {
+    mailbox.deferWakeUps(true);
+    mailbox.putDeferred(1);
+    mailbox.putDeferred(2);
     assertThat(wakes).isZero();
-    mailbox.setGathering(false);
+    mailbox.deferWakeUps(false);
     assertThat(wakes).isEqualTo(1);
     assertThat(mailbox.take()).containsExactly(1, 2);
-    mailbox.setGathering(true);
-    mailbox.setGathering(false);
+    mailbox.deferWakeUps(true);
+    mailbox.deferWakeUps(false);
     assertThat(wakes).as("nothing was missed").isEqualTo(1);
   }
 

@@ -258,7 +258,7 @@ class RunnerPoolTest {
   @Test
   void wakesTheNextThreadAtTheEndOfARound() {
     RunnerPool fed = new RunnerPool(Environment.system(), number -> new Worker(), 1, () -> {});
-    pool.feeds(fed);
+    pool.producesFor(fed);
     pool.start(1);
     fed.start(1);
     List<PooledRunner> next = List.of(new PooledRunner(fed, 0), new PooledRunner(fed, 0));
@@ -293,7 +293,7 @@ class RunnerPoolTest {
   }
 
   @Test
-  void runsTheClockWithinALongRound() {
+  void runsThePeriodicTaskWithinALongRound() {
     List<String> calls = new ArrayList<>();
     RunnerPool pair =
         new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> calls.add("clock"));
@@ -306,7 +306,7 @@ class RunnerPoolTest {
 
   /** On the thread of the caller, code of the service could block without a time limit. */
   @Test
-  void stopRunsDueCodeOfTheServiceOnlyIfNoThreadTakesIt() {
+  void stopRunsDueApplicationCodeOnlyIfNoThreadTakesIt() {
     CountingEnvironment environment = new CountingEnvironment();
     RunnerPool service = new RunnerPool(environment, number -> new Worker(), 2, () -> {});
     List<Integer> waitsBeforePoll = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
-import io.balsa.raft.internal.support.ServiceFuture;
+import io.balsa.raft.internal.support.ApplicationFuture;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class GrantSessionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final List<ServiceFuture<byte[]>> sent = new ArrayList<>();
+  private final List<ApplicationFuture<byte[]>> sent = new ArrayList<>();
 
   /** Never runs a callback that waits. */
-  private final ServiceFuture.Callbacks slowCallbacks =
-      new ServiceFuture.Callbacks() {
+  private final ApplicationFuture.Callbacks slowCallbacks =
+      new ApplicationFuture.Callbacks() {
         @Override
         public void execute(Runnable task) {}
 
@@ -48,7 +48,7 @@ class GrantSessionTest {
               if (method.getName().equals("isOpen")) {
                 return true;
               }
-              ServiceFuture<byte[]> result = new ServiceFuture<>(slowCallbacks);
+              ApplicationFuture<byte[]> result = new ApplicationFuture<>(slowCallbacks);
               return method.getName().equals("propose") && sent.add(result) ? result : null;
             });
     GrantSession grants = new GrantSession(new RequestSender(cluster, TIMEOUT), session, TIMEOUT);

@@ -22,10 +22,10 @@ public final class SharedFsync {
    *
    * A segment can fill up during an fsync. The writer must then sync and close the very channel
    * that is in use, but cannot wait for "ended", because that would release the lock in the middle
-   * of its change. The fsync is therefore a SharedTask, which finishes without the lock. The writer
-   * (LogAppender.startSegment) keeps the lock and waits for that task, or runs it if the syncing
-   * thread has not got that far. It then makes the whole old segment durable, and discards the
-   * noted offset, so that the later endSync() does not apply it to the new segment.
+   * of its change. The fsync is therefore a RunOnceTask, which finishes without the lock. The
+   * writer (LogAppender.startSegment) keeps the lock and waits for that task, or runs it if the
+   * syncing thread has not got that far. It then makes the whole old segment durable, and discards
+   * the noted offset, so that the later endSync() does not apply it to the new segment.
    *
    * A failure reaches every waiter. The syncing thread and a writer that ends the segment both get
    * the exception from the task. The syncing thread records it with SharedLog.fail before it
@@ -73,7 +73,7 @@ public final class SharedFsync {
     }
   }
 
-  private void force(SharedTask sync) throws IOException {
+  private void force(RunOnceTask sync) throws IOException {
     syncing = true;
     lock.unlock();
     try {

@@ -137,7 +137,7 @@ class CorruptRecordTest {
       for (int term = 1; term <= 150; term++) {
         log.saveHardState(new HardState(term, null));
       }
-      ((GroupLogStore) log).log.idle();
+      ((GroupLogStore) log).log.maintain();
       assertThat(log.hasFailed()).isTrue();
     }
     assertThat(directory.resolve(FIRST)).exists();

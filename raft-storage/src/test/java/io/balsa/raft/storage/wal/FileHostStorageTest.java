@@ -251,7 +251,7 @@ class FileHostStorageTest {
       write(host, "orders", 3);
       write(host, "orders", proof.equals("next record") ? 1 : 0);
       for (int round = 0; round < (proof.equals("pause") ? 22 : 1); round++) {
-        ((GroupLogStore) log).log.idle();
+        ((GroupLogStore) log).log.maintain();
       }
       image = DirectoryImage.of(directory);
     }

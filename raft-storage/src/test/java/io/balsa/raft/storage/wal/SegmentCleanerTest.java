@@ -64,7 +64,7 @@ class SegmentCleanerTest {
       }
 
       host.delete("large");
-      ((GroupLogStore) busy).log.idle();
+      ((GroupLogStore) busy).log.maintain();
 
       assertThat(new DataDirectory(directory).segments()).hasSizeLessThan(2 * SegmentCleaner.SMALL);
     }

@@ -129,7 +129,7 @@ class StorageLimitsTest {
     try (LogAppender appender = new LogAppender(directory, StorageFixture.OWNER, files)) {
       appender.begin();
       appender.append(GroupRecord.ofDeletion(appender::allocate, 1, 0));
-      SharedTask sync = appender.startSync();
+      RunOnceTask sync = appender.startSync();
       appender.append(GroupRecord.ofDeletion(appender::allocate, 1, 0));
       sync.await();
       appender.endSync();

@@ -123,8 +123,8 @@ public final class TestStorage {
   }
 
   /** Runs the background work of a store. */
-  public static void idle(LogStore store) {
-    ((GroupLogStore) store).log.idle();
+  public static void maintain(LogStore store) {
+    ((GroupLogStore) store).log.maintain();
   }
 
   /** Runs its task only when the test does. */

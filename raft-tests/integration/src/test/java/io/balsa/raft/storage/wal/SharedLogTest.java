@@ -112,7 +112,7 @@ class SharedLogTest {
       LogStore idle = open(host, "idle");
       idle.saveHardState(new HardState(5, null));
       LogStore busy = openBusy(host);
-      duringSync(busy::sync, () -> idle.saveHardState(vote), () -> TestStorage.idle(busy));
+      duringSync(busy::sync, () -> idle.saveHardState(vote), () -> TestStorage.maintain(busy));
       idle.sync();
     }
     assertThat(disk.files()).noneMatch(file -> file.endsWith(WalFormat.fileName(1)));
@@ -150,7 +150,7 @@ class SharedLogTest {
         storage.open("old", SimulatedLog.NODE, Environment.system());
       }
       LogStore busy = openBusy(host);
-      duringSync(busy::sync, () -> host.delete("old"), () -> TestStorage.idle(busy));
+      duringSync(busy::sync, () -> host.delete("old"), () -> TestStorage.maintain(busy));
       assertThat(host.groups()).containsExactly("busy");
     }
   }
@@ -161,7 +161,7 @@ class SharedLogTest {
     List<Entry> large = List.of(new Entry(2, 41, EntryType.COMMAND, new byte[1900]));
     try (HostStorage host = openHost()) {
       LogStore busy = openBusy(host);
-      duringSync(() -> TestStorage.idle(busy), () -> busy.append(large, 0));
+      duringSync(() -> TestStorage.maintain(busy), () -> busy.append(large, 0));
       busy.sync();
     }
     assertThat(disk.files()).noneMatch(file -> file.endsWith(WalFormat.fileName(1)));
@@ -353,7 +353,7 @@ class SharedLogTest {
       SimulatedLog.append(log, 1, 20);
       SimulatedLog.publish(log, 20);
       log.compact(20);
-      TestStorage.idle(log);
+      TestStorage.maintain(log);
       disk.limitSpace(0);
       assertThatThrownBy(() -> SimulatedLog.append(log, 21, 60)).hasMessageContaining("No space");
       log.close();

@@ -71,7 +71,7 @@ class StorageWorkTest {
       assertThat(syncs(log::sync)).isEqualTo(1);
       assertThat(count(Operation.Kind.WRITE)).isEqualTo(1);
       assertThat(syncs(log::sync)).isZero();
-      assertThat(syncs(() -> TestStorage.idle(log))).isZero();
+      assertThat(syncs(() -> TestStorage.maintain(log))).isZero();
       assertThat(syncs(() -> log.read(1, 5, Long.MAX_VALUE))).isZero();
       SimulatedLog.publish(log, 4); // creates the directory
       assertThat(syncs(() -> SimulatedLog.publish(log, 5))).isEqualTo(2);
@@ -129,7 +129,7 @@ class StorageWorkTest {
               warnings.add(log.warning());
             }
           });
-      TestStorage.idle(log);
+      TestStorage.maintain(log);
       disk.heal();
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
       assertThat(log.warning()).isEmpty();
@@ -144,7 +144,7 @@ class StorageWorkTest {
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 60);
       SimulatedLog.publish(log, 60);
-      TestStorage.idle(log); // prepares a file
+      TestStorage.maintain(log); // prepares a file
       // The new state of the group, and the directory.
       assertThat(syncs(() -> log.compact(60))).isEqualTo(2);
       assertThat(disk.files())
@@ -217,12 +217,12 @@ class StorageWorkTest {
       log.append(List.of(large), 0);
       log.sync();
       SimulatedLog.append(log, 2, 2);
-      TestStorage.idle(log);
+      TestStorage.maintain(log);
       assertThat(disk.files()).noneMatch(file -> file.endsWith(SegmentPreallocator.SPARE));
       for (int index = 3; index <= 10; index++) {
         SimulatedLog.append(log, index, index);
       }
-      TestStorage.idle(log);
+      TestStorage.maintain(log);
       assertThat(disk.files()).anyMatch(file -> file.endsWith(SegmentPreallocator.SPARE));
     }
   }

@@ -50,7 +50,7 @@ final class Workload {
 
     /** Runs the background work of the storage, unless another thread does. */
     default void idle(LogStore log) {
-      TestStorage.idle(log);
+      TestStorage.maintain(log);
     }
   }
 

@@ -58,10 +58,10 @@ final class IdleState {
           "HostLink.addresses",
           "GroupLifecycle.nodes",
           "OpenStateMachines.byGroup",
-          "SharedLink.own",
+          "GroupLink.own",
           "HostLink.processes",
-          "SharedLink.peers",
-          "SharedLink.remotes",
+          "GroupLink.peers",
+          "GroupLink.remotes",
           // the groups that have left a host
           "DepartureFile.departures",
           "Departures.deletedNames",
@@ -98,7 +98,7 @@ final class IdleState {
           "PooledRunner.ended",
           "RunnerPool.idle",
           "RunnerPool.periodic",
-          "RunnerPool.next",
+          "RunnerPool.consumers",
           "RunnerPool.workers",
           "ListenerNotifier.recipients",
           "SegmentPreallocator.reusable",
@@ -111,7 +111,7 @@ final class IdleState {
           "RecordLog.groups",
           "RecordLog.numbers",
           "Journal.records",
-          "SharedTask.done");
+          "RunOnceTask.done");
 
   /** Names of numbers that count pending work. */
   private static final Pattern COUNTER =

@@ -188,7 +188,7 @@ final class Authorizations {
   private void close() {
     threads.shutdown();
     if (!threads.isTerminated()) {
-      Interrupts.sendElsewhere(threads::shutdownNow);
+      Interrupts.sendAsync(threads::shutdownNow);
     }
   }
 

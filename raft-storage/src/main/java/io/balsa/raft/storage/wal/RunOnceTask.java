@@ -9,12 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A task that runs once, on the first thread that needs it. Other threads wait for it without being
  * interruptible, and get the same outcome. {@link SharedFsync} explains its use.
  */
-final class SharedTask {
+final class RunOnceTask {
   private final SharedLog.Write action;
   private final AtomicBoolean started = new AtomicBoolean();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  SharedTask(SharedLog.Write action) {
+  RunOnceTask(SharedLog.Write action) {
     this.action = action;
   }
 

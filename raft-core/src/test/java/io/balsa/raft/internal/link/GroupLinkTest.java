@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Processes with one group, on a network that delivers each packet at once. */
-class SharedLinkTest {
+class GroupLinkTest {
   private static final UUID CLUSTER = new UUID(0, 7);
   private static final UUID OTHER_CLUSTER = new UUID(0, 8);
   private static final long TICK = Duration.ofMillis(80).toNanos();
@@ -43,7 +43,7 @@ class SharedLinkTest {
     final ProcessId process;
     final UUID incarnation;
     final HostLink host;
-    final SharedLink link;
+    final GroupLink link;
     final Map<ProcessId, Node> connected = new HashMap<>();
     final List<UUID> identified = new ArrayList<>();
     final List<NodeId> lost = new ArrayList<>();
@@ -62,7 +62,7 @@ class SharedLinkTest {
       incarnation = new UUID(0, directory);
       host = new HostLink(id(), this, new TestEnvironment(), Duration.ofSeconds(1), null);
       Identity identity = new Identity(cluster, id(), incarnation);
-      link = host.join("g", identity, null, hasLog, invitedBy, this);
+      link = host.register("g", identity, null, hasLog, invitedBy, this);
     }
 
     NodeId id() {
@@ -93,8 +93,8 @@ class SharedLinkTest {
     }
 
     @Override
-    public void peerIdentified(NodeId node, UUID presented, boolean hasLog) {
-      identified.add(presented);
+    public void peerIdentified(NodeId node, UUID announced, boolean hasLog) {
+      identified.add(announced);
     }
 
     @Override
@@ -333,7 +333,7 @@ class SharedLinkTest {
   }
 
   @Test
-  void cm15_reportsANodeThatPresentedItselfWhileThisOneCountedAsADuplicate() {
+  void cm15_reportsANodeThatAnnouncedItselfWhileThisOneCountedAsADuplicate() {
     Node dead = memberBesideA();
     dead.isCongested = true;
     Node c = new Node("c", 3).knows(dead.pinned());
@@ -411,7 +411,7 @@ class SharedLinkTest {
   @Test
   void closedNodeIsReportedAgainIfItsIdentityArrivesAfterAReconnection() {
     Node b = memberBesideA();
-    Packet.HostedGroup late = b.link.remotes.get(a.id()).presented;
+    Packet.HostedGroup late = b.link.remotes.get(a.id()).announced;
     a.link.close("test");
     disconnect(a, b);
     connect(a, b);
@@ -423,12 +423,12 @@ class SharedLinkTest {
   }
 
   @Test
-  void successorPresentsItselfIfALateIdentityOfTheClosedNodeHasDisplacedIt() {
+  void successorAnnouncesItselfIfALateIdentityOfTheClosedNodeHasDisplacedIt() {
     Node b = memberBesideA().knows(a.any());
-    Packet.HostedGroup late = b.link.remotes.get(a.id()).presented;
+    Packet.HostedGroup late = b.link.remotes.get(a.id()).announced;
     a.link.close("test");
     Identity next = new Identity(CLUSTER, a.id(), new UUID(0, 9));
-    a.host.join("g", next, null, true, null, a).setPeers(List.of(b.pinned()));
+    a.host.register("g", next, null, true, null, a).setPeers(List.of(b.pinned()));
     runFor(2);
     isLost = packet -> true;
     b.host.received(a.process, 0, new Packet.HostedGroups(List.of(late), false));
@@ -443,7 +443,8 @@ class SharedLinkTest {
   void transportGetsEachAddressUntilItsLastGroupIsClosed() {
     Node b = memberBesideA();
     Member mistaken = new Member(b.id(), "b:9");
-    Link other = a.host.join("other", new Identity(CLUSTER, a.id(), CLUSTER), null, true, null, a);
+    Link other =
+        a.host.register("other", new Identity(CLUSTER, a.id(), CLUSTER), null, true, null, a);
     other.setPeers(List.of(mistaken));
     assertThat(a.addresses).containsExactlyInAnyOrder(b.any(), mistaken);
 
@@ -460,7 +461,7 @@ class SharedLinkTest {
     Node b = memberBesideA();
     disconnect(a, b);
     assertThat(a.knows().link.remotes).as("it may return").containsKey(b.id());
-    now += SharedLink.MEMORY.toNanos();
+    now += GroupLink.MEMORY.toNanos();
     assertThat(a.knows().link.remotes).isEmpty();
   }
 }

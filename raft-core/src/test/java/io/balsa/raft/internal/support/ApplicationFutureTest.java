@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ServiceFutureTest {
+class ApplicationFutureTest {
   private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-  private final ServiceFuture<Integer> future = new ServiceFuture<>(callbacks::add);
+  private final ApplicationFuture<Integer> future = new ApplicationFuture<>(callbacks::add);
 
   /** A thread that waits for the future, or has waited. */
   private static final class Caller<T> {
@@ -57,9 +57,9 @@ class ServiceFutureTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void prioritizedFuturePrecedesWaitingCallbacks(boolean hasResult) {
-    ServiceFuture<Integer> urgent =
-        new ServiceFuture<>(
-            new ServiceFuture.Callbacks() {
+    ApplicationFuture<Integer> urgent =
+        new ApplicationFuture<>(
+            new ApplicationFuture.Callbacks() {
               @Override
               public void execute(Runnable task) {
                 callbacks.add(task);
@@ -124,14 +124,14 @@ class ServiceFutureTest {
   }
 
   @Test
-  void serviceCanCompleteFutureForWaitingCaller() throws Exception {
+  void applicationCanCompleteFutureForWaitingCaller() throws Exception {
     Caller<Integer> caller = new Caller<>(future::join).awaitBlocked();
     future.complete(2);
     assertThat(caller.result()).isEqualTo(2);
   }
 
   @Test
-  void serviceCanCancelFutureOfWaitingCaller() {
+  void applicationCanCancelFutureOfWaitingCaller() {
     Caller<Integer> caller = new Caller<>(future::join).awaitBlocked();
     future.cancel(false);
     assertThatThrownBy(caller::result).isInstanceOf(CancellationException.class);
@@ -170,8 +170,8 @@ class ServiceFutureTest {
     Race.run(
         () -> {
           Queue<Thread> completedBy = new ConcurrentLinkedQueue<>();
-          ServiceFuture<Integer> raced =
-              new ServiceFuture<>(
+          ApplicationFuture<Integer> raced =
+              new ApplicationFuture<>(
                   completion -> {
                     completedBy.add(Thread.currentThread());
                     completion.run();
@@ -201,7 +201,7 @@ class ServiceFutureTest {
   void resultArrivesWhileCallerStopsWaiting() {
     Race.run(
         () -> {
-          ServiceFuture<Integer> raced = new ServiceFuture<>(Runnable::run);
+          ApplicationFuture<Integer> raced = new ApplicationFuture<>(Runnable::run);
           boolean[] isReceived = {false};
           return new Race.Round() {
             @Override
