@@ -20,7 +20,7 @@ module io.balsa.raft.core {
       io.balsa.raft.storage,
       io.balsa.raft.testkit,
       io.balsa.raft.transport.netty;
-  exports io.balsa.raft.internal.session to
+  exports io.balsa.raft.internal.clientsession to
       io.balsa.raft.transport.netty;
   exports io.balsa.raft.internal.store to
       io.balsa.raft.storage,

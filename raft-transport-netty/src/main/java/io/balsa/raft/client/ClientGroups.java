@@ -1,7 +1,7 @@
 package io.balsa.raft.client;
 
 import io.balsa.raft.ClosedException;
-import io.balsa.raft.internal.session.RequestLimits;
+import io.balsa.raft.internal.clientsession.RequestLimits;
 import io.balsa.raft.internal.support.Deadlines;
 import java.time.Duration;
 import java.util.List;

@@ -22,8 +22,8 @@ import java.util.Map;
  *       #IDLE_MILLIS} of log time. Their clients start again.
  * </ul>
  */
-final class LargeCommands {
-  static final long IDLE_MILLIS = 10_000;
+public final class LargeCommands {
+  public static final long IDLE_MILLIS = 10_000;
 
   /** The first {@code received} bytes of {@code command} never change. */
   private record Incomplete(byte[] command, int received, long changedAt) {}

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.settings;
 
+import io.balsa.raft.internal.clientsession.RequestLimits;
 import io.balsa.raft.internal.environment.Limits;
-import io.balsa.raft.internal.session.RequestLimits;
 import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.internal.support.ResultBudget;
 import java.util.function.IntSupplier;

@@ -1,9 +1,9 @@
 package io.balsa.raft.client;
 
+import io.balsa.raft.internal.clientsession.RequestLimits;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
-import io.balsa.raft.internal.session.RequestLimits;
 import io.balsa.raft.internal.support.Deadlines;
 import java.time.Duration;
 import java.util.HashMap;

@@ -67,6 +67,7 @@ class ArchitectureTest {
               ".internal.store",
               ".spi",
               ".internal.session",
+              ".internal.clientsession",
               ".internal.link",
               ".internal.monitor",
               ".internal.settings",

@@ -1,14 +1,14 @@
-package io.balsa.raft.internal.session;
+package io.balsa.raft.internal.clientsession;
 
-import static io.balsa.raft.internal.session.ClusterModel.DEFAULT_TIMEOUT;
+import static io.balsa.raft.internal.clientsession.ClusterModel.DEFAULT_TIMEOUT;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Session;
-import io.balsa.raft.internal.session.ClusterModel.Call;
-import io.balsa.raft.internal.session.ClusterModel.Outage;
-import io.balsa.raft.internal.session.ClusterModel.Outcome;
+import io.balsa.raft.internal.clientsession.ClusterModel.Call;
+import io.balsa.raft.internal.clientsession.ClusterModel.Outage;
+import io.balsa.raft.internal.clientsession.ClusterModel.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,8 @@
-package io.balsa.raft.internal.session;
+package io.balsa.raft.internal.clientsession;
 
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.SessionKey;
+import io.balsa.raft.internal.session.LargeCommands;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

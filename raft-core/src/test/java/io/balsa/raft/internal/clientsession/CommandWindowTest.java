@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.session;
+package io.balsa.raft.internal.clientsession;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,9 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.session.SessionResponse;
+import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.support.Deadlines;
 import java.nio.ByteBuffer;
 import java.time.Duration;

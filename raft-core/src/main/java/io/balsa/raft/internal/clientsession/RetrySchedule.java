@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.session;
+package io.balsa.raft.internal.clientsession;
 
 import java.util.concurrent.TimeUnit;
 

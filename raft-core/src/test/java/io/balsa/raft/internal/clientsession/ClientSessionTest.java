@@ -1,4 +1,4 @@
-package io.balsa.raft.internal.session;
+package io.balsa.raft.internal.clientsession;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
