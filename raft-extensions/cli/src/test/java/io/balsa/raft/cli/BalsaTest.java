@@ -159,8 +159,7 @@ class BalsaTest {
           });
       second.node("n1").withTimeout(Duration.ofNanos(LIMIT)).propose(new byte[1]).join();
       String nodes = second.address("n1");
-      Result status =
-          await(result -> result.out.contains("A node has diverged"), "status", "--nodes", nodes);
+      Result status = await(result -> result.out.contains("DIVERGED"), "status", "--nodes", nodes);
       assertThat(status.exitCode).isEqualTo(ExitCode.NO);
       assertThat(status.out).containsPattern("n3.*A node has diverged");
       Result stop =

@@ -233,7 +233,7 @@ class ReplicasTest {
         .satisfies(
             failure ->
                 assertThat(explain(failure, new StandardEnvironment()))
-                    .matches("The service injects .*Counter>, but the node has another state.*"));
+                    .contains("Counter>", "state machine"));
   }
 
   static String freeAddresses(String... ids) throws IOException {
