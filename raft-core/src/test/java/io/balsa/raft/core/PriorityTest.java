@@ -196,6 +196,7 @@ class PriorityTest {
       one.elect(first.equals("n1") ? "n2" : "n1");
       int rounds = 0;
       while (!one.node(first).leads()) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         one.rounds(ET);
         rounds++;
       }

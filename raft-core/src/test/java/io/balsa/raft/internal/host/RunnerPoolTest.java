@@ -186,6 +186,7 @@ class RunnerPoolTest {
     PooledRunner runner = new PooledRunner(grown, 0);
     runner.start(() -> polled.add("poll"));
     while (polls.size() < 4) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       grown.tick(0);
     }
     for (int tick = 1; tick < 70 * HostLink.TICKS; tick++) {

@@ -71,6 +71,7 @@ public class LeaderLeaseTest {
         new Raft(
             new NodeId("n1"), null, OPTIONS, members, null, RecoveredLog.EMPTY, bound -> 0, null);
     while (raft.role() == Role.FOLLOWER) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       raft.step(new Event.Tick());
     }
     for (Effects.Envelope e : raft.takeEffects().messages()) {
@@ -134,6 +135,7 @@ public class LeaderLeaseTest {
   @Test
   void leaderWithoutLeaseReadsRemembersFewRounds() {
     while (raft.round() < 1000) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       raft.step(new Event.Tick());
       receive(raft.round());
     }

@@ -93,11 +93,13 @@ class ClusterPageTest {
             address -> RaftAdmin.connectInsecure(address, "default"),
             System::nanoTime)) {
       while (starts(watch, "n2") == 0) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         watch.refresh();
       }
       cluster.stop("n2");
       cluster.start("n2");
       while (starts(watch, "n2") == 1) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         watch.refresh();
       }
     }

@@ -255,6 +255,7 @@ class OldClientTest {
   /** Ends at the latest with the timeout of the request. */
   private <T> T await(CompletableFuture<T> request) {
     while (!request.isDone()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       cluster.run(ofMillis(10));
     }
     return request.join();

@@ -29,6 +29,7 @@ class PaxosScenariosTest {
     Network<PaxosServer> network = new Network<>(3, id -> new PaxosServer(id, 3, "v" + id));
     network.perform(1, network.server(1).timeout());
     while (network.server(1).log().isEmpty()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       network.deliverAll();
     }
     network.inFlight().clear();

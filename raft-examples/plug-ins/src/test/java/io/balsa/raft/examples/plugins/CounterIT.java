@@ -75,6 +75,7 @@ class CounterIT {
   private String leader() throws IOException {
     String leader;
     do {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       leader = ask("n1", "leader");
     } while (!addresses.containsKey(leader));
     return leader;

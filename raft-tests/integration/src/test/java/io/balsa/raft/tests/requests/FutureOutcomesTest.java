@@ -262,7 +262,9 @@ class FutureOutcomesTest {
         case CLOSED_WHILE_WAITING, NO_QUORUM -> loseQuorum();
         case OVERLOADED -> {
           loseQuorum();
-          while (!node.proposeAtMostOnce(COMMAND).isDone()) {}
+          while (!node.proposeAtMostOnce(COMMAND).isDone()) {
+            assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
+          }
         }
         case LEADER_ALONE -> nodes.stream().filter(other -> other != node).forEach(RaftNode::close);
         case LEADER_LOST -> {
