@@ -43,9 +43,9 @@ final class RunnerPool {
    * Ticks and growth. A pool has no timer. The thread of the event loops, which never blocks, ticks
    * all four pools from its own pool's periodic task (HostEnvironment.tickIfDue), and owns the
    * counters that tick() uses. A tick wakes the periodic runners. It also keeps the blocked code of
-   * some groups from starving the others: while no worker is idle and no poll ends, each tick
-   * doubles the workers, up to "maxThreads". The extra ones end when they are idle and the pool has
-   * not grown for SURPLUS_TICKS.
+   * some groups from starving the others: once no worker has been idle and no poll has ended for
+   * BLOCKED_TICKS, each such tick doubles the workers, up to "maxThreads". The extra ones end when
+   * they are idle and the pool has not grown for SURPLUS_TICKS.
    *
    * Shutdown. A host closes its groups one after the other, and must not wait 5 s for each of
    * hundreds of blocked runners. awaitEnd() therefore numbers its waits, and does not wait for a

@@ -19,11 +19,11 @@ public final class RequestTimeouts {
    * does not say whether the request may have been executed.
    *
    * Slots. A completed future holds its result, and the results of a single tick can fill the heap.
-   * The thread that completes a future must therefore drop our reference at once, but may not touch
-   * "slots". So each future sits in a Slot, which that thread overwrites with the constant DONE.
-   * This write is a deliberate data race. It follows the completion, so the event loop reads either
-   * DONE or the original future, which is thread-safe and done as well. A stale read only keeps the
-   * result a little longer, so the field needs no synchronization.
+   * The thread that completes a future with a result must therefore drop our reference at once, but
+   * may not touch "slots". So each future sits in a Slot, which that thread overwrites with the
+   * constant DONE. This write is a deliberate data race. It follows the completion, so the event
+   * loop reads either DONE or the original future, which is thread-safe and done as well. A stale
+   * read only keeps the result a little longer, so the field needs no synchronization.
    *
    * Not covered is the future that propose() returns to the application. Its command belongs to a
    * session, which may hold it back or send it several times. The event loop sees only these
