@@ -36,10 +36,13 @@ class LifecycleTest {
       TestNode.connect(a, b);
       AtomicBoolean stop = new AtomicBoolean();
       List<CompletableFuture<Void>> load = List.of(flood(a, b, stop), flood(b, a, stop));
-      a.inbox.next();
-      b.inbox.next();
-      (i % 2 == 0 ? a : b).close();
-      stop.set(true);
+      try {
+        a.inbox.next();
+        b.inbox.next();
+        (i % 2 == 0 ? a : b).close();
+      } finally {
+        stop.set(true);
+      }
       load.forEach(CompletableFuture::join); // send never throws
       a.close();
       b.close();
