@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A session between this service and the cluster. The cluster executes each command of a session
- * exactly once (dissertation section 6.3), even if the node must send the command again after the
- * loss of a leader or a message.
+ * A session between this application and the cluster. The cluster executes each command of a
+ * session exactly once (dissertation section 6.3), even if the node must send the command again
+ * after the loss of a leader or a message.
  *
  * <p>A session survives leader changes and restarts of other nodes, but not a restart of this node.
- * After a restart of this node, the service must open another session. The node keeps the session
- * alive as long as the node can reach the cluster. Close a session that you no longer need.
+ * After a restart of this node, the application must open another session. The node keeps the
+ * session alive as long as the node can reach the cluster. Close a session that you no longer need.
  *
  * <p>Thread-safe. No method blocks. The commands of a session run in the order of their calls, as
  * for {@link RaftGroup#propose}.

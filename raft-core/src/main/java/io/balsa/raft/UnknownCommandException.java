@@ -4,7 +4,7 @@ import io.balsa.raft.status.NodeStatus;
 
 /**
  * Thrown by {@link StateMachine#apply} for an unknown type of command, which a newer version of the
- * service has proposed.
+ * application has proposed.
  *
  * <p>After an {@code UnknownCommandException}, the node applies no more commands, so that its state
  * cannot diverge from the other nodes. The node then has the health {@link

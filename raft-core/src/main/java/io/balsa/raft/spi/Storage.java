@@ -9,8 +9,9 @@ import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 
 /**
- * The durable storage of a node. A service gets one from {@code FileStorage}, and passes it to the
- * builder of the node. Do not implement this interface: a custom log implements {@link LogStorage}.
+ * The durable storage of a node. An application gets one from {@code FileStorage}, and passes it to
+ * the builder of the node. Do not implement this interface: a custom log implements {@link
+ * LogStorage}.
  */
 public interface Storage extends AutoCloseable {
 

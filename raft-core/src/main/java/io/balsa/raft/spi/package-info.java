@@ -4,7 +4,8 @@
  *
  * <p>{@code FileStorage} of raft-storage turns a log into a {@link io.balsa.raft.spi.Storage}.
  * {@code NetworkTransport} of raft-transport-netty turns a network into a {@link
- * io.balsa.raft.spi.Transport}. A service passes these to its node, and does not implement them.
+ * io.balsa.raft.spi.Transport}. An application passes these to its node, and does not implement
+ * them.
  */
 @NullMarked
 package io.balsa.raft.spi;

@@ -115,8 +115,8 @@ public interface NodeMetrics {
   int clients();
 
   /**
-   * Returns the number of threads that run code of the service now: the state machine, a query, or
-   * a callback of a future.
+   * Returns the number of threads that run code of the application now: the state machine, a query,
+   * or a callback of a future.
    */
   int busyThreads();
 

@@ -62,7 +62,7 @@ public final class ClusterMap {
 
   /**
    * Copies the map to the memory of this process, and keeps the copy up to date until the {@link
-   * Coordination} is closed. So a service can read settings in each request:
+   * Coordination} is closed. So an application can read settings in each request:
    *
    * <pre>{@code
    * Map<String, String> flags = coordination.map("flags").localCopy().join(); // at the start

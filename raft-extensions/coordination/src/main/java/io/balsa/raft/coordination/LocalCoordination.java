@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the cluster in unit tests of a service. The test needs no node and no files, and decides
- * when time passes and when a process loses its locks:
+ * Replaces the cluster in unit tests of an application. The test needs no node and no files, and
+ * decides when time passes and when a process loses its locks:
  *
  * <pre>{@code
  * LocalCoordination cluster = new LocalCoordination();
