@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -35,7 +36,7 @@ final class TlsOptions {
       names = "--key",
       paramLabel = "FILE",
       description =
-          "Private key of this client, in PEM format (default: the variable" + " BALSA_TOOL_KEY).")
+          "Private key of this client, in PEM format (default: the variable BALSA_TOOL_KEY).")
   private String key;
 
   @Option(
@@ -78,9 +79,7 @@ final class TlsOptions {
         .privateKey(Path.of(privateKey.required()))
         .trustedAuthorities(Path.of(trusted.required()))
         .identities(
-            nodes.value() == null
-                ? IdentityMapper.RAFT_URI
-                : new NodeNames(Pattern.compile(nodes.value())))
+            nodes.value() == null ? IdentityMapper.RAFT_URI : new NodeNames(nodes.pattern()))
         .build();
   }
 
@@ -96,6 +95,16 @@ final class TlsOptions {
       }
       String value = System.getenv(variable());
       return value == null || value.isEmpty() ? null : value;
+    }
+
+    Pattern pattern() {
+      try {
+        return Pattern.compile(value());
+      } catch (PatternSyntaxException e) {
+        throw new IllegalArgumentException(
+            "%s or %s must be a regular expression: %s"
+                .formatted(option, variable(), e.getMessage()));
+      }
     }
 
     String required() {
