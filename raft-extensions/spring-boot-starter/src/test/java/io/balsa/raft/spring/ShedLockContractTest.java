@@ -48,6 +48,8 @@ class ShedLockContractTest {
   static void stop() {
     REPLICAS.forEach(Coordination::close);
     NODES.forEach(RaftNode::close);
+    REPLICAS.clear(); // nested classes that are selected by name each run start() again
+    NODES.clear();
   }
 
   @Nested
