@@ -105,7 +105,8 @@ class ClusterRecoveryTest {
   void acceptsRelativePaths() {
     Path relative = Path.of("").toAbsolutePath().relativize(directory);
     assertThat(recovery(false, relative, directory).compare()).isEqualTo(ClusterRecovery.SUCCESS);
-    assertThat(out.toString(UTF_8)).containsOnlyOnce("directory ");
+    assertThat(out.toString(UTF_8).lines().filter(line -> line.startsWith("directory ")))
+        .hasSize(1);
     assertThat(take(relative)).isEqualTo(ClusterRecovery.SUCCESS);
   }
 
