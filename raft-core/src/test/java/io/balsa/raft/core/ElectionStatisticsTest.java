@@ -81,6 +81,7 @@ class ElectionStatisticsTest {
         long announced = cluster.raft("n1").ticksToElection();
         int ticks = 0;
         while (cluster.raft("n1").role() == Role.FOLLOWER) {
+          assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
           cluster.tick("n1", 1);
           ticks++;
         }

@@ -70,6 +70,7 @@ class PriorityTest {
       delayed.forEach(cluster::deliver);
       delayed = new ArrayList<>();
       while (!cluster.wires().isEmpty()) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         delayed.addAll(cluster.drop(p -> p.from().equals(id("n1")) && p.to().equals(id("n2"))));
         cluster.deliver();
       }

@@ -92,6 +92,7 @@ class CommandWindowTest {
 
   private void deliverAll() {
     while (!network.isEmpty()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       deliver(network.remove());
     }
   }
@@ -195,6 +196,7 @@ class CommandWindowTest {
     int attempts = 0;
     for (int tick = 0; tick < 500; tick++, pass(20)) {
       for (; !network.isEmpty(); attempts++) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
         network.remove().response.completeExceptionally(new OutcomeUnknownException("lost"));
       }
     }
@@ -220,6 +222,7 @@ class CommandWindowTest {
       serve(capacity);
     }
     while (!network.isEmpty()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       serve(capacity);
     }
     List<RaftException> failures =

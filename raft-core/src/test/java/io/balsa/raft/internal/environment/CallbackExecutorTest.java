@@ -31,7 +31,7 @@ class CallbackExecutorTest {
     callbacks.execute(executed::countDown);
     int ticks = 0;
     while (threads.get() <= blocked) {
-
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       Spin.until("all threads have started", () -> callbacks.busyThreads() >= threads.get());
       callbacks.tick(1, 1);
       ticks++;

@@ -10,6 +10,7 @@ class SharesTest {
   private int takeAll(String owner) {
     int taken = 0;
     while (places.take(owner, 1) == null) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       taken++;
     }
     return taken;
