@@ -119,8 +119,8 @@ final class RecordLog implements HostLog {
     if (!isPair) {
       throw new StorageException(
           ("%s %s. The directory and the log storage belong together: use the original ones. If one"
-                  + " is lost and the other nodes have a majority, empty both; the cluster adds"
-                  + " the node again")
+                  + " is lost and the other nodes have a majority, empty both: see \"Disk lost\""
+                  + " in docs/operate/runbooks.md")
               .formatted(this, fault));
     }
   }
@@ -133,8 +133,8 @@ final class RecordLog implements HostLog {
           0,
           0,
           "the record " + key + " is corrupt or missing",
-          "If each group has a healthy majority elsewhere, empty the directory and the log storage;"
-              + " the leaders add this process again");
+          "If each group has a healthy majority elsewhere, empty the directory and the log storage:"
+              + " see \"Disk lost\" in docs/operate/runbooks.md");
     }
     return content;
   }

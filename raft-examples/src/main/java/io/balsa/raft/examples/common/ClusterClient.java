@@ -70,8 +70,8 @@ public final class ClusterClient {
     } else if (outcome instanceof Outcome.Unknown<T> unknown) {
       err.println(client + ": " + unknown.reason());
       err.println(
-          "The outcome is unknown: the request may have been executed. Check the value before"
-              + " retrying.");
+          "The outcome is unknown: the request may have been executed, or may still be. Retry only"
+              + " if executing it twice does no harm.");
       return ExitCode.UNKNOWN;
     }
     err.println(client + ": " + ((Outcome.NotExecuted<T>) outcome).reason());

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
       "0:success",
       "1:failed; nothing was executed",
       "2:invalid arguments",
-      "5:outcome unknown: check the value before retrying"
+      "5:outcome unknown: a retry may execute the request twice"
     })
 public final class CounterClient {
   @Mixin private ClusterClient cluster;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
       "0:success",
       "1:failed; nothing was executed",
       "2:invalid arguments",
-      "5:outcome unknown: check the value before retrying",
+      "5:outcome unknown: a retry may execute the request twice",
       "6:nothing was changed: the key does not exist, or has another version"
     })
 public final class KeyValueClient {
