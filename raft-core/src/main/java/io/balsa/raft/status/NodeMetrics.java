@@ -88,7 +88,7 @@ public interface NodeMetrics {
   LatencyHistogram snapshot();
 
   /**
-   * Returns the number of checkpoints at which this node, as the leader, found other results on
+   * Returns the number of checkpoints at which this node, as the leader, found different results on
    * another node; see {@link NodeStatus.Condition#RESULTS_DIFFER}.
    */
   long differentResults();

@@ -27,13 +27,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
- * The connections of a process to the other processes, which all its groups share. A single node
- * has one, too.
+ * The connections of a process to the other processes, which all its groups share. A standalone
+ * node has one, too.
  *
  * <ul>
  *   <li>The nodes of each group announce their identities to each other: {@link
  *       Packet.HostedGroups}. They repeat them until they accept each other.
- *   <li>A host sends heartbeats, because its idle groups send none. A single node only replies.
+ *   <li>A host sends heartbeats, because its idle groups send none. A standalone node only replies.
  *   <li>The transport is never called under the lock: see {@link #flush}.
  * </ul>
  */
@@ -83,7 +83,7 @@ public final class HostLink implements Transport.Receiver {
   private final NodeId self;
   private final Environment environment;
 
-  /** Null for a single node. */
+  /** Null for a standalone node. */
   private final Owner owner;
 
   final Transport transport;
@@ -110,7 +110,7 @@ public final class HostLink implements Transport.Receiver {
   private boolean haveAddressesChanged;
   private boolean isFlushing;
 
-  /** Creates the link. {@code owner} is null for a single node. */
+  /** Creates the link. {@code owner} is null for a standalone node. */
   public HostLink(
       NodeId self,
       Transport transport,

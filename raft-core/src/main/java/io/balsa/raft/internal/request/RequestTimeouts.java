@@ -25,11 +25,11 @@ public final class RequestTimeouts {
    * loop reads either DONE or the original future, which is thread-safe and done as well. A stale
    * read only keeps the result a little longer, so the field needs no synchronization.
    *
-   * Not covered is the future that propose() returns to the application. Its command belongs to a
-   * session, which may hold it back or send it several times. The event loop sees only these
-   * attempts, each with an internal future of its own, and CommandWindow enforces the caller's
-   * deadline. Once the session has passed the outcome to the callback executor, no timeout watches
-   * the caller's future any more.
+   * Not covered is the future of RaftNode.propose() or Session.propose(), unlike that of
+   * proposeAtMostOnce(). Its command belongs to a session, which may hold it back or send it
+   * several times. The event loop sees only these attempts, each with an internal future of its
+   * own, and CommandWindow enforces the caller's deadline. Once the session has passed the outcome
+   * to the callback executor, no timeout watches the caller's future any more.
    */
 
   private static final int FEW = 1024;

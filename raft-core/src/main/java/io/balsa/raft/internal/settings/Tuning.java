@@ -7,7 +7,7 @@ import io.balsa.raft.internal.support.ResultBudget;
 import java.util.function.IntSupplier;
 
 /**
- * The settings in which a single node differs from a group that shares its process with many.
+ * The settings in which a standalone node differs from a group that shares its process with many.
  *
  * @param canQuiesce whether an idle group stops its heartbeats. The link must then report a silent
  *     process

@@ -76,7 +76,7 @@ final class LockCommands implements Runnable {
     return "%d:%02d:%02d".formatted(age.toHours(), age.toMinutesPart(), age.toSecondsPart());
   }
 
-  /** A name can come from a user of the service, and must not control the terminal. */
+  /** A name can come from a user of the application, and must not control the terminal. */
   private static String printable(String name) {
     return name.replaceAll("\\p{Cc}", "?");
   }

@@ -31,7 +31,7 @@ final class VersionCommands implements Runnable {
   @Command(
       name = "hold",
       description =
-          "Prevents the activation of later versions, so that you can downgrade the service.")
+          "Prevents the activation of later versions, so that you can downgrade the application.")
   int hold(@Mixin Connection cluster, @Mixin Output out) {
     cluster.request(admin -> admin.holdVersion());
     out.print("no later version becomes active automatically", Map.of("held", true));

@@ -65,7 +65,7 @@ public final class ClusterMap {
    * Coordination} is closed. So an application can read settings in each request:
    *
    * <pre>{@code
-   * Map<String, String> flags = coordination.map("flags").localCopy().join(); // at the start
+   * Map<String, String> flags = coordination.map("flags").localCopy().join(); // at startup
    * boolean isDark = "on".equals(flags.get("dark-mode")); // in each request
    * }</pre>
    *
@@ -208,9 +208,9 @@ public final class ClusterMap {
 
   /**
    * Reports all current entries to a listener, and then the changes, until the watch or the {@link
-   * Coordination} is closed. The first call has all entries, or an empty map. Each further call
-   * leads to a later state of the map: it has one or more whole {@linkplain #update updates}, with
-   * only the latest value of each key.
+   * Coordination} is closed. The first call has all entries, or an empty map. Each later call leads
+   * to a later state of the map: it has one or more whole {@linkplain #update updates}, with only
+   * the latest value of each key.
    *
    * @param listener gets the new entries in the order of their keys, with null for each removed
    *     entry. The calls come one after the other, on the threads that complete the futures of the

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * bob.lock("printer").acquire(); // returns a higher token
  * }</pre>
  *
- * <p>Futures complete on the thread that causes their completion. The time limits of methods that
+ * <p>Futures complete on the thread that causes their completion. The timeouts of methods that
  * block, such as {@link ClusterLock#tryAcquire(Duration)}, still run in real time. Thread-safe.
  */
 public final class LocalCoordination {

@@ -89,7 +89,9 @@ final class IgnoredAnnotations {
     }
   }
 
-  /** A custom serializer is the way out for a class whose annotations the service cannot change. */
+  /**
+   * A custom serializer is the way out for a class whose annotations the application cannot change.
+   */
   private static boolean hasOwnEncoding(AnnotatedElement element) {
     return annotations(element).anyMatch(a -> nameOf(a).endsWith(".JsonSerialize"));
   }

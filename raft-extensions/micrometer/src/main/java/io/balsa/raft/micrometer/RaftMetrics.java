@@ -56,11 +56,11 @@ public final class RaftMetrics implements MeterBinder {
   }
 
   /**
-   * Creates the metrics of a node, with further tags.
+   * Creates the metrics of a node, with additional tags.
    *
    * @param node the node
    * @param tags for example the group, if the process has nodes of several groups. Give all nodes
-   *     of a registry tags with the same keys: a node also replaces those with further tags
+   *     of a registry tags with the same keys: a node also replaces those with additional tags
    */
   public RaftMetrics(RaftNode<?> node, Iterable<Tag> tags) {
     this.node = Objects.requireNonNull(node, "node");

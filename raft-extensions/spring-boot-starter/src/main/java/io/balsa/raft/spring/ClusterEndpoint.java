@@ -21,7 +21,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 class ClusterEndpoint {
   private final RaftNode<?> node;
 
-  /** Null if the service has no locks, or those of several clusters. */
+  /** Null if the application has no locks, or those of several clusters. */
   private final @Nullable Coordination coordination;
 
   ClusterEndpoint(RaftNode<?> node, @Nullable Coordination coordination) {

@@ -60,7 +60,7 @@ final class ClusterJoiner {
           }
         }
       } catch (InterruptedException e) {
-        // only close ends the attempts, because the service can interrupt any thread
+        // only close ends the attempts, because the application can interrupt any thread
       }
     }
   }

@@ -14,8 +14,8 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /**
  * The locks of the cluster for Spring Integration. The name of a lock is the text of its key.
  *
- * <p>The registry keeps a lock object only while the service refers to it. The owner of a lock is
- * not stored in this object, so a new object for the same key can release the lock.
+ * <p>The registry keeps a lock object only while the application refers to it. The owner of a lock
+ * is not stored in this object, so a new object for the same key can release the lock.
  */
 final class ClusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
   private static final Duration LONGEST_LIMIT = Duration.ofDays(365);

@@ -2,7 +2,7 @@ package io.balsa.raft.spring;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown at the start of a service if a property is missing or has an unusable value. */
+/** Thrown at startup if a property is missing or has an unusable value. */
 final class InvalidPropertyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

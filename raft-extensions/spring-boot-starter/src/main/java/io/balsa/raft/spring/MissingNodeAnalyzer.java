@@ -10,7 +10,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
-/** Explains why Spring has no {@code RaftNode} for a service with its own state machine. */
+/** Explains why Spring has no {@code RaftNode} for an application with its own state machine. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingNodeAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
   private final Environment environment;
@@ -29,14 +29,14 @@ final class MissingNodeAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefini
         ClusterMembers.of(Binder.get(environment).bindOrCreate("balsa", BalsaProperties.class));
     if (!cluster.isClient()) {
       return new FailureAnalysis(
-          "The service injects %s, but the node has a different state machine."
+          "The application injects %s, but the node has a different state machine."
               .formatted(cause.getResolvableType()),
           "Define your state machine as a bean, for example with @Component.",
           failure);
     }
     return new FailureAnalysis(
-        ("The service injects a RaftNode, but this process, %s, has no node, because balsa.members"
-                + " is %s.")
+        ("The application injects a RaftNode, but this process, %s, has no node, because"
+                + " balsa.members is %s.")
             .formatted(cluster.id(), cluster.nodes()),
         "Inject a RaftGroup, which every replica has, or add this process to balsa.members.",
         failure);

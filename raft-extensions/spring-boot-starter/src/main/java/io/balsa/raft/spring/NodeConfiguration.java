@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
-/** The beans of a replica with a node, unless the service builds its own node. */
+/** The beans of a replica with a node, unless the application builds its own node. */
 @Configuration(proxyBeanMethods = false)
 @Conditional(ProcessRole.Node.class)
 @ConditionalOnMissingBean(RaftNode.class)
@@ -49,20 +49,22 @@ class NodeConfiguration {
     return NodeProcess.start(properties, beans, cluster, builder);
   }
 
-  /** Returns the state machine of the service, or the one for locks if the service has none. */
+  /**
+   * Returns the state machine of the application, or the one for locks if the application has none.
+   */
   private static StateMachine stateMachine(
       ObjectProvider<StateMachine> stateMachines, CoordinationState locks) {
     List<StateMachine> own = stateMachines.stream().filter(bean -> bean != locks).toList();
     if (own.size() > 1) {
       throw new IllegalStateException(
-          "a service can have one bean of the type StateMachine, but has " + own);
+          "an application can have one bean of the type StateMachine, but has " + own);
     }
     return own.isEmpty() ? locks : own.get(0);
   }
 
   /**
-   * The node of a service without a state machine. Its type prevents that Spring injects it as the
-   * node of a state machine that is not a bean, and whose commands would be lost.
+   * The node of an application without a state machine. Its type prevents that Spring injects it as
+   * the node of a state machine that is not a bean, and whose commands would be lost.
    */
   @Bean(name = LOCKS_NODE, destroyMethod = "")
   @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
@@ -78,7 +80,7 @@ class NodeConfiguration {
   @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
   RaftGroup groupWithoutStateMachine() {
     throw new IllegalStateException(
-        "the service injects a RaftGroup, but has no bean of the type StateMachine: define your state machine as a bean, for example with @Component");
+        "the application injects a RaftGroup, but has no bean of the type StateMachine: define your state machine as a bean, for example with @Component");
   }
 
   /** The {@link NodeProcess} closes the node. */
@@ -88,7 +90,7 @@ class NodeConfiguration {
     return process.node();
   }
 
-  /** Lazy, so that a state on disk fails only a service that injects this bean. */
+  /** Lazy, so that a state on disk fails only an application that injects this bean. */
   @Bean
   @Lazy
   @ConditionalOnMissingBean

@@ -17,7 +17,7 @@ import io.balsa.raft.RaftNode;
 public interface NodeCustomizer {
 
   /**
-   * Changes the settings of the node before its start.
+   * Changes the node's settings before it starts.
    *
    * @param node the builder. The starter sets its members, storage and transport afterwards
    */

@@ -9,8 +9,8 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * Makes the readiness and the liveness of the service depend on its node or client. So the probes
- * of Spring Boot need no further configuration.
+ * Makes the readiness and the liveness of the application depend on its node or client. So the
+ * probes of Spring Boot need no further configuration.
  */
 final class ReplicaAvailability extends ApplicationAvailabilityBean {
   private final BooleanSupplier isReady;

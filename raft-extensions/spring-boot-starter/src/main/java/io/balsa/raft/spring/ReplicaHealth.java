@@ -21,7 +21,7 @@ import org.springframework.core.env.Environment;
  * Boot.
  *
  * <p>Spring Boot ignores the status {@code DEGRADED} in the overall health, which load balancers
- * use. Only a service that adds the indicator to its readiness gets {@code OUT_OF_SERVICE}.
+ * use. Only an application that adds the indicator to its readiness gets {@code OUT_OF_SERVICE}.
  */
 final class ReplicaHealth {
   private static final String READINESS = "management.endpoint.health.group.readiness.include";

@@ -40,7 +40,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 import org.springframework.core.io.support.SpringFactoriesLoader.ArgumentResolver;
 
-/** Three replicas of a service with different properties. */
+/** Three replicas of an application with different properties. */
 class ReplicasTest {
   @TempDir static Path directory;
 
@@ -210,7 +210,8 @@ class ReplicasTest {
         .satisfies(
             failure ->
                 assertThat(explain(failure, environment))
-                    .startsWith("The service injects a RaftNode, but this process, web, has no"));
+                    .startsWith(
+                        "The application injects a RaftNode, but this process, web, has no"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -221,7 +222,7 @@ class ReplicasTest {
     }
   }
 
-  /** The node would accept the commands of the service, and ignore them. */
+  /** The node would accept the commands of the application, and ignore them. */
   @Test
   void serviceMustDefineItsStateMachineAsABean() {
     assertThatThrownBy(

@@ -78,7 +78,7 @@ enum ContractRule {
           with: %s
           before the first release: validate in the record's constructor, or throw a CommandRejectedException
           after a release: raise the version, and reject in execute() or apply() only from that context.version() on, because the log may hold such a value
-          if the service validates all commands before it proposes them: return false from respondsToInvalidCommands()\
+          if the application validates all commands before it proposes them: return false from respondsToInvalidCommands()\
         """;
     String message = report.formatted(text, input, call, cause);
     return new AssertionError(message.replaceAll("(?m)^(.{300}).+", "$1..."), cause);

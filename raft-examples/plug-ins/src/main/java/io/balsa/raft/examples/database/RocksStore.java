@@ -260,7 +260,7 @@ public final class RocksStore implements StateMachine, Closeable {
   }
 
   /**
-   * Waits for running queries, and closes the database. Close a single node first; a host calls
+   * Waits for running queries, and closes the database. Close a standalone node first; a host calls
    * this method itself.
    */
   @Override

@@ -7,7 +7,7 @@ import io.balsa.raft.status.GroupSummary;
 import java.util.List;
 
 /**
- * The response of one host or single node.
+ * The response of one host or standalone node.
  *
  * @param id the id, or null if neither a group nor {@code --nodes} has one for the address
  * @param address the address in {@code --nodes}

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The groups of all hosts in {@code --nodes}, at one moment. A single node is a host, too. */
+/** The groups of all hosts in {@code --nodes}, at one moment. A standalone node is a host, too. */
 public final class HostsView {
   private static final int SHOWN_NAMES = 5;
 

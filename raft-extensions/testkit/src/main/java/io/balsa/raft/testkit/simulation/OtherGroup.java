@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name under which the service creates, moves and deletes groups, by the rules of {@link
+ * A name under which the application creates, moves and deletes groups, by the rules of {@link
  * RaftHost}.
  *
  * <ul>

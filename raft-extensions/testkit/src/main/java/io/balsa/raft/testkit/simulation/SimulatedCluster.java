@@ -155,9 +155,7 @@ final class SimulatedCluster<M extends StateMachine> {
     return administrator;
   }
 
-  /**
-   * Returns the version of the service that the next process runs. The version rises during a run.
-   */
+  /** Returns the application's version for the next process. The version rises during a run. */
   int nextVersion() {
     return 1 + startedProcesses++ / (3 * parameters.nodes());
   }

@@ -111,7 +111,7 @@ public interface Workload<M extends StateMachine, S, I, O> extends Model<S, I, O
   /**
    * Returns the whole state of a state machine, for comparison between nodes.
    *
-   * <p>The states of all nodes that have applied the same commands must be equal, also after a
+   * <p>The states of all nodes that have applied the same commands must be equal, even after a
    * restore from a snapshot. The comparison uses {@code hashCode} and {@code equals}. The
    * comparison also finds errors that do not affect any result, such as a field that is missing in
    * the snapshot. This method may be slow.

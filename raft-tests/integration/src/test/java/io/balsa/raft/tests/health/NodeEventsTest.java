@@ -125,7 +125,7 @@ class NodeEventsTest {
     try (TestCluster cluster = TestCluster.started(dir, 1)) {
       RaftNode<?> node = cluster.node("n1");
       node.close();
-      assertThat(has(node, Kind.NODE, "the service has closed this node")).isTrue();
+      assertThat(has(node, Kind.NODE, "the application has closed this node")).isTrue();
     }
   }
 
