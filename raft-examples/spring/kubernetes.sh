@@ -30,6 +30,7 @@ command kubectl create namespace balsa-test
 block sh > keys.sh
 . ./keys.sh 2> keys.log
 block yaml > three.yaml
+kubectl create configmap jobs-bootstrap --from-literal=until="$(date -u -d tomorrow +%F)"
 kubectl apply -f three.yaml
 await_ready
 

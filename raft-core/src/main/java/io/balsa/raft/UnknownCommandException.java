@@ -3,15 +3,18 @@ package io.balsa.raft;
 import io.balsa.raft.status.NodeStatus;
 
 /**
- * Thrown by {@link StateMachine#apply} for an unknown type of command, which a newer version of the
+ * Thrown by a state machine for an unknown type of command, which a newer version of the
  * application has proposed.
  *
- * <p>After an {@code UnknownCommandException}, the node applies no more commands, so that its state
- * cannot diverge from the other nodes. The node then has the health {@link
- * NodeStatus.State#OUTDATED}. An outdated node still replicates, votes and forwards commands, but
- * refuses reads and does not become the leader. After a restart with the newer version, the node
- * continues at the same command. For a command that no release will know, throw a {@link
- * CommandRejectedException}.
+ * <p>If {@link StateMachine#checkKnown} throws it, the leader refuses the command, and the cluster
+ * continues.
+ *
+ * <p>If {@link StateMachine#apply} throws it, the command is already in the log. The node then
+ * applies no more commands, so that its state cannot diverge from the other nodes. The node has the
+ * health {@link NodeStatus.State#OUTDATED}. An outdated node still replicates, votes and forwards
+ * commands, but refuses reads and does not become the leader. After a restart with the newer
+ * version, the node continues at the same command. For a command that no release will know, throw a
+ * {@link CommandRejectedException}.
  */
 public final class UnknownCommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -5,24 +5,28 @@ import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.protocol.Packet.Checkpoint;
 import io.balsa.raft.internal.protocol.Packet.ReplicaReport;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.status.NodeStatus.Condition;
+import io.balsa.raft.status.NodeStatus.Problem;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Finds the running members whose checkpoint differs from that of the leader. A difference is only
- * a warning here: a replica stops when it applies the values of the majority.
+ * reported here: a replica stops when it applies the values of the majority.
  */
 final class ReplicaComparison {
   private final Measurements measurements;
-  private final Set<NodeId> differing = new TreeSet<>();
+
+  /** The latest difference of each member that has one. */
+  private final Map<NodeId, Problem> differing = new TreeMap<>();
+
   private Checkpoint latest = Checkpoint.NONE;
 
   /** The leader need not wait for the slowest member, whose report may have this checkpoint. */
   private Checkpoint previous = Checkpoint.NONE;
 
   private long countedIndex;
-  private String difference = "";
 
   ReplicaComparison(Measurements measurements) {
     this.measurements = measurements;
@@ -33,7 +37,7 @@ final class ReplicaComparison {
       previous = latest;
     }
     latest = own;
-    differing.removeIf(id -> !reports.containsKey(id) || reports.get(id).diverged());
+    differing.keySet().removeIf(id -> !reports.containsKey(id) || reports.get(id).diverged());
     reports.forEach(
         (id, report) -> {
           if (!report.diverged()) {
@@ -47,39 +51,61 @@ final class ReplicaComparison {
     if (own.index() != other.index()) {
       return;
     } else if (own.agreesWith(other)) {
-      if (Checkpoints.hasResults(own) && Checkpoints.hasResults(other)) {
+      // A checkpoint without commands compares the digests, but says nothing about results.
+      boolean hasResults = Checkpoints.hasResults(own) && Checkpoints.hasResults(other);
+      if (hasResults || has(member, Condition.STATES_DIFFER)) {
         differing.remove(member);
       }
       return;
     }
-    differing.add(member);
-    difference = describe(own, other);
+    Problem difference = describe(own, other);
+    differing.put(member, difference);
     if (own.index() > countedIndex) {
       countedIndex = own.index();
-      measurements.resultsDiffered(warning());
+      Condition condition = difference.condition();
+      measurements.replicasDiffered(new Problem(condition, detail(condition)));
     }
   }
 
-  private static String describe(Checkpoint own, Checkpoint other) {
+  private static Problem describe(Checkpoint own, Checkpoint other) {
     String range = "index %d to %d".formatted(own.after() + 1, own.index());
     if (Checkpoint.differ(own.digest(), other.digest())) {
-      return "the digest() at index " + own.index() + " differs, and no majority has decided yet";
+      return statesDiffer("the digest() at index " + own.index() + " differs");
     } else if (Checkpoint.differ(own.rejections(), other.rejections())) {
-      return "the rejected commands of " + range + " differ, and no majority has decided yet";
+      return statesDiffer("the rejected commands of " + range + " differ");
     }
-    return "the results of %s differ. That is harmless if the states are equal".formatted(range);
+    return new Problem(
+        Condition.RESULTS_DIFFER,
+        ("the results of %s differ. That is harmless if the states are equal. See RESULTS_DIFFER in"
+                + " docs/operate/troubleshooting.md")
+            .formatted(range));
   }
 
-  /** Returns the present difference in a sentence, or an empty string. */
-  String warning() {
-    return differing.isEmpty()
+  private static Problem statesDiffer(String evidence) {
+    return new Problem(
+        Condition.STATES_DIFFER,
+        evidence
+            + ", and no majority has decided which state is right. See \"The replicas differ\" in"
+            + " docs/operate/runbooks.md");
+  }
+
+  /** Describes the present differences of one kind, or returns an empty string. */
+  String detail(Condition condition) {
+    if (differing.isEmpty()) {
+      return ""; // the usual case, at each tick of each group
+    }
+    List<NodeId> members = differing.keySet().stream().filter(id -> has(id, condition)).toList();
+    return members.isEmpty()
         ? ""
-        : "between this leader and %s, %s. See \"A node has diverged\" in docs/operate/runbooks.md"
-            .formatted(differing, difference);
+        : "between this leader and " + members + ", " + differing.get(members.get(0)).detail();
+  }
+
+  private boolean has(NodeId member, Condition condition) {
+    return differs(member) && differing.get(member).condition() == condition;
   }
 
   boolean differs(NodeId member) {
-    return differing.contains(member);
+    return differing.containsKey(member);
   }
 
   /** A member may return with another release. */

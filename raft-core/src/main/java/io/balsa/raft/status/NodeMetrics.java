@@ -88,8 +88,9 @@ public interface NodeMetrics {
   LatencyHistogram snapshot();
 
   /**
-   * Returns the number of checkpoints at which this node, as the leader, found different results on
-   * another node; see {@link NodeStatus.Condition#RESULTS_DIFFER}.
+   * Returns the number of checkpoints at which this node, as the leader, found different results or
+   * a different state on another node; see {@link NodeStatus.Condition#RESULTS_DIFFER} and {@link
+   * NodeStatus.Condition#STATES_DIFFER}.
    */
   long differentResults();
 

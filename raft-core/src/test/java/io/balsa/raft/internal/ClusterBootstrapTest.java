@@ -2,6 +2,7 @@ package io.balsa.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.internal.settings.BootstrapPermission;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
@@ -17,7 +18,11 @@ class ClusterBootstrapTest {
 
   private final ClusterBootstrap bootstrap =
       new ClusterBootstrap(
-          new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(1, 2)), MEMBERS, 0);
+          new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(1, 2)),
+          MEMBERS,
+          0,
+          BootstrapPermission.VALID,
+          "data");
 
   /** Members that refuse this node identify themselves several times per second. */
   @Test

@@ -28,6 +28,13 @@ public interface LogStore extends AutoCloseable {
   Identity identity();
 
   /**
+   * Returns where the store keeps its data, for messages.
+   *
+   * @return the absolute path of the data directory
+   */
+  String location();
+
+  /**
    * Returns the state that the log had when the store was opened.
    *
    * @return the recovered state

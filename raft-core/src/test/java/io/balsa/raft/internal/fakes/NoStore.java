@@ -27,6 +27,11 @@ public class NoStore implements LogStore {
   }
 
   @Override
+  public String location() {
+    return "nowhere";
+  }
+
+  @Override
   public RecoveredLog recovered() {
     throw new AssertionError();
   }

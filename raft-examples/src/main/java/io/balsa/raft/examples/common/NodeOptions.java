@@ -13,6 +13,7 @@ import java.net.BindException;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -68,6 +69,14 @@ public final class NodeOptions {
 
   @ArgGroup(multiplicity = "1")
   private Membership membership;
+
+  @Option(
+      names = "--bootstrap-until",
+      paramLabel = "YYYY-MM-DD",
+      description =
+          "Last day, in UTC, on which empty members may create a new cluster. Not needed on"
+              + " localhost.")
+  private LocalDate bootstrapUntil;
 
   @Option(
       names = "--data",
@@ -137,6 +146,9 @@ public final class NodeOptions {
     String address = address();
     HttpServer server = HttpService.bind(httpPort);
     RaftNode.Builder<M> builder = RaftNode.builder(id, stateMachine);
+    if (bootstrapUntil != null) {
+      builder.bootstrapUntil(bootstrapUntil);
+    }
     RaftNode<M> node =
         (membership.join == null
                 ? builder.members(membership.members)

@@ -28,7 +28,7 @@ public class Counter implements StateMachine {
 
   @Override
   public long digest() {
-    return value.longValue(); // optional: a replica whose state differs stops
+    return value.longValue(); // optional: lets the replicas notice that their states differ
   }
 
   @Override

@@ -63,6 +63,12 @@ public class KeyValueStore implements StateMachine {
     return apply(context.index(), KeyValueCommand.decode(command)).encode();
   }
 
+  /** Lets the leader refuse a command of a later version, which would suspend every replica. */
+  @Override
+  public void checkKnown(byte[] command) {
+    KeyValueCommand.decode(command);
+  }
+
   private KeyValueResult apply(long index, KeyValueCommand change) {
     if (change == null) {
       return new KeyValueResult(KeyValueResult.Result.INVALID, KeyValueCommand.ABSENT);

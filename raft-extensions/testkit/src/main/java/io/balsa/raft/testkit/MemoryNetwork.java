@@ -151,6 +151,11 @@ public final class MemoryNetwork {
     }
 
     @Override
+    public boolean isLocal() {
+      return true;
+    }
+
+    @Override
     public void setPeers(Collection<Member> members) {
       peers = members.stream().map(Member::id).toList();
       updateConnections();

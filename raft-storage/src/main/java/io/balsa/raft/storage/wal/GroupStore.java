@@ -30,6 +30,7 @@ public abstract class GroupStore implements LogStore {
   /** Exists if the state of the node differs from that of the majority. */
   private final Path diverged;
 
+  private final String location;
   private final Identity identity;
   private final Closeable onClose;
 
@@ -42,6 +43,7 @@ public abstract class GroupStore implements LogStore {
       Closeable onClose)
       throws IOException {
     this.diverged = directory.group(number).resolve(DIVERGED);
+    this.location = directory.path().toString();
     this.identity = identity;
     this.onClose = onClose;
     snapshots = new FileSnapshots(directory.snapshots(number), name, environment::wallClock);
@@ -51,6 +53,11 @@ public abstract class GroupStore implements LogStore {
   @Override
   public final Identity identity() {
     return identity;
+  }
+
+  @Override
+  public final String location() {
+    return location;
   }
 
   @Override

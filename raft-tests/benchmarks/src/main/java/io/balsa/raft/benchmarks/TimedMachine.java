@@ -37,6 +37,11 @@ record TimedMachine(StateMachine machine, Longest longest) implements StateMachi
   }
 
   @Override
+  public void checkKnown(byte[] command) {
+    machine.checkKnown(command);
+  }
+
+  @Override
   public byte[] apply(CommandContext context, byte[] command) {
     long start = now();
     byte[] result = machine.apply(context, command);

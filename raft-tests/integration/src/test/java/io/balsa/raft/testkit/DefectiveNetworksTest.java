@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,7 @@ class DefectiveNetworksTest {
       throws IOException {
     RaftNode<Counter> node =
         builder
+            .bootstrapUntil(LocalDate.MAX)
             .storage(FileStorage.open(dir.resolve(directory)))
             .transport(
                 NetworkTransport.of(new DefectiveNetwork(acceptors, "memory:" + port, defect)))

@@ -155,6 +155,14 @@ public final class RocksStore implements StateMachine, Closeable {
     return use(db -> change(command[0], key, value, context.index()));
   }
 
+  /** Lets the leader refuse a command of a later release, which would suspend every replica. */
+  @Override
+  public void checkKnown(byte[] command) {
+    if (command.length >= HEADER_BYTES && command[0] != PUT && command[0] != DELETE) {
+      throw new UnknownCommandException("type " + command[0]);
+    }
+  }
+
   private byte[] change(byte type, byte[] key, byte[] value, long at) throws RocksDBException {
     try (WriteBatch batch = new WriteBatch()) {
       switch (type) {

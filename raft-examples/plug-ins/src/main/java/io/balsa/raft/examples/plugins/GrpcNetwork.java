@@ -29,6 +29,7 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * builder.transport(NetworkTransport.of(new GrpcNetwork("10.0.0.1:7000")))
+ *     .bootstrapUntil(lastDay) // only for the first start of a cluster
  * }</pre>
  */
 public final class GrpcNetwork implements Network {

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -55,6 +56,7 @@ final class CounterProcess implements StateMachine {
         RaftNode.builder(args[1], new CounterProcess())
             .storage(FileStorage.open(directory, new RocksLog(directory.resolve("log"))))
             .transport(NetworkTransport.of(new GrpcNetwork(address)))
+            .bootstrapUntil(LocalDate.MAX)
             .requestTimeout(Duration.ofMinutes(2));
     List<String> members = List.of(args).subList(3, args.length);
     builder = members.isEmpty() ? builder.joinExistingCluster(address) : builder.members(members);

@@ -216,6 +216,11 @@ public final class WatchedStorage implements Storage {
     }
 
     @Override
+    public String location() {
+      return store.location();
+    }
+
+    @Override
     public RecoveredLog recovered() {
       return store.recovered();
     }

@@ -65,6 +65,17 @@ final class CheckedMachine implements StateMachine {
     }
   }
 
+  /** The workload and the nodes have the same release, so each command must pass. */
+  @Override
+  public void checkKnown(byte[] command) {
+    try {
+      machine.checkKnown(command);
+    } catch (Throwable e) {
+      report("refuses a command of the workload in checkKnown: " + e, e);
+      throw e;
+    }
+  }
+
   @Override
   public void sessionsEnded(CommandContext context, List<Long> sessions) {
     call("sessionsEnded", context.index(), () -> machine.sessionsEnded(context, sessions));

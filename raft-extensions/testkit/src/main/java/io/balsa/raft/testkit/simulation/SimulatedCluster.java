@@ -155,6 +155,10 @@ final class SimulatedCluster<M extends StateMachine> {
     return administrator;
   }
 
+  boolean mixesReleases() {
+    return settings.mixesReleases();
+  }
+
   /** Returns the application's version for the next process. The version rises during a run. */
   int nextVersion() {
     return 1 + startedProcesses++ / (3 * parameters.nodes());

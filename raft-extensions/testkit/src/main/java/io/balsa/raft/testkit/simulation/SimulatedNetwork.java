@@ -320,6 +320,11 @@ final class SimulatedNetwork<M extends StateMachine> {
     }
 
     @Override
+    public boolean isLocal() {
+      return true;
+    }
+
+    @Override
     public void setPeers(Collection<Member> members) {
       List<NodeId> before = peers;
       peers = members.stream().map(Member::id).toList();

@@ -122,6 +122,11 @@ public final class Simulation {
     return new Simulation(settings.withLeaks(leaks));
   }
 
+  /** Lets each leader refuse some commands as unknown, which the workload must tolerate. */
+  Simulation withMixedReleases() {
+    return new Simulation(settings.withMixedReleases());
+  }
+
   /**
    * Runs one simulation for each seed from 1 to {@code seeds}.
    *

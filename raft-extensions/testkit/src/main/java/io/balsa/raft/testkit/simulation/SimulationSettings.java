@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param codec encodes and decodes a packet
  * @param remoteClients opens the clients that run no node
  * @param leaks returns the resources that idle objects have not released
+ * @param mixesReleases whether each leader refuses some commands that other leaders know
  */
 record SimulationSettings<M extends StateMachine>(
     Workload<M, ?, ?, ?> workload,
@@ -23,22 +24,29 @@ record SimulationSettings<M extends StateMachine>(
     Simulation.@Nullable HostOpener hosts,
     UnaryOperator<Packet> codec,
     RemoteClients.Opener remoteClients,
-    Function<Object[], List<String>> leaks) {
+    Function<Object[], List<String>> leaks,
+    boolean mixesReleases) {
 
   SimulationSettings(
       Workload<M, ?, ?, ?> workload, Simulation.Opener storage, UnaryOperator<Packet> codec) {
-    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of());
+    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of(), false);
   }
 
   SimulationSettings<M> withHosts(Simulation.HostOpener opener) {
-    return new SimulationSettings<>(workload, storage, opener, codec, remoteClients, leaks);
+    return new SimulationSettings<>(
+        workload, storage, opener, codec, remoteClients, leaks, mixesReleases);
   }
 
   SimulationSettings<M> withRemoteClients(RemoteClients.Opener opener) {
-    return new SimulationSettings<>(workload, storage, hosts, codec, opener, leaks);
+    return new SimulationSettings<>(workload, storage, hosts, codec, opener, leaks, mixesReleases);
   }
 
   SimulationSettings<M> withLeaks(Function<Object[], List<String>> check) {
-    return new SimulationSettings<>(workload, storage, hosts, codec, remoteClients, check);
+    return new SimulationSettings<>(
+        workload, storage, hosts, codec, remoteClients, check, mixesReleases);
+  }
+
+  SimulationSettings<M> withMixedReleases() {
+    return new SimulationSettings<>(workload, storage, hosts, codec, remoteClients, leaks, true);
   }
 }

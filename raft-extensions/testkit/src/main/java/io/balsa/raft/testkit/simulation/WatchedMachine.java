@@ -4,6 +4,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.testkit.invariant.Observation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +33,9 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
   /** Largest number of bytes read at once; an error may then occur within a restore. */
   private static final int READ_BYTES = 16;
+
+  /** With mixed releases, a leader refuses one in this many commands. */
+  private static final int UNKNOWN_INTERVAL = 16;
 
   /** Size of the header: index, hash, and hash of the whole state. */
   private static final int HEADER_BYTES = 20;
@@ -170,6 +174,23 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     cluster.trace().applied(process.host().id(), context.index(), hash);
     cluster.observe(new Observation.Applied(process.host().id(), context.index(), command, hash));
     return response;
+  }
+
+  /**
+   * With mixed releases, each process refuses other commands, so a leader can refuse the retry of a
+   * command that its predecessor has appended. All processes still apply all commands, because the
+   * run needs nodes that are not outdated.
+   */
+  @Override
+  public void checkKnown(byte[] command) {
+    if (process.hasEnded()) {
+      return;
+    }
+    checked.checkKnown(command);
+    int choice = Arrays.hashCode(command) + process.toString().hashCode();
+    if (cluster.mixesReleases() && choice % UNKNOWN_INTERVAL == 0) {
+      throw new UnknownCommandException("a command of another release");
+    }
   }
 
   @Override

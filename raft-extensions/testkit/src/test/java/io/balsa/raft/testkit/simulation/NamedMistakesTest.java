@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.schedule.RunStatistics;
 import java.io.BufferedOutputStream;
@@ -64,6 +65,18 @@ class NamedMistakesTest {
   @Test
   void detectsReusedResponse() {
     mustFail(ReusingResponse::new, THE_STATE_MACHINE + "modifies its response at index \\d+ while");
+  }
+
+  private static final class RefusingOwnCommands extends SimpleCounter.Machine {
+    @Override
+    public void checkKnown(byte[] command) {
+      throw new UnknownCommandException("a command of the decorator");
+    }
+  }
+
+  @Test
+  void detectsRefusalOfAKnownCommand() {
+    mustFail(RefusingOwnCommands::new, THE_STATE_MACHINE + "refuses a command .* in checkKnown");
   }
 
   // ---- in snapshot and restore

@@ -153,7 +153,10 @@ public final class Campaign {
             : Simulation.of(workload, FileStorage::open, CodecRoundTrip::of)
                 .withHosts(FileHostStorage::open);
     if (workload instanceof Registers registers) {
-      simulation = simulation.withRemoteClients(cluster -> new NetworkClients(cluster, registers));
+      simulation =
+          simulation
+              .withRemoteClients(cluster -> new NetworkClients(cluster, registers))
+              .withMixedReleases();
     }
     return workload instanceof MapWorkload // whose processes always watch the map
         ? simulation

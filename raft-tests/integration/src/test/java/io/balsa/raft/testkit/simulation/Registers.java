@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SessionLostException;
@@ -203,11 +204,24 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     for (int i = 0; i < request.number % 3; i++) {
       byte[] filler =
           new Request(Kind.READ, request.key, request.number, i, request.call).command();
-      order.get().proposed(caller, filler);
-      target.apply(filler);
+      propose(caller, target, filler);
     }
-    order.get().proposed(caller, request.command());
-    return target.apply(request.command());
+    return propose(caller, target, request.command());
+  }
+
+  private CompletableFuture<byte[]> propose(
+      Object caller, Function<byte[], CompletableFuture<byte[]>> target, byte[] command) {
+    CommandOrder calls = order.get();
+    calls.proposed(caller, command);
+    CompletableFuture<byte[]> response = target.apply(command);
+    response.whenComplete(
+        (result, failure) -> {
+          if (failure instanceof NotExecutedException
+              && !(failure instanceof CommandRejectedException)) {
+            calls.refused(command);
+          }
+        });
+    return response;
   }
 
   private CompletableFuture<byte[]> proposeInSession(RaftNode<Machine> node, Request request) {

@@ -272,13 +272,32 @@ class IdleGroupsTest {
     node("h1", SPECIAL).propose(new byte[1]);
     runFor(20);
     RaftNode<?> leader = node(leader(SPECIAL), SPECIAL);
-    assertThat(leader.status().health().has(NodeStatus.Condition.RESULTS_DIFFER)).isTrue();
-    assertThat(leader.events()).filteredOn(e -> e.text().contains("RESULTS_DIFFER")).hasSize(1);
+    assertThat(leader.status().health().has(NodeStatus.Condition.STATES_DIFFER)).isTrue();
+    assertThat(leader.events()).filteredOn(e -> e.text().contains("STATES_DIFFER")).hasSize(1);
 
     start("h3");
     runFor(10);
     assertThat(node("h2", SPECIAL).status().health().state()).isEqualTo(NodeStatus.State.DIVERGED);
     assertThat(node("h1", SPECIAL).status().health().conditions()).isEmpty();
+  }
+
+  @Test
+  void groupQuiescesAlthoughAllReplicasDiffer() throws IOException {
+    createSpecial(
+        id ->
+            new Counter() {
+              @Override
+              public long digest() {
+                return value() * id.hashCode() + 1;
+              }
+            });
+    runFor(3);
+    node("h1", SPECIAL).propose(TestCluster.bytes(1));
+    runFor(3);
+    turns.runUntil(this::allAreQuiescent);
+    RaftNode<?> leader = node(leader(SPECIAL), SPECIAL);
+    assertThat(leader.status().health().conditions())
+        .containsExactly(NodeStatus.Condition.STATES_DIFFER);
   }
 
   private static Counter wrongOnH2(String id) {

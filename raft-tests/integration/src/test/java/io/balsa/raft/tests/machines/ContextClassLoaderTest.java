@@ -66,7 +66,7 @@ class ContextClassLoaderTest {
       node.ready().get(2, TimeUnit.MINUTES);
     }
     assertThat(loaders)
-        .extractingByKeys("apply", "snapshot", "writeTo", "restore")
+        .extractingByKeys("checkKnown", "apply", "snapshot", "writeTo", "restore")
         .containsOnly(application);
   }
 

@@ -15,6 +15,7 @@ import io.balsa.raft.tests.support.TestCluster.Counter;
 import io.balsa.raft.tests.support.TurnCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,26 @@ class UnnamedNodeTest {
     assertThat(now.health().state()).isEqualTo(NodeStatus.State.REMOVED);
     assertThat(now.configuration()).isEqualTo(before.configuration());
     assertThat(now.lastIndex()).isEqualTo(before.lastIndex());
+  }
+
+  /** Such a node cannot be told from a removed one, so its status must offer both ways out. */
+  @Test
+  void nodeThatStoppedWhileJoiningCanBeAddedAgain() {
+    compact();
+    cluster.list(List.of("n1", "n2", "n3", "n4"));
+    RaftNode<Counter> first = restart("n4");
+    cluster.node("n1").changeConfiguration(c -> c.withVoter(member("n4")));
+    cluster.runUntil(() -> first.status().snapshotIndex() > 0);
+    cluster.stop("n4");
+    cluster.runFor(Duration.ofMinutes(1));
+
+    RaftNode<Counter> second = restart("n4");
+    cluster.settle();
+    assertThat(cluster.health("n4").state()).isEqualTo(NodeStatus.State.REMOVED);
+    assertThat(cluster.health("n4").problem()).contains("joined", "balsa members add");
+    add("n4");
+    cluster.settle();
+    assertThat(cluster.result(second.read(Counter::value))).isEqualTo(2);
   }
 
   @Test

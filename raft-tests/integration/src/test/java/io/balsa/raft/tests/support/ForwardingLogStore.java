@@ -25,6 +25,11 @@ public class ForwardingLogStore implements LogStore {
   }
 
   @Override
+  public String location() {
+    return log.location();
+  }
+
+  @Override
   public RecoveredLog recovered() {
     return log.recovered();
   }

@@ -28,6 +28,11 @@ public class ForwardingTransport implements Transport {
   }
 
   @Override
+  public boolean isLocal() {
+    return real.isLocal();
+  }
+
+  @Override
   public void setPeers(Collection<Member> peers) {
     real.setPeers(peers);
   }

@@ -21,6 +21,11 @@ public final class PlayedNetwork implements Transport {
   }
 
   @Override
+  public boolean isLocal() {
+    return true;
+  }
+
+  @Override
   public void setPeers(Collection<Member> peers) {}
 
   @Override

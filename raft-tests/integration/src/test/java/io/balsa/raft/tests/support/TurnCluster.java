@@ -29,7 +29,7 @@ public final class TurnCluster implements AutoCloseable {
 
   public final MemoryNetwork network = new MemoryNetwork();
   private final TurnEnvironment turns = new TurnEnvironment();
-  private final List<String> founders;
+  private List<String> founders;
   private final Map<String, Path> directories = new HashMap<>();
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
   private Violated violation;
@@ -55,6 +55,11 @@ public final class TurnCluster implements AutoCloseable {
 
   public TurnCluster(List<String> founders) {
     this.founders = founders;
+  }
+
+  /** Sets the member list of the nodes that start from now on. */
+  public void list(List<String> members) {
+    founders = members;
   }
 
   public static String member(String id) {
@@ -154,6 +159,11 @@ public final class TurnCluster implements AutoCloseable {
   public void runFor(Duration time) {
     long end = turns.nanoTime() + time.toNanos();
     runUntil(() -> turns.nanoTime() >= end);
+  }
+
+  /** Lets time pass in which no node works. */
+  public void pause(Duration time) {
+    turns.pause(time);
   }
 
   /** Lets the nodes work without letting time pass. */

@@ -1,0 +1,68 @@
+package io.balsa.raft.internal.request;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.support.ThreadState;
+import io.balsa.raft.internal.support.Throwables;
+import java.util.List;
+
+/**
+ * Keeps the commands that fail {@link StateMachine#checkKnown} out of the leader's log, where they
+ * would suspend every replica with the same release. Confined to the event loop.
+ *
+ * <p>A refusal speaks only for this attempt: an earlier leader with a later release may have
+ * appended the same command. The caller's session knows whether an earlier attempt had an unknown
+ * outcome, and then reports that instead of the refusal.
+ */
+public final class CommandFilter {
+  private final NodeSettings settings;
+  private final Measurements measurements;
+
+  public CommandFilter(NodeSettings settings, Measurements measurements) {
+    this.settings = settings;
+    this.measurements = measurements;
+  }
+
+  /** Fails the proposals with an unknown command, and removes them from the list. */
+  public void refuseUnknown(List<Proposal> proposals) {
+    if (!settings.checksCommands() || proposals.isEmpty()) {
+      return; // saves the copy of each command of a session
+    }
+    ThreadState before = ThreadState.ofCurrentThread();
+    Thread.currentThread().setContextClassLoader(settings.applicationLoader());
+    try {
+      proposals.removeIf(this::refuseIfUnknown);
+    } finally {
+      before.restore();
+    }
+  }
+
+  private boolean refuseIfUnknown(Proposal proposal) {
+    byte[] command = proposal.wholeCommand();
+    String reason = command == null ? null : check(command);
+    if (reason != null) {
+      measurements.failed(reason);
+      proposal.failed(NotExecutedException.permanent(reason));
+    }
+    return reason != null;
+  }
+
+  /** Returns the reason to refuse a command, or null. */
+  private String check(byte[] command) {
+    try {
+      settings.stateMachine().checkKnown(command);
+      return null;
+    } catch (UnknownCommandException e) {
+      return ("leader %s does not know this command: %s. Upgrade all nodes before you send it, or"
+              + " check that the client uses the right cluster")
+          .formatted(settings.id(), Throwables.brief(Throwables.message(e)));
+    } catch (Throwable e) {
+      Throwables.rethrowIfFatal(e);
+      return "leader %s refuses this command, because StateMachine.checkKnown threw %s"
+          .formatted(settings.id(), Throwables.brief(e));
+    }
+  }
+}
