@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>An {@link Error} from a listener or a task, such as a failed static initializer, is treated
- * like an exception, because the same bug would otherwise stop one node after the other. Only a
- * {@link VirtualMachineError} other than {@link StackOverflowError} is <em>fatal</em> and fails the
- * node, for example an {@link OutOfMemoryError}.
+ * like an exception, because the same bug would otherwise stop one node after the other. Only an
+ * {@link OutOfMemoryError} is <em>fatal</em> and fails the node.
  */
 public interface RaftListener {
 

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No future, executor or thread swallows a fatal error, and a bug in a job stops nothing else. */
 class FailStopTest {
@@ -97,7 +98,11 @@ class FailStopTest {
   }
 
   static Stream<Error> bugs() {
-    return Stream.of(new ExceptionInInitializerError(), new StackOverflowError(), new Error());
+    return Stream.of(
+        new ExceptionInInitializerError(),
+        new StackOverflowError(),
+        new InternalError("as JDK 17 throws on a machine without fonts"),
+        new Error());
   }
 
   @ParameterizedTest
@@ -112,8 +117,10 @@ class FailStopTest {
     assertThat(access.failure).isNotDone();
   }
 
-  @Test
-  void electedTaskWithABugRunsAgain() {
+  @ParameterizedTest
+  @ValueSource(classes = {ExceptionInInitializerError.class, InternalError.class})
+  void electedTaskWithABugRunsAgain(Class<? extends Error> type) throws Exception {
+    Error bug = type.getConstructor().newInstance();
     CompletableFuture<Void> first = new CompletableFuture<>();
     CompletableFuture<Void> second = new CompletableFuture<>();
     try (Coordination candidate = cluster.connect()) {
@@ -122,7 +129,7 @@ class FailStopTest {
           .whenElected(
               grant -> {
                 if (first.complete(null)) {
-                  throw new ExceptionInInitializerError();
+                  throw bug;
                 }
                 second.complete(null);
               });
