@@ -28,6 +28,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules for grants, without a cluster. */
@@ -222,9 +223,15 @@ class GrantTest {
     assertThat(oldest).isCompleted();
   }
 
+  enum Shutdown {
+    CRASH,
+    CLOSE,
+    LEAVE_ELECTIONS_AND_CLOSE
+  }
+
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void electionOfAnEndingProcessGoesToTheCandidateWithTheFewestElections(boolean crashes)
+  @EnumSource
+  void electionOfAnEndingProcessGoesToTheCandidateWithTheFewestElections(Shutdown shutdown)
       throws Exception {
     Coordination ending = cluster.connect();
     CountDownLatch isElected = new CountDownLatch(1);
@@ -239,8 +246,10 @@ class GrantTest {
     join(ann, "e2");
     CompletableFuture<Grant> oldest = ann.election("e1").lock().acquireAsync();
     CompletableFuture<Grant> next = bob.election("e1").lock().acquireAsync();
-    if (crashes) {
+    if (shutdown == Shutdown.CRASH) {
       cluster.loseSession(ending);
+    } else if (shutdown == Shutdown.LEAVE_ELECTIONS_AND_CLOSE) {
+      ending.leaveElections();
     }
     ending.close();
     CompletableFuture.anyOf(oldest, next).join();
