@@ -4,6 +4,8 @@ import static io.balsa.raft.spring.ReplicasTest.freeAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.model.Member;
+import io.balsa.raft.status.NodeStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,13 +21,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The probes and the health of replicas whose cluster of two nodes loses its majority. */
+/** The probes and the health of replicas in a cluster of two nodes. */
 @Tag("slow")
 class HealthTest {
   private static final String STRICT_READINESS =
@@ -89,6 +93,35 @@ class HealthTest {
     loseMajority(n1, start(ServiceWithStateMachine.class, "n2"));
     assertThat(get(n1, "/readiness").statusCode()).isEqualTo(503);
     assertThat(get(n1, "/liveness").statusCode()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Service.class, ServiceWithStateMachine.class})
+  void removedReplicaIsNotReadyEvenAfterARestart(Class<?> service) throws Exception {
+    ConfigurableApplicationContext n1 = start(service, "n1");
+    ConfigurableApplicationContext n2 = start(service, "n2");
+    await(() -> get(n2, "/readiness").statusCode() == 200);
+    node(n1).changeConfiguration(current -> current.without("n2")).get();
+    await(() -> node(n2).status().health().state() == NodeStatus.State.REMOVED);
+    assertLiveButNotReady(n2);
+
+    replicas.remove(n2);
+    n2.close();
+    ConfigurableApplicationContext restarted = start(service, "n2");
+    // The node reports its removal, or a missing leader if it has forgotten the commit index.
+    await(() -> !node(restarted).status().health().problem().isEmpty());
+    assertLiveButNotReady(restarted);
+    await(() -> get(n1, "/readiness").statusCode() == 200);
+
+    Member again = Member.parse(members.split(",")[1]);
+    node(n1).changeConfiguration(current -> current.withVoter(again)).get();
+    await(() -> get(restarted, "/readiness").statusCode() == 200);
+  }
+
+  private static void assertLiveButNotReady(ConfigurableApplicationContext replica)
+      throws Exception {
+    assertThat(get(replica, "/readiness").statusCode()).isEqualTo(503);
+    assertThat(get(replica, "/liveness").statusCode()).as("a restart is no cure").isEqualTo(200);
   }
 
   @Test
