@@ -5,6 +5,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.cli.output.ExitCode;
 import io.balsa.raft.cli.output.Output;
+import io.balsa.raft.internal.support.Secrets;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -113,7 +115,18 @@ public final class Balsa {
     line.registerConverter(Member.class, text -> parse(Member::parse, text));
     line.registerConverter(NodeId.class, text -> parse(NodeId::new, text));
     line.setExecutionStrategy(Balsa::execute);
+    IParameterExceptionHandler usage = line.getParameterExceptionHandler();
+    line.setParameterExceptionHandler(
+        (e, args) -> usage.handleParseException(hideKey(e, line), args));
     return line.setExecutionExceptionHandler((e, command, parsed) -> report(e, err));
+  }
+
+  /** Picocli quotes the arguments that it does not expect, such as the lines of an unquoted key. */
+  private static ParameterException hideKey(ParameterException e, CommandLine line) {
+    String message = "An argument looks like a key, and is not shown. Pass the path of its file";
+    return Secrets.mayContainKey(line.getParseResult().expandedArgs().toString())
+        ? new ParameterException(e.getCommandLine(), message)
+        : e;
   }
 
   /** Refuses options before a subcommand, which would use the default cluster instead. */

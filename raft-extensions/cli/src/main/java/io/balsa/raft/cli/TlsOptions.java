@@ -1,5 +1,6 @@
 package io.balsa.raft.cli;
 
+import io.balsa.raft.internal.support.Secrets;
 import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.Tls;
 import java.nio.file.Path;
@@ -75,9 +76,9 @@ final class TlsOptions {
     }
     return Tls.builder()
         .clusterName(cluster.required())
-        .certificateChain(Path.of(chain.required()))
-        .privateKey(Path.of(privateKey.required()))
-        .trustedAuthorities(Path.of(trusted.required()))
+        .certificateChain(chain.path())
+        .privateKey(privateKey.path())
+        .trustedAuthorities(trusted.path())
         .identities(
             nodes.value() == null ? IdentityMapper.RAFT_URI : new NodeNames(nodes.pattern()))
         .build();
@@ -105,6 +106,11 @@ final class TlsOptions {
             "%s or %s must be a regular expression: %s"
                 .formatted(option, variable(), e.getMessage()));
       }
+    }
+
+    Path path() {
+      Secrets.checkIsPath(argument == null ? variable() : option, required());
+      return Path.of(required());
     }
 
     String required() {

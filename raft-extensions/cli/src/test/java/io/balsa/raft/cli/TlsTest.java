@@ -13,6 +13,7 @@ import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.Tls;
 import io.balsa.raft.transport.netty.certificates.Authority;
+import io.balsa.raft.transport.netty.certificates.PastedKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,6 +28,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The tool administers a node with TLS. */
 @Tag("slow")
@@ -179,6 +182,30 @@ class TlsTest {
           .isZero();
     }
     assertThat(balsaWith(incomplete, "restore", "backup")).as("an offline command").isZero();
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.balsa.raft.transport.netty.certificates.PastedKey#forms")
+  void neverRepeatsAKeyThatWasGivenAsAPath(PastedKey key) throws IOException {
+    settings("raft://orders/client/ops", "ops");
+    Files.writeString(file("pasted"), key.text());
+    List<List<String>> mistakes =
+        List.of(
+            List.of("--key=" + key.text()),
+            List.of("--key", key.text()),
+            List.of(("--key " + key.text()).split("\\s+")), // a shell variable without quotes
+            List.of("--key", "@" + file("pasted"))); // picocli reads arguments from this file
+    for (List<String> mistake : mistakes) {
+      List<String> args = new ArrayList<>(List.of("status", "--cluster-name=orders"));
+      args.add("--certificate=" + file("ops.pem"));
+      args.add("--authorities=" + file("authorities.pem"));
+      args.addAll(mistake);
+      output.reset();
+      PrintStream out = new PrintStream(output);
+      int exitCode = Balsa.run(out, out, args.toArray(String[]::new));
+      assertThat(output.toString(UTF_8)).doesNotContain(key.excerpt()).contains("path");
+      assertThat(exitCode).isEqualTo(ExitCode.USAGE);
+    }
   }
 
   @Test

@@ -30,6 +30,9 @@ class ClusterJoinerTest {
     Tls tls =
         tlsWithFiles(
             (proxy, method, arguments) -> {
+              if (method.getName().equals("toString")) {
+                return "unreadable.pem";
+              }
               throw attempts.incrementAndGet() == 1
                   ? new IllegalStateException("on purpose")
                   : new Error("on purpose");

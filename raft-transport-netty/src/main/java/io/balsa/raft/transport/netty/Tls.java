@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty;
 
+import io.balsa.raft.internal.support.Secrets;
 import io.balsa.raft.spi.Principal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -166,9 +167,10 @@ public final class Tls {
      *
      * @param file a PEM file
      * @return this builder
+     * @throws IllegalArgumentException if the path looks like the contents of a PEM file
      */
     public Builder certificateChain(Path file) {
-      certificateChain = Objects.requireNonNull(file, "file");
+      certificateChain = checkIsPath("certificateChain", file);
       return this;
     }
 
@@ -178,9 +180,10 @@ public final class Tls {
      *
      * @param file a PEM file, readable by this process only
      * @return this builder
+     * @throws IllegalArgumentException if the path looks like the contents of a PEM file
      */
     public Builder privateKey(Path file) {
-      privateKey = Objects.requireNonNull(file, "file");
+      privateKey = checkIsPath("privateKey", file);
       return this;
     }
 
@@ -190,9 +193,10 @@ public final class Tls {
      *
      * @param file a PEM file
      * @return this builder
+     * @throws IllegalArgumentException if the path looks like the contents of a PEM file
      */
     public Builder trustedAuthorities(Path file) {
-      trustedAuthorities = Objects.requireNonNull(file, "file");
+      trustedAuthorities = checkIsPath("trustedAuthorities", file);
       return this;
     }
 
@@ -275,6 +279,11 @@ public final class Tls {
         throw new IllegalArgumentException("missing TLS settings: " + missing);
       }
       return new Tls(this);
+    }
+
+    private static Path checkIsPath(String name, Path file) {
+      Secrets.checkIsPath(name, Objects.requireNonNull(file, "file").toString());
+      return file;
     }
 
     private static void addIfNull(@Nullable Object value, String name, List<String> missing) {

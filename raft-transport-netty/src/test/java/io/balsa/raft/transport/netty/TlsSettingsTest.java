@@ -1,22 +1,29 @@
 package io.balsa.raft.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.certificates.Authority;
+import io.balsa.raft.transport.netty.certificates.PastedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** TR-09: missing, unreadable and unsuitable keys are errors, not warnings. */
@@ -79,6 +86,34 @@ class TlsSettingsTest {
       Files.writeString(empty.file(name), "");
       assertRefused(empty, empty.file(name) + " contains no");
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.balsa.raft.transport.netty.certificates.PastedKey#forms")
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a path cannot contain a line break")
+  void neverRepeatsAKeyThatWasGivenAsAPath(PastedKey key) {
+    List<BiFunction<Tls.Builder, Path, Tls.Builder>> settings =
+        List.of(
+            Tls.Builder::privateKey,
+            Tls.Builder::certificateChain,
+            Tls.Builder::trustedAuthorities);
+    for (var setting : settings) {
+      Throwable refusal = catchThrowable(() -> setting.apply(Tls.builder(), Path.of(key.text())));
+      assertThat(refusal)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("path")
+          .hasMessageNotContaining(key.excerpt())
+          .hasNoCause();
+    }
+  }
+
+  @Test
+  void acceptsPathsThatResembleAKey(@TempDir Path directory) throws IOException {
+    Path existing = Files.createFile(directory.resolve("Ab1".repeat(30)));
+    Path missing =
+        Path.of("/Users/Ann/Library/Orders/production/certificates/current/nodes/n1.key");
+    assertThatNoException()
+        .isThrownBy(() -> Tls.builder().privateKey(existing).privateKey(missing));
   }
 
   @Test
