@@ -10,8 +10,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param members The nodes, as host:port or id=host:port, the same on all replicas. Without an id,
  *     the id of a node is its host name up to the first dot. A node listens on all interfaces,
- *     unless its host is localhost or an IP address of its machine. Without members, the
- *     application runs a single node in a temporary directory, for development and tests.
+ *     unless its host is localhost or an IP address of its machine. Without members, a packaged
+ *     application does not start, while one that an IDE or a build tool has started runs a single
+ *     node in a temporary directory.
  * @param id The id of this process. The default is its host name up to the first dot. If members do
  *     not contain the id, the process is a client of the nodes.
  * @param data The directory of the node. It must survive a restart of the process.

@@ -6,9 +6,9 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import java.util.List;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -34,11 +34,14 @@ class NodeConfiguration {
   @Bean
   NodeProcess nodeProcess(
       BalsaProperties properties,
-      BeanFactory beans,
+      ApplicationContext context,
       CoordinationState locks,
       ObjectProvider<StateMachine> stateMachines,
       ObjectProvider<NodeCustomizer> customizers) {
     ClusterMembers cluster = ClusterMembers.of(properties);
+    if (cluster.nodes().isEmpty()) {
+      DevelopmentMode.checkAllowed(context);
+    }
     StateMachine stateMachine = stateMachine(stateMachines, locks);
     RaftNode.Builder<StateMachine> builder = RaftNode.builder(cluster.id().value(), stateMachine);
     isOnDisk = stateMachine.appliedIndex() != StateMachine.IN_MEMORY;
@@ -46,7 +49,7 @@ class NodeConfiguration {
       builder.decorate(locks::beside);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return NodeProcess.start(properties, beans, cluster, builder);
+    return NodeProcess.start(properties, context, cluster, builder);
   }
 
   /**

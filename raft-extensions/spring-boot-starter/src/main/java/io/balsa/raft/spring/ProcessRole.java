@@ -1,9 +1,17 @@
 package io.balsa.raft.spring;
 
+import java.util.stream.Collectors;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Whether this process is a node or a client of the nodes. */
@@ -30,12 +38,36 @@ abstract sealed class ProcessRole extends SpringBootCondition {
 
   @Override
   public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata type) {
-    ClusterMembers cluster =
-        ClusterMembers.of(
-            Binder.get(context.getEnvironment()).bindOrCreate("balsa", BalsaProperties.class));
+    ClusterMembers cluster = ClusterMembers.of(bind(context.getEnvironment()));
     String reason =
         "this process, %s, is %s balsa.members %s"
             .formatted(cluster.id(), cluster.isClient() ? "not in" : "a node of", cluster.nodes());
     return new ConditionOutcome(cluster.isClient() == isClient, reason);
+  }
+
+  /**
+   * Reads the properties, and refuses unknown ones. Environment variables and system properties are
+   * exempt, because the tool and the library have their own, such as BALSA_NODES and balsa.skip.
+   * With {@code ignoreUnknownFields = false}, Spring Boot would print the value of the unknown
+   * property, which may be a private key or a password.
+   */
+  private static BalsaProperties bind(Environment environment) {
+    BindHandler strict =
+        new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
+    try {
+      return Binder.get(environment)
+          .bindOrCreate("balsa", Bindable.of(BalsaProperties.class), strict);
+    } catch (BindException e) {
+      if (e.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
+        throw new InvalidPropertyException(
+            unknown.getUnboundProperties().stream()
+                .map(p -> "%s is an unknown property (%s).".formatted(p.getName(), p.getOrigin()))
+                .collect(Collectors.joining(System.lineSeparator())),
+            "Correct the name, or remove the property. docs/reference/configuration.md lists all"
+                + " properties, and the settings that need a NodeCustomizer or a JVM option.",
+            null);
+      }
+      throw e;
+    }
   }
 }

@@ -321,7 +321,7 @@ class ReplicasTest {
   }
 
   /** Returns the text that Spring Boot prints instead of a stack trace. */
-  private static String explain(Throwable failure, Environment environment) {
+  static String explain(Throwable failure, Environment environment) {
     for (FailureAnalyzer analyzer :
         SpringFactoriesLoader.forDefaultResourceLocation()
             .load(

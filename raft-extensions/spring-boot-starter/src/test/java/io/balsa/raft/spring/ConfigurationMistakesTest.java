@@ -1,0 +1,174 @@
+package io.balsa.raft.spring;
+
+import static io.balsa.raft.spring.ReplicasTest.explain;
+import static io.balsa.raft.spring.ReplicasTest.freeAddresses;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.springframework.core.env.StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+import static org.springframework.core.env.StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
+
+import io.balsa.raft.transport.netty.certificates.PastedKey;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.DefaultResourceLoader;
+
+/** Mistakes in the configuration that must fail the start, and the correct uses next to them. */
+class ConfigurationMistakesTest {
+  @TempDir private Path directory;
+  private ClassLoader loader = getClass().getClassLoader();
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "jar:file:/orders/target/orders.jar!/",
+        "jar:file:/orders/target/classes/orders.jar!/",
+        "file:/workspace/BOOT-INF/classes/", // buildpacks
+        "file:/app/classes/", // Jib
+        "file:/build/classes/app/BOOT-INF/classes/",
+        "file:/srv/out/production/orders/config/",
+        "file:/tomcat/webapps/orders/WEB-INF/classes/"
+      })
+  void packagedServiceNeedsItsMembers(String root) throws IOException {
+    loadFrom(root);
+    assertThat(refusal(() -> start("--spring.profiles.active=clutser")))
+        .contains("balsa.members", "clutser");
+  }
+
+  @Test
+  void packagedServiceStartsWithTheSuggestedArguments() throws IOException {
+    loadFrom("jar:file:/orders.jar!/");
+    String suggested = catchThrowable(this::start).getMessage().replaceFirst("(?s).*? --", "--");
+    String local =
+        suggested
+            .replace("n1=localhost:7001", freeAddresses("n1"))
+            .replace("=data", "=" + directory);
+    assertThatNoException().isThrownBy(() -> start(local.split(" (?=--)")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "file:/orders/target/classes/",
+        "file:/C:/My%20Projects/orders/target/test-classes/", // Failsafe uses the jar for the rest
+        "file:/orders/build/classes/java/main/",
+        "file:/orders/build/classes/kotlin/test/",
+        "file:/orders/out/production/classes/", // IntelliJ IDEA
+        "file:/orders/bin/main/" // Eclipse and VS Code with Gradle
+      })
+  void serviceInDevelopmentNeedsNoProperties(String root) throws IOException {
+    loadFrom(root);
+    assertThatNoException().isThrownBy(this::start);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"balsa.member", "balsa.skip", "balsa.tls.administrator"})
+  void refusesAnUnknownProperty(String name) throws IOException {
+    Path file = Files.writeString(directory.resolve("own.properties"), name + "=x");
+    assertThat(refusal(() -> start("--" + name + "=x"))).contains(name);
+    assertThat(refusal(() -> start("--spring.config.import=" + file.toUri())))
+        .contains(name, "own.properties");
+  }
+
+  @Test
+  void ignoresTheVariablesOfTheToolAndSystemProperties() {
+    StandardEnvironment environment = new StandardEnvironment();
+    MutablePropertySources sources = environment.getPropertySources();
+    sources.addFirst(
+        new SystemEnvironmentPropertySource(
+            SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
+            Map.of("BALSA_NODES", "localhost:7001", "BALSA_TOOL_KEY", "ops.key")));
+    sources.addFirst(
+        new MapPropertySource(
+            SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME, Map.of("balsa.skip", "default:17")));
+    assertThatNoException().isThrownBy(() -> service().environment(environment).run().close());
+  }
+
+  @Test
+  void acceptsAListThatOverridesALongerOne() throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("own.yaml"), "balsa.members: [a:7001, b:7001, c:7001]");
+    assertThatNoException()
+        .isThrownBy(
+            () ->
+                start(
+                    "--spring.config.import=" + file.toUri(),
+                    "--balsa.members=" + freeAddresses("n1"),
+                    "--balsa.id=n1",
+                    "--balsa.data=" + directory.resolve("n1"),
+                    "--balsa.insecure=true"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.balsa.raft.transport.netty.certificates.PastedKey#forms")
+  void neverRepeatsAKeyThatWasGivenAsAPath(PastedKey key) throws IOException {
+    Path certificate = Files.createFile(directory.resolve("n1.pem"));
+    for (String name : List.of("balsa.tls.key", "balsa.tls.private-key")) {
+      String report =
+          refusal(
+              () ->
+                  start(
+                      "--balsa.members=n1=localhost:7001",
+                      "--balsa.id=n1",
+                      "--balsa.data=" + directory.resolve("n1"),
+                      "--balsa.tls.cluster=orders",
+                      "--balsa.tls.certificate=" + certificate,
+                      "--" + name + "=" + key.text()));
+      assertThat(report).doesNotContain(key.excerpt()).contains(name);
+    }
+  }
+
+  /** Makes the class path of the service appear to have a single root. */
+  private void loadFrom(String root) throws IOException {
+    URL url = URI.create(root).toURL();
+    loader =
+        new ClassLoader(getClass().getClassLoader()) {
+          @Override
+          public Enumeration<URL> getResources(String name) throws IOException {
+            return name.isEmpty()
+                ? Collections.enumeration(List.of(url))
+                : super.getResources(name);
+          }
+        };
+  }
+
+  private SpringApplicationBuilder service() {
+    return new SpringApplicationBuilder(ReplicasTest.Service.class)
+        .web(WebApplicationType.NONE)
+        .resourceLoader(new DefaultResourceLoader(loader));
+  }
+
+  private void start(String... arguments) {
+    service().run(arguments).close();
+  }
+
+  /** Returns all that Spring Boot may print about the failure: its report and the stack trace. */
+  private static String refusal(ThrowingCallable start) {
+    Throwable failure = catchThrowable(start);
+    assertThat(failure).as("the failure of the start").isNotNull();
+    StringWriter trace = new StringWriter();
+    failure.printStackTrace(new PrintWriter(trace));
+    return explain(failure, new StandardEnvironment()) + trace;
+  }
+}
