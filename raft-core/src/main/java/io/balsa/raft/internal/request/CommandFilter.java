@@ -21,15 +21,19 @@ public final class CommandFilter {
   private final NodeSettings settings;
   private final Measurements measurements;
 
-  public CommandFilter(NodeSettings settings, Measurements measurements) {
+  /** Whether the state machine overrides the check. Each check copies the command of a session. */
+  private final boolean hasCheck;
+
+  public CommandFilter(NodeSettings settings, boolean hasCheck, Measurements measurements) {
+    this.hasCheck = hasCheck;
     this.settings = settings;
     this.measurements = measurements;
   }
 
   /** Fails the proposals with an unknown command, and removes them from the list. */
   public void refuseUnknown(List<Proposal> proposals) {
-    if (!settings.checksCommands() || proposals.isEmpty()) {
-      return; // saves the copy of each command of a session
+    if (!hasCheck || proposals.isEmpty()) {
+      return;
     }
     ThreadState before = ThreadState.ofCurrentThread();
     Thread.currentThread().setContextClassLoader(settings.applicationLoader());

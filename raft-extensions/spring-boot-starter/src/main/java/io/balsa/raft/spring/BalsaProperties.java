@@ -1,9 +1,11 @@
 package io.balsa.raft.spring;
 
+import java.time.LocalDate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.format.annotation.DateTimeFormat;
 
 /**
  * The properties of the node in an application.
@@ -16,6 +18,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param id The id of this process. The default is its host name up to the first dot. If members do
  *     not contain the id, the process is a client of the nodes.
  * @param data The directory of the node. It must survive a restart of the process.
+ * @param bootstrapUntil The last day, in UTC and as yyyy-mm-dd, on which empty nodes may create a
+ *     new cluster. Set it to a fixed day shortly after the first start; it then expires by itself.
+ *     It is not needed on localhost.
  * @param insecure Whether connections use neither encryption nor authentication. Use it only on one
  *     machine or in a trusted network.
  * @param tls The keys for encrypted and authenticated connections.
@@ -25,6 +30,7 @@ public record BalsaProperties(
     @DefaultValue List<String> members,
     @Nullable String id,
     @Nullable String data,
+    @DateTimeFormat(iso = DateTimeFormat.ISO.DATE) @Nullable LocalDate bootstrapUntil,
     boolean insecure,
     @Nullable Keys tls) {
 

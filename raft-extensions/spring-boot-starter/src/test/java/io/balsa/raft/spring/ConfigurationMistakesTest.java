@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.core.env.StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
 import static org.springframework.core.env.StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME;
 
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.status.NodeStatus;
+import io.balsa.raft.transport.netty.FreePort;
 import io.balsa.raft.transport.netty.certificates.PastedKey;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,6 +23,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
@@ -136,6 +141,41 @@ class ConfigurationMistakesTest {
                       "--balsa.tls.certificate=" + certificate,
                       "--" + name + "=" + key.text()));
       assertThat(report).doesNotContain(key.excerpt()).contains(name);
+    }
+  }
+
+  /** A member with a host name listens on all interfaces. */
+  private ConfigurableApplicationContext startReachable(String yaml) throws IOException {
+    Path file = Files.writeString(directory.resolve("own.yaml"), yaml);
+    return service()
+        .run(
+            "--spring.config.import=" + file.toUri(),
+            "--balsa.members=n1.invalid:" + FreePort.find(),
+            "--balsa.id=n1",
+            "--balsa.data=" + directory.resolve("n1"),
+            "--balsa.insecure=true");
+  }
+
+  @Test
+  void reachableNodeCreatesAClusterOnlyWithAValidDate() throws Exception {
+    for (String yaml : List.of("other: property", "balsa.bootstrap-until: 2020-01-31")) {
+      try (ConfigurableApplicationContext service = startReachable(yaml)) {
+        NodeStatus.Health health = service.getBean(RaftNode.class).status().health();
+        assertThat(health.state()).isEqualTo(NodeStatus.State.WAITING);
+        assertThat(health.problem()).contains(directory.toString(), "balsa.bootstrap-until");
+      }
+    }
+    try (ConfigurableApplicationContext service =
+        startReachable("balsa.bootstrap-until: 9999-12-31")) {
+      service.getBean(RaftNode.class).ready().get(2, TimeUnit.MINUTES);
+    }
+  }
+
+  @Test
+  void temporaryNodeIgnoresAnExpiredDate() throws Exception {
+    try (ConfigurableApplicationContext service =
+        service().run("--balsa.bootstrap-until=2020-01-31")) {
+      service.getBean(RaftNode.class).ready().get(2, TimeUnit.MINUTES);
     }
   }
 
