@@ -42,7 +42,7 @@ final class NewVotersCaughtUp implements Invariant {
       reached.merge(id, evidence.node(id).durableIndex, Math::max);
       inForce.remove(id);
     } else if (observation instanceof Observation.Wiped) {
-      reached.remove(id);
+      // The reached index stays, because the leader may still act on the last acknowledgment.
       inForce.remove(id);
     } else if (observation instanceof Observation.Decided o
         && o.decision() instanceof Decision.Reconfigured d) {

@@ -109,7 +109,8 @@ public sealed interface Observation {
   record Killed(NodeId node) implements Observation {}
 
   /**
-   * A node has lost its disk. A later node with the same id is a new node.
+   * A node has lost its disk. A later node with the same id is a new node. A Multi-Raft host
+   * reports the loss again when it joins the group, so an invariant must tolerate repetitions.
    *
    * @param node the node
    */

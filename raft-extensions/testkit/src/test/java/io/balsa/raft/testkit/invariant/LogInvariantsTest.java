@@ -163,6 +163,30 @@ class LogInvariantsTest {
         .commits("a", 3);
   }
 
+  /** The acknowledgment of b may reach the leader after b has lost its disk. */
+  @Test
+  void lostDiskStillCounts() {
+    aLeadsAndHasTwoEntries()
+        .kept("b", noOp(1, 1), entry(2, 1))
+        .wiped("b")
+        .wiped("b")
+        .commits("a", 1)
+        .started("b", 0, null, 0)
+        .wiped("b")
+        .commits("a", 2);
+  }
+
+  @Test
+  void lostDiskCountsOnlyForItsNodeAndItsSyncedEntries() {
+    aLeadsAndHasTwoEntries()
+        .kept("b", noOp(1, 1))
+        .written("b", entry(2, 1))
+        .wiped("b")
+        .kept("d", noOp(1, 1), entry(2, 1))
+        .wiped("d")
+        .fails(s -> s.commits("a", 2), "a commits 2@1");
+  }
+
   @Test
   void differentEntryDoesNotCount() {
     aLeadsAndHasTwoEntries()
@@ -329,6 +353,12 @@ class LogInvariantsTest {
         .written("d", entry(2, 1, PREPARED))
         .fails(s -> s.reconfigures("a", WITH_D, 3), "d a voter");
     aPreparesD().kept("d", entry(2, 1, PREPARED)).reconfigures("a", WITH_D, 3);
+  }
+
+  @Test
+  void newVoterMayLoseItsDiskAfterCatchingUp() {
+    aPreparesD().kept("d", entry(2, 1, PREPARED)).wiped("d").reconfigures("a", WITH_D, 3);
+    aPreparesD().wiped("d").fails(s -> s.reconfigures("a", WITH_D, 3), "d a voter");
   }
 
   @Test

@@ -136,6 +136,10 @@ final class Script {
     return tell(new Observation.Killed(id(node)));
   }
 
+  Script wiped(String node) {
+    return tell(new Observation.Wiped(id(node)));
+  }
+
   Script written(String node, Entry... entries) {
     return tell(new Observation.Written(id(node), List.of(entries)));
   }
