@@ -6,7 +6,8 @@ enum Refusal {
   OTHER_FOUNDERS("it was started with another list of members, or another digest() of its state"),
   OTHER_INCARNATION(
       "it has lost its data, or uses another directory. A leader adds it again, but an election"
-          + " needs a majority of the former directories"),
+          + " needs a majority of the former directories. If these are gone for good, see"
+          + " \"Majority lost\" in docs/operate/runbooks.md"),
   NOT_AWAITED("this node waits for another cluster"),
   UNKNOWN_NODE("it is not among the members that this node knows"),
   DUPLICATE(

@@ -9,6 +9,7 @@ import io.balsa.raft.cli.output.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +81,31 @@ class BalsaTest {
     JsonObject json = JsonParser.parseString(balsa("status", "--json").out).getAsJsonObject();
     assertThat(json.get("nodes").getAsJsonArray()).hasSize(3);
     assertThat(json.get("leader").getAsString()).startsWith("n");
+  }
+
+  @Test
+  @Tag("slow")
+  void lostMajorityLeadsToItsRunbook(@TempDir Path data) throws IOException {
+    try (LocalCluster other = new LocalCluster(data)) {
+      String nodes = other.address("n1");
+      await(ExitCode.OK, "status", "--nodes", nodes);
+      other.stop("n2");
+      other.stop("n3");
+      for (String id : List.of("n2", "n3")) {
+        Files.move(data.resolve(id), data.resolve("lost-" + id));
+        other.start(id);
+      }
+      Result status =
+          await(
+              result ->
+                  result.out.contains("n1 has no connection to n2, although both run: it has lost")
+                      && result.out.contains("n2 has no connection to n1"),
+              "status",
+              "--nodes",
+              nodes);
+      assertThat(status.exitCode).isEqualTo(ExitCode.NO);
+      assertThat(status.out).contains("Majority lost").doesNotContain("network");
+    }
   }
 
   @Test

@@ -271,13 +271,9 @@ public record ClusterView(
       boolean runs = nodes.containsKey(peer.id()) || hidden.containsKey(peer.id());
       boolean isMember = configuration.member(peer.id()) != null;
       if (runs && isMember && peer.duration().compareTo(startTime) > 0) {
-        boolean isRefused = peer.reason().startsWith("connection refused: ");
-        boolean hasNextStep = isRefused || peer.reason().contains(". ");
-        String nextStep =
-            hasNextStep ? "" : ". Check the network from " + node.id() + " to " + peer.id();
         problems.add(
-            "%s has no connection to %s, although both run: %s%s"
-                .formatted(node.id(), peer.id(), peer.reason(), nextStep));
+            "%s has no connection to %s, although both run: %s"
+                .formatted(node.id(), peer.id(), peer.reason()));
       }
     }
   }
