@@ -59,6 +59,7 @@ final class CanStopCommand implements Callable<Integer> {
     NodeStatus.Check check = check(id);
     while (!check.ok() && System.nanoTime() - end < 0) {
       Thread.sleep(PAUSE_MILLIS);
+      connection.frozenNodes().forget();
       check = check(id);
     }
     String chosen = node == null ? " (checked " + id + ")" : "";

@@ -4,6 +4,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.view.ClusterView;
 import io.balsa.raft.cli.view.Clusters;
 import io.balsa.raft.cli.view.Failures;
+import io.balsa.raft.cli.view.FrozenNodes;
 import io.balsa.raft.cli.view.HostConnections;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.Configuration;
@@ -36,6 +37,7 @@ final class ClusterReader {
       CompletableFuture<NodeStatus> status, CompletableFuture<List<NodeEvent>> events) {}
 
   private final HostConnections hosts;
+  private final FrozenNodes frozen;
   private final String group;
   private final Map<NodeId, NodeStatus> nodes = new TreeMap<>();
   private final Map<NodeId, List<NodeEvent>> events = new TreeMap<>();
@@ -50,8 +52,9 @@ final class ClusterReader {
   /** The clusters with a leader. The view shows only the first one. */
   private final Set<UUID> led = new LinkedHashSet<>();
 
-  private ClusterReader(HostConnections hosts, String group) {
+  private ClusterReader(HostConnections hosts, FrozenNodes frozen, String group) {
     this.hosts = hosts;
+    this.frozen = frozen;
     this.group = group;
   }
 
@@ -67,7 +70,7 @@ final class ClusterReader {
 
   /** Keeps the connections, because a second one to an address can lead to another node. */
   static ClusterView read(Connection connection, HostConnections hosts) {
-    ClusterReader reader = new ClusterReader(hosts, connection.group());
+    ClusterReader reader = new ClusterReader(hosts, connection.frozenNodes(), connection.group());
     reader.ask(connection.nodes());
     if (reader.led.size() > 1) {
       throw new IllegalArgumentException(
@@ -80,7 +83,7 @@ final class ClusterReader {
   /** Reads a group. Several clusters with its name are among the problems of the view. */
   static ClusterView inspect(Connection connection, String group) {
     try (HostConnections hosts = connection.openHosts()) {
-      ClusterReader reader = new ClusterReader(hosts, group);
+      ClusterReader reader = new ClusterReader(hosts, connection.frozenNodes(), group);
       reader.ask(connection.nodes());
       return reader.complete();
     }
@@ -157,7 +160,9 @@ final class ClusterReader {
     Map<String, Responses> responses = new LinkedHashMap<>();
     for (String address : asked) {
       RaftAdmin admin = hosts.group(address, group);
-      responses.put(address, new Responses(admin.status(), admin.events()));
+      responses.put(
+          address,
+          new Responses(frozen.ask(address, admin::status), frozen.ask(address, admin::events)));
     }
     responses.forEach(this::addCluster);
     responses.forEach(this::add);

@@ -60,12 +60,14 @@ final class StatusCommand implements Callable<Integer> {
     int exitCode = show();
     while (watch) {
       Thread.sleep(PAUSE_MILLIS);
+      connection.frozenNodes().forget();
       exitCode = show();
     }
     return exitCode;
   }
 
   private boolean isHealthy() {
+    connection.frozenNodes().forget();
     try {
       return readHealth();
     } catch (RaftException e) {

@@ -16,6 +16,7 @@ public final class HostConnections implements AutoCloseable {
 
   private final List<String> nodes;
   private final BiFunction<String, String, RaftAdmin> connector;
+  private final FrozenNodes frozen;
   private final Map<String, RaftAdmin> open = new HashMap<>();
 
   /**
@@ -23,10 +24,13 @@ public final class HostConnections implements AutoCloseable {
    *
    * @param nodes each {@code host:port} or {@code id=host:port}
    * @param connector opens a connection to an address and a group
+   * @param frozen the addresses for which {@link #read} does not wait again
    */
-  public HostConnections(List<String> nodes, BiFunction<String, String, RaftAdmin> connector) {
+  public HostConnections(
+      List<String> nodes, BiFunction<String, String, RaftAdmin> connector, FrozenNodes frozen) {
     this.nodes = nodes;
     this.connector = connector;
+    this.frozen = frozen;
   }
 
   /** Asks all hosts for their groups. Throws if no host responds. */
@@ -36,7 +40,7 @@ public final class HostConnections implements AutoCloseable {
 
   /** Like {@link #read()}, for other items than those of the constructor. */
   public HostsView read(List<String> others) {
-    return HostsView.read(others, this::groups);
+    return HostsView.read(others, node -> frozen.ask(HostsView.address(node), () -> groups(node)));
   }
 
   /** A host without groups reports no id, so it must confirm the one that the user has given. */

@@ -25,7 +25,7 @@ public final class HostsWatch implements AutoCloseable {
 
   public HostsWatch(List<String> nodes, BiFunction<String, String, RaftAdmin> connector) {
     this.nodes = nodes;
-    hosts = new HostConnections(nodes, connector);
+    hosts = new HostConnections(nodes, connector, new FrozenNodes());
   }
 
   /**
