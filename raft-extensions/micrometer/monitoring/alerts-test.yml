@@ -24,3 +24,22 @@ tests:
           - {labels: '{alertname="BalsaGroupsNotReady"}', value: 1}
           - {labels: '{alertname="BalsaGroupsCondition"}', value: 1}
       - {expr: ALERTS, eval_time: 40m, exp_samples: []}
+  - interval: 15s
+    input_series:
+      # All state machines stop after a minute, but the cluster keeps its leader.
+      - {series: 'balsa_raft_has_leader{job="stopped", node="n1"}', values: 1x40}
+      - {series: 'balsa_raft_ready{job="stopped", node="n1"}', values: 1x3 0x20 1x15}
+      - {series: 'balsa_raft_ready{job="stopped", node="n2"}', values: 1x3 0x20 1x15}
+      # A ready group does not hide another group of the same hosts.
+      - {series: 'balsa_raft_ready{job="hosts", group="stopped", node="h1"}', values: 1x3 0x20 1x15}
+      - {series: 'balsa_raft_ready{job="hosts", group="working", node="h1"}', values: 1x40}
+      # Neither a single stopped node nor an election is an outage.
+      - {series: 'balsa_raft_ready{job="working", node="n1"}', values: 0x40}
+      - {series: 'balsa_raft_ready{job="working", node="n2"}', values: 1x10 0 1x28}
+    promql_expr_test:
+      - expr: count by (job, group) (last_over_time(ALERTS{alertstate="firing", severity="critical"}[10m]))
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{job="stopped"}', value: 1}
+          - {labels: '{job="hosts", group="stopped"}', value: 1}
+      - {expr: ALERTS, eval_time: 10m, exp_samples: []}

@@ -9,13 +9,13 @@ groups:
         annotations:
           summary: "Prometheus reaches no node of {{ $labels.job }}"
           runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#no-leader
-      - alert: BalsaNoLeader
-        expr: max by (job, group) (balsa_raft_has_leader) == 0
+      - alert: BalsaNoNodeReady
+        expr: max by (job, group) (balsa_raft_ready) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.job }} has no leader, and executes no commands"
-          runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#no-leader
+          summary: "No node of {{ $labels.job }}{{ with $labels.group }}, group {{ . }},{{ end }} can serve requests"
+          runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#no-node-is-ready
       - alert: BalsaNodeDown
         expr: up{job=~"balsa.*"} == 0
         for: 1m

@@ -64,7 +64,7 @@ has_data 'balsa_raft_leader_changes_total{reason="connection"} == 1'
 
 step "the next leader is killed"
 kill -9 "$(cat "$example/target/$(leader).pid")"
-await has_data 'ALERTS{alertname="BalsaNoLeader", alertstate="firing"}'
+await has_data 'ALERTS{alertname="BalsaNoNodeReady", alertstate="firing"}'
 
 step "the last node stops"
 kill $cluster

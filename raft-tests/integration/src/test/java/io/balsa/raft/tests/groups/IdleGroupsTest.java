@@ -218,6 +218,18 @@ class IdleGroupsTest {
   }
 
   /** With one entry at each tick, periodic timers would fall behind without a limit. */
+  /** Otherwise, the alert for a group without a ready node would fire for idle groups. */
+  @Test
+  void quiescentGroupsAreReadyAlsoAfterElections() {
+    hosts.remove("h1").close();
+    runFor(10);
+    turns.runUntil(this::allAreQuiescent);
+    assertThat(hosts.values())
+        .flatMap(host -> host.groups().values())
+        .hasSize(2 * GROUPS)
+        .allMatch(node -> node.status().ready().ok());
+  }
+
   @Test
   void manyDueTimersDoNotWaitForTicks() throws IOException {
     int[] fired = new int[1];
