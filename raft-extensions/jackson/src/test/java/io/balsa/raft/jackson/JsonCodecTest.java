@@ -41,6 +41,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -116,6 +117,31 @@ class JsonCodecTest {
             "start":"1970-01-01T00:00:00Z","length":"PT1H"}""");
     assertThat(echo(text(plan))).isEqualTo(plan);
     assertThat(echo(text(new Clear()))).isEqualTo(new Clear());
+  }
+
+  /** Before Java 19, {@code toString} printed 1.23456792E8 and 1.9999999999999998E23. */
+  @Test
+  void digitsDoNotDependOnTheJdk() throws IOException {
+    record Usage(
+        float bytes,
+        double[] totals,
+        OptionalDouble mean,
+        Map<Float, Double> byFloat,
+        Map<Double, Float> byDouble) {}
+    float bytes = 123_456_789f;
+    double total = 2e23;
+    Usage usage =
+        new Usage(
+            bytes,
+            new double[] {total},
+            OptionalDouble.of(total),
+            Map.of(bytes, total),
+            Map.of(total, bytes));
+    assertThat(json.write(usage))
+        .isEqualTo(
+            """
+            {"bytes":1.2345679E8,"totals":[2.0E23],"mean":2.0E23,\
+            "byFloat":{"1.2345679E8":2.0E23},"byDouble":{"2.0E23":1.2345679E8}}""");
   }
 
   @Test
