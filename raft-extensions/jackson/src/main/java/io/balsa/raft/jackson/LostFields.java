@@ -1,0 +1,75 @@
+package io.balsa.raft.jackson;
+
+import static io.balsa.raft.jackson.SupportedTypes.annotations;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the fields that Jackson would silently drop. Even a record can have such a field, because
+ * Kotlin generates no accessor for a private property.
+ */
+final class LostFields {
+  /** With these annotations, the application decides which fields of a class to write. */
+  private static final Set<String> OWN_FIELDS =
+      Set.of("JsonValue", "JsonAnyGetter", "JsonAutoDetect");
+
+  private static final Set<String> WRITTEN =
+      Set.of("JsonProperty", "JsonGetter", "JsonSerialize", "JsonUnwrapped");
+
+  private LostFields() {}
+
+  /**
+   * Throws an {@link IllegalArgumentException} if a record or a mapped class would lose a field.
+   */
+  static void check(Class<?> type) {
+    if (annotations(type).anyMatch("JsonSerialize"::equals)
+        || SupportedTypes.elements(type)
+            .flatMap(SupportedTypes::annotations)
+            .anyMatch(OWN_FIELDS::contains)) {
+      return;
+    }
+    for (Field field : SupportedTypes.fields(type).filter(f -> !isLeftOutOnPurpose(f)).toList()) {
+      String lost = "JsonCodec would lose %s.%s, ".formatted(type.getSimpleName(), field.getName());
+      JsonProperty property = field.getAnnotation(JsonProperty.class);
+      if (property != null && property.access().name().endsWith("_ONLY")) {
+        throw new IllegalArgumentException(
+            lost + "which is " + property.access() + ": remove the access from its @JsonProperty");
+      } else if (!isWritten(type, field)) {
+        throw new IllegalArgumentException(
+            lost
+                + "which Jackson does not write: add @JsonProperty (in Kotlin, @field:JsonProperty), or @JsonIgnore to leave it out");
+      }
+    }
+  }
+
+  private static boolean isLeftOutOnPurpose(Field field) {
+    return field.isSynthetic()
+        || Modifier.isTransient(field.getModifiers())
+        || field.isAnnotationPresent(JsonIgnore.class);
+  }
+
+  private static boolean isWritten(Class<?> type, Field field) {
+    return Modifier.isPublic(field.getModifiers())
+        || annotations(field).anyMatch(WRITTEN::contains)
+        || Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+            .anyMatch(method -> method.getParameterCount() == 0 && isGetter(method, field));
+  }
+
+  private static boolean isGetter(Method method, Field field) {
+    boolean isAnnotated = annotations(method).anyMatch(WRITTEN::contains);
+    boolean isRecord = field.getDeclaringClass().isRecord();
+    boolean hasPlainName = method.getName().equals(field.getName());
+    boolean hasBeanName =
+        Stream.of("get", "is")
+            .anyMatch(p -> method.getName().equalsIgnoreCase(p + field.getName()));
+    return isAnnotated
+        ? hasPlainName || hasBeanName
+        : Modifier.isPublic(method.getModifiers()) && (isRecord ? hasPlainName : hasBeanName);
+  }
+}
