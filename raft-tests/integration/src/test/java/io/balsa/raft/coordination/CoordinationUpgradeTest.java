@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
-import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.CoordinationCommand.Acquire;
 import io.balsa.raft.coordination.CoordinationCommand.Add;
+import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.StateMachineDriver;
+import io.balsa.raft.testkit.internal.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,13 +133,15 @@ class CoordinationUpgradeTest {
   }
 
   /** Otherwise, this node would lose a command that nodes with the next release execute. */
-  @Tag("slow")
   @Test
-  void coordinationAloneStopsAtACommandOfAService() throws IOException {
+  void coordinationAloneStopsAtACommandOfAServiceInItsLog() throws IOException {
+    try (RaftNode<?> node = start(Release.BOTH)) {
+      use(node, Release.BOTH, 1);
+    }
     try (RaftNode<?> node = start(Release.LOCKS)) {
-      use(node, Release.LOCKS, 1);
-      assertThatThrownBy(() -> node.propose(ORDER).join())
-          .hasCauseInstanceOf(OutcomeUnknownException.class);
+      Await.until(
+          "the node is outdated",
+          () -> node.status().health().state() == NodeStatus.State.OUTDATED);
     }
     try (RaftNode<?> node = start(Release.BOTH)) {
       use(node, Release.BOTH, 2);
