@@ -4,9 +4,11 @@ import static io.balsa.raft.jackson.SupportedTypes.annotations;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -36,14 +38,21 @@ final class LostFields {
     }
     for (Field field : SupportedTypes.fields(type).filter(f -> !isLeftOutOnPurpose(f)).toList()) {
       String lost = "JsonCodec would lose %s.%s, ".formatted(type.getSimpleName(), field.getName());
-      JsonProperty property = field.getAnnotation(JsonProperty.class);
-      if (property != null && property.access().name().endsWith("_ONLY")) {
-        throw new IllegalArgumentException(
-            lost + "which is " + property.access() + ": remove the access from its @JsonProperty");
-      } else if (!isWritten(type, field)) {
+      List<AnnotatedElement> sources = sources(type, field);
+      for (AnnotatedElement source : sources) {
+        JsonProperty property = source.getAnnotation(JsonProperty.class);
+        if (property != null && property.access().name().endsWith("_ONLY")) {
+          throw new IllegalArgumentException(
+              lost
+                  + "which is "
+                  + property.access()
+                  + ": remove the access from its @JsonProperty");
+        }
+      }
+      if (sources.isEmpty()) {
         throw new IllegalArgumentException(
             lost
-                + "which Jackson does not write: add @JsonProperty (in Kotlin, @field:JsonProperty), or @JsonIgnore to leave it out");
+                + "which Jackson does not map: add @JsonProperty (in Kotlin, @field:JsonProperty), or @JsonIgnore to leave it out");
       }
     }
   }
@@ -54,11 +63,15 @@ final class LostFields {
         || field.isAnnotationPresent(JsonIgnore.class);
   }
 
-  private static boolean isWritten(Class<?> type, Field field) {
-    return Modifier.isPublic(field.getModifiers())
-        || annotations(field).anyMatch(WRITTEN::contains)
-        || Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
-            .anyMatch(method -> method.getParameterCount() == 0 && isGetter(method, field));
+  /** Returns the field and the getters from which Jackson takes the value of a field. */
+  private static List<AnnotatedElement> sources(Class<?> type, Field field) {
+    boolean isVisible =
+        Modifier.isPublic(field.getModifiers()) || annotations(field).anyMatch(WRITTEN::contains);
+    Stream<Method> getters =
+        Stream.concat(Stream.of(type.getMethods()), Stream.of(type.getDeclaredMethods()))
+            .filter(method -> method.getParameterCount() == 0 && isGetter(method, field));
+    return Stream.<AnnotatedElement>concat(isVisible ? Stream.of(field) : Stream.empty(), getters)
+        .toList();
   }
 
   private static boolean isGetter(Method method, Field field) {
@@ -68,8 +81,11 @@ final class LostFields {
     boolean hasBeanName =
         Stream.of("get", "is")
             .anyMatch(p -> method.getName().equalsIgnoreCase(p + field.getName()));
+    // Jackson derives "xcoord" or "XCoord" from getXCoord, and finds no such field when it reads.
+    boolean isAmbiguous = field.getName().matches(".[A-Z].*");
     return isAnnotated
         ? hasPlainName || hasBeanName
-        : Modifier.isPublic(method.getModifiers()) && (isRecord ? hasPlainName : hasBeanName);
+        : Modifier.isPublic(method.getModifiers())
+            && (isRecord ? hasPlainName : hasBeanName && !isAmbiguous);
   }
 }

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.RequestCodec;
+import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.asm.MemberRemoval;
@@ -100,6 +101,56 @@ class LostFieldsTest {
     record Offer(List<Price> prices) {}
     assertRefused(Seat.class, "Seat.version");
     assertRefused(Offer.class, "Price.cents");
+  }
+
+  /** Jackson does not derive the name {@code xCoord} from this getter. */
+  static final class Point {
+    private final int xCoord;
+
+    @JsonCreator
+    Point(@JsonProperty("xCoord") int x) {
+      xCoord = x;
+    }
+
+    public int getXCoord() {
+      return xCoord;
+    }
+  }
+
+  static final class Receipt {
+    private long id;
+
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public long getId() {
+      return id;
+    }
+  }
+
+  @Test
+  void refusesAGetterWhoseValueJacksonDoesNotReadBack() {
+    assertRefused(Point.class, "Point.xCoord");
+    assertRefused(Receipt.class, "Receipt.id");
+  }
+
+  static final class Article {
+    public final List<String> tags = new ArrayList<>();
+    private final String userId;
+
+    @JsonCreator
+    Article(@JsonProperty("user_id") String author) {
+      userId = author;
+    }
+
+    public String getUserId() {
+      return userId;
+    }
+  }
+
+  @Test
+  void restoresFinalFieldsThatTheCreatorDoesNotSet() {
+    Article article = new Article("ann");
+    article.tags.add("news");
+    assertArrives(article);
   }
 
   static final class Order {
