@@ -1,11 +1,9 @@
 package io.balsa.raft.spring;
 
-import java.time.LocalDate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.format.annotation.DateTimeFormat;
 
 /**
  * The properties of the node in an application.
@@ -30,7 +28,7 @@ public record BalsaProperties(
     @DefaultValue List<String> members,
     @Nullable String id,
     @Nullable String data,
-    @DateTimeFormat(iso = DateTimeFormat.ISO.DATE) @Nullable LocalDate bootstrapUntil,
+    @Nullable String bootstrapUntil,
     boolean insecure,
     @Nullable Keys tls) {
 

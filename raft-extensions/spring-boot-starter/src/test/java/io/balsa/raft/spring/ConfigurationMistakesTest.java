@@ -129,7 +129,7 @@ class ConfigurationMistakesTest {
   @MethodSource("io.balsa.raft.transport.netty.certificates.PastedKey#forms")
   void neverRepeatsAKeyThatWasGivenAsAPath(PastedKey key) throws IOException {
     Path certificate = Files.createFile(directory.resolve("n1.pem"));
-    for (String name : List.of("balsa.tls.key", "balsa.tls.private-key")) {
+    for (String name : List.of("balsa.tls.key", "balsa.tls.private-key", "balsa.tls.bundle")) {
       String report =
           refusal(
               () ->
@@ -158,7 +158,11 @@ class ConfigurationMistakesTest {
 
   @Test
   void reachableNodeCreatesAClusterOnlyWithAValidDate() throws Exception {
-    for (String yaml : List.of("other: property", "balsa.bootstrap-until: 2020-01-31")) {
+    for (String yaml :
+        List.of(
+            "other: property",
+            "balsa.bootstrap-until: 2020-01-31",
+            "balsa.bootstrap-until: ${UNTIL:}")) {
       try (ConfigurableApplicationContext service = startReachable(yaml)) {
         NodeStatus.Health health = service.getBean(RaftNode.class).status().health();
         assertThat(health.state()).isEqualTo(NodeStatus.State.WAITING);
@@ -169,6 +173,12 @@ class ConfigurationMistakesTest {
         startReachable("balsa.bootstrap-until: 9999-12-31")) {
       service.getBean(RaftNode.class).ready().get(2, TimeUnit.MINUTES);
     }
+  }
+
+  @Test
+  void badlyWrittenDateIsRefusedWithItsFormat() {
+    assertThat(refusal(() -> startReachable("balsa.bootstrap-until: 5.1.2027")))
+        .contains("balsa.bootstrap-until", "5.1.2027", "yyyy-mm-dd");
   }
 
   @Test
