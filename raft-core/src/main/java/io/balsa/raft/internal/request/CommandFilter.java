@@ -18,6 +18,9 @@ import java.util.List;
  * outcome, and then reports that instead of the refusal.
  */
 public final class CommandFilter {
+  /** A decoder takes some tens of milliseconds for this many bytes, which heartbeats can spare. */
+  private static final long BYTES_PER_POLL = 1 << 20;
+
   private final NodeSettings settings;
   private final Measurements measurements;
 
@@ -28,6 +31,11 @@ public final class CommandFilter {
     this.hasCheck = hasCheck;
     this.settings = settings;
     this.measurements = measurements;
+  }
+
+  /** Returns the size from which on further proposals wait for the next poll of the event loop. */
+  public long bytesPerPoll() {
+    return hasCheck ? BYTES_PER_POLL : Long.MAX_VALUE;
   }
 
   /** Fails the proposals with an unknown command, and removes them from the list. */

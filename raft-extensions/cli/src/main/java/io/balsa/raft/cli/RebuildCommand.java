@@ -61,7 +61,8 @@ final class RebuildCommand implements Callable<Integer> {
                     replica.summary().configuration().members(),
                     others.configuration().members()),
             name);
-        checkedOthers(hosts.read().existingGroup(name)); // the user may have taken minutes
+        connection.frozenNodes().forget(); // the user may have taken minutes
+        checkedOthers(hosts.read().existingGroup(name));
       }
       RaftAdmin admin = hosts.group(replica.address(), name).onlyAt(host);
       admin.discardReplica().join();

@@ -1,11 +1,13 @@
 package io.balsa.raft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.LocalCluster.Register;
 import io.balsa.raft.cli.output.ExitCode;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.FreePort;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +121,15 @@ class ReachableClusterTest {
     assertThat(balsa(ExitCode.NO, "status", allNodes()))
         .containsSubsequence(data("wrong", "n1").toString(), "balsa.bootstrap-until")
         .contains(data("wrong", "n3").toString());
+  }
+
+  @Tag("slow")
+  @Test
+  void clientLearnsThatTheNodesHaveNoData() throws IOException {
+    start("n1", "wrong", null);
+    try (RaftClient client = RaftClient.builder(address("n1")).insecure().open()) {
+      assertThatThrownBy(() -> client.propose(VALUE).join()).hasMessageContaining("no data");
+    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.spi.Transport;
+import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.tests.support.ForwardingTransport;
@@ -92,6 +93,9 @@ class BootstrapPermissionTest {
     assertThatThrownBy(() -> cluster.result(node.read(Rows::count)))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContainingAll(directoryFirst);
+    assertThat(node.events())
+        .filteredOn(event -> event.kind() == NodeEvent.Kind.NO_RESULT)
+        .anySatisfy(event -> assertThat(event.text()).containsSubsequence(directoryFirst));
   }
 
   @Test

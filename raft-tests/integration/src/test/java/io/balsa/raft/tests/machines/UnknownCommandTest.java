@@ -29,7 +29,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -81,9 +83,11 @@ class UnknownCommandTest {
 
   private static final class Canvas implements TypedStateMachine<Old.Command, String> {
     final List<Integer> painted = new ArrayList<>();
+    volatile boolean hasCodec;
 
     @Override
     public RequestCodec<Old.Command, String> codec() {
+      hasCodec = true;
       return Old.CODEC;
     }
 
@@ -277,6 +281,35 @@ class UnknownCommandTest {
           },
           "Erase");
     }
+  }
+
+  /** Creating a codec can take most of an election timeout, which the event loop does not have. */
+  @Test
+  void startAsksForTheCodecBeforeTheFirstCommand() {
+    Canvas canvas = new Canvas();
+    cluster.start("n1", canvas);
+    assertThat(canvas.hasCodec).isTrue();
+  }
+
+  /** The leader sends its heartbeats between two polls, each of which appends its commands. */
+  @Test
+  void onePollChecksABoundedAmount() {
+    Map<Long, Integer> bytesByLastIndex = new HashMap<>();
+    deploy(
+        () ->
+            new Rows() {
+              @Override
+              public void checkKnown(byte[] command) {
+                bytesByLastIndex.merge(
+                    cluster.node("n1").status().lastIndex(), command.length, Integer::sum);
+              }
+            });
+    List<CompletableFuture<byte[]>> results =
+        IntStream.range(0, 16)
+            .mapToObj(i -> cluster.node("n1").proposeAtMostOnce(new byte[256 << 10]))
+            .toList();
+    results.forEach(cluster::result);
+    assertThat(bytesByLastIndex.values()).allMatch(bytes -> bytes <= 1 << 20);
   }
 
   /** Executes the command "ping" itself, and passes all others on. */
