@@ -52,7 +52,7 @@ final class LostFields {
       if (sources.isEmpty()) {
         throw new IllegalArgumentException(
             lost
-                + "which Jackson does not map: add @JsonProperty (in Kotlin, @field:JsonProperty), or @JsonIgnore to leave it out");
+                + "which Jackson does not map: give the field @JsonProperty (in Kotlin, @field:JsonProperty), or @JsonIgnore to leave it out");
       }
     }
   }
@@ -79,13 +79,23 @@ final class LostFields {
     boolean isRecord = field.getDeclaringClass().isRecord();
     boolean hasPlainName = method.getName().equals(field.getName());
     boolean hasBeanName =
-        Stream.of("get", "is")
-            .anyMatch(p -> method.getName().equalsIgnoreCase(p + field.getName()));
-    // Jackson derives "xcoord" or "XCoord" from getXCoord, and finds no such field when it reads.
-    boolean isAmbiguous = field.getName().matches(".[A-Z].*");
+        (hasName(method, "get", field) || hasName(method, "is", field))
+            && isReadBack(method, field);
     return isAnnotated
         ? hasPlainName || hasBeanName
-        : Modifier.isPublic(method.getModifiers())
-            && (isRecord ? hasPlainName : hasBeanName && !isAmbiguous);
+        : Modifier.isPublic(method.getModifiers()) && (isRecord ? hasPlainName : hasBeanName);
+  }
+
+  /** Jackson derives "xcoord" or "XCoord" from getXCoord, and finds no such field when it reads. */
+  private static boolean isReadBack(Method getter, Field field) {
+    JsonProperty property = getter.getAnnotation(JsonProperty.class);
+    return !field.getName().matches(".[A-Z].*")
+        || (property != null && !property.value().isEmpty())
+        || Stream.of(getter.getDeclaringClass().getMethods())
+            .anyMatch(m -> hasName(m, "set", field));
+  }
+
+  private static boolean hasName(Method method, String prefix, Field field) {
+    return method.getName().equalsIgnoreCase(prefix + field.getName());
   }
 }

@@ -112,8 +112,23 @@ class LostFieldsTest {
       xCoord = x;
     }
 
+    @JsonProperty
     public int getXCoord() {
       return xCoord;
+    }
+  }
+
+  /** The setter has the same irregular name as the getter. */
+  static final class Document {
+    @JsonProperty String title;
+    private String eTag;
+
+    public String getETag() {
+      return eTag;
+    }
+
+    public void setETag(String value) {
+      eTag = value;
     }
   }
 
@@ -130,6 +145,9 @@ class LostFieldsTest {
   void refusesAGetterWhoseValueJacksonDoesNotReadBack() {
     assertRefused(Point.class, "Point.xCoord");
     assertRefused(Receipt.class, "Receipt.id");
+    Document document = new Document();
+    document.setETag("v1");
+    assertArrives(document);
   }
 
   static final class Article {
