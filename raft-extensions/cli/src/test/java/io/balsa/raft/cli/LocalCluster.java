@@ -11,8 +11,10 @@ import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
 
 /** Three nodes with files and sockets, in this process or in another one. */
 final class LocalCluster implements AutoCloseable {
+  /** A command after which each replica has another state. */
+  static final byte[] NONDETERMINISTIC = {'?'};
+
   /** Stores the last command. */
   static class Register implements StateMachine {
     private byte[] value = {};
@@ -51,10 +56,24 @@ final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /** A register in which the command {@link #NONDETERMINISTIC} stores the id of its node. */
+  static Register registerOf(String id) {
+    return new Register() {
+      @Override
+      public byte[] apply(CommandContext context, byte[] command) {
+        boolean differs = Arrays.equals(command, NONDETERMINISTIC);
+        return super.apply(context, differs ? id.getBytes(StandardCharsets.UTF_8) : command);
+      }
+    };
+  }
+
   private final Path directory;
   private final String domain;
   private final Map<String, String> addresses = new TreeMap<>();
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
+
+  /** As in production, the permission expires after the first start. */
+  private LocalDate bootstrapUntil = LocalDate.MAX;
 
   LocalCluster(Path directory) throws IOException {
     this(directory, "");
@@ -71,6 +90,7 @@ final class LocalCluster implements AutoCloseable {
       start("n" + i);
     }
     nodes.values().forEach(node -> node.ready().join());
+    bootstrapUntil = LocalDate.EPOCH;
   }
 
   String address(String id) {
@@ -109,6 +129,7 @@ final class LocalCluster implements AutoCloseable {
             .decorate(domain.isEmpty() ? service -> service : new CoordinationState()::beside)
             .storage(FileStorage.open(directory.resolve(id)))
             .transport(NettyTransport.insecure(address(id)))
+            .bootstrapUntil(bootstrapUntil)
             .electionTimeout(Duration.ofMillis(500));
     if (id.equals("n4")) {
       node.joinExistingCluster(memberAddress(id));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.FileHostStorage;
+import io.balsa.raft.transport.netty.FreePort;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -48,7 +49,7 @@ final class LocalHosts implements AutoCloseable {
           id,
           RaftHost.builder(
                   id,
-                  name -> refused.contains(id + "/" + name) ? null : new LocalCluster.Register())
+                  name -> refused.contains(id + "/" + name) ? null : LocalCluster.registerOf(id))
               .storage(FileHostStorage.open(directory.resolve(id)))
               .transport(transport)
               .electionTimeout(Duration.ofMillis(300))
@@ -58,6 +59,11 @@ final class LocalHosts implements AutoCloseable {
 
   void stop(String id) {
     running.remove(id).close();
+  }
+
+  /** Gives a stopped host another address for its next start. */
+  void move(String id) throws IOException {
+    addresses.put(id, "127.0.0.1:" + FreePort.find());
   }
 
   RaftHost<LocalCluster.Register> host(String id) {
@@ -116,8 +122,8 @@ final class LocalHosts implements AutoCloseable {
   }
 
   private int run(String command, ByteArrayOutputStream out) {
-    String all =
-        command.contains("--nodes") ? "" : nodes(addresses.keySet().toArray(String[]::new));
+    boolean needsNodes = !command.contains("--nodes") && !command.matches("(restore|recover) .*");
+    String all = needsNodes ? nodes(addresses.keySet().toArray(String[]::new)) : "";
     PrintStream print = new PrintStream(out, true, UTF_8);
     return Balsa.run(print, print, (command + all).split(" "));
   }

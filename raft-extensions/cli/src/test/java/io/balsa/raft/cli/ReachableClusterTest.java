@@ -3,7 +3,6 @@ package io.balsa.raft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.LocalCluster.Register;
 import io.balsa.raft.cli.output.ExitCode;
@@ -32,9 +31,6 @@ class ReachableClusterTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
   private static final LocalDate EXPIRED = LocalDate.of(2020, 1, 1);
   private static final byte[] VALUE = {42};
-
-  /** A command after which each replica has another state. */
-  private static final byte[] NONDETERMINISTIC = {};
 
   @TempDir Path directory;
   private final Map<String, Integer> ports = new TreeMap<>();
@@ -67,15 +63,8 @@ class ReachableClusterTest {
     while (ports.size() < THREE.size()) {
       ports.put(THREE.get(ports.size()), FreePort.find());
     }
-    Register state =
-        new Register() {
-          @Override
-          public byte[] apply(CommandContext context, byte[] command) {
-            return super.apply(context, command.length == 0 ? bytes(id) : command);
-          }
-        };
     RaftNode.Builder<Register> node =
-        RaftNode.builder(id, state)
+        RaftNode.builder(id, LocalCluster.registerOf(id))
             .members(THREE.stream().map(this::member).toList())
             .storage(FileStorage.open(data(disk, id)))
             .transport(NettyTransport.insecure("0.0.0.0:" + ports.get(id)))
@@ -149,7 +138,7 @@ class ReachableClusterTest {
   /** Follows the runbook "The replicas differ", whose restore needs no date. */
   @Test
   void backupOfOneReplicaMakesAllAgreeAgain() throws IOException {
-    bootstrapWith(NONDETERMINISTIC);
+    bootstrapWith(LocalCluster.NONDETERMINISTIC);
     balsa(ExitCode.OK, "leader", "transfer", "n1", allNodes());
     LocalHosts.await(
         () -> nodes.get("n1").status().health().has(Condition.STATES_DIFFER),

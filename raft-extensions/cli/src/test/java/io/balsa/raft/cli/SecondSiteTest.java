@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +53,8 @@ class SecondSiteTest {
     RaftNode.Builder<Register> node =
         RaftNode.builder(id, new Register())
             .storage(FileStorage.open(directory.resolve(disk).resolve(id)))
-            .transport(transports.get(id));
+            .transport(transports.get(id))
+            .bootstrapUntil(joins ? LocalDate.EPOCH : LocalDate.MAX);
     if (joins) {
       node.joinExistingCluster(address(id));
     } else {

@@ -20,10 +20,20 @@ import picocli.CommandLine.Option;
 
 /** A node that counts its commands in a file outside its data directory, as a database would. */
 final class DiskCounterNode implements Callable<Integer>, StateMachine {
+  /** The releases of this node, which differ in their digest. */
+  enum Digest {
+    RIGHT,
+    WRONG,
+    NONE
+  }
+
   @Mixin private NodeOptions options;
 
   @Option(names = "--database", required = true)
   private Path database;
+
+  @Option(names = "--digest")
+  private Digest digest = Digest.RIGHT;
 
   private volatile long count;
   private long index;
@@ -66,7 +76,11 @@ final class DiskCounterNode implements Callable<Integer>, StateMachine {
 
   @Override
   public long digest() {
-    return count;
+    return switch (digest) {
+      case RIGHT -> count;
+      case WRONG -> count ^ ProcessHandle.current().pid();
+      case NONE -> NO_DIGEST;
+    };
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.balsa.raft.examples.counter.PublishedCounter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,9 +54,13 @@ class RollingRestartIT {
 
   @Test
   void noRequestFails() throws Exception {
+    Path options = directory.resolve("options"); // each node reads this file at startup
+    Files.writeString(options, "--bootstrap-until=9999-12-31");
     try (Cluster cluster =
-        TestClusters.configure(CounterNode.class, directory, "--election-timeout=10000")) {
+        TestClusters.configure(
+            CounterNode.class, directory, "--election-timeout=10000", "@" + options)) {
       cluster.start();
+      Files.writeString(options, "--bootstrap-until=2020-01-01");
       String[] addresses =
           cluster.nodes().stream().map(n -> n.config().raftAddress()).toArray(String[]::new);
       try (RaftClient client =

@@ -11,28 +11,32 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes one cluster of processes through the runbooks. Bash runs the page's code blocks, with local
+ * Takes clusters of processes through the runbooks. Bash runs the page's code blocks, with local
  * addresses and paths in place of the printed ones. The test does the steps in between as an
- * operator would: it starts and stops nodes, moves their files and edits their member list.
+ * operator would: it starts and stops nodes, moves their files and edits their member list. As in
+ * production, the permission to bootstrap has expired after the first start.
  */
 @DisabledOnOs(OS.WINDOWS)
 class RunbooksIT {
   private static final Path PAGE = Path.of("../../docs/operate/runbooks.md");
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
   private static final Pattern ADDRESS = Pattern.compile("host(\\d):7001");
-  private static final Pattern NEW_CLUSTER = Pattern.compile("new cluster ([0-9a-f-]{36})");
+  private static final String PERMITTED = "--bootstrap-until=9999-12-31";
+  private static final String EXPIRED = "--bootstrap-until=2020-01-01";
 
   private record Result(int exitCode, String output) {}
 
@@ -48,8 +52,12 @@ class RunbooksIT {
   private final Queue<String> blocks = new ArrayDeque<>();
 
   private List<Integer> ports;
-  private String newCluster = "";
   private long count;
+
+  @BeforeEach
+  void findPorts() throws IOException {
+    ports = FreePorts.find(10);
+  }
 
   @AfterEach
   void killAll() throws InterruptedException {
@@ -60,20 +68,49 @@ class RunbooksIT {
   }
 
   @Test
-  void proceduresKeepTheData() throws Exception {
-    ports = FreePorts.find(10);
+  void maintenanceKeepsTheData() throws Exception {
     members.put("n1", "host1:7001");
-    start("n1");
+    startWith(List.of(PERMITTED), "n1");
     write();
 
     growFromOneNode();
     diskLost();
-    long backedUp = backup();
+    rollingRestartHaltsAtANodeThatIsDown();
+    addALearner();
+    removeANode();
+    addANode();
+    removeANode();
     replaceANode();
     changeAnAddress();
+  }
+
+  @Test
+  void recoveriesKeepTheSurvivingData() throws Exception {
+    bootstrapThreeNodes();
+    long backedUp = backup();
+    write();
+
     restoreIntoTheWrongDirectory();
-    restore(backedUp);
-    majorityLost();
+    count = backedUp;
+    restore();
+    long lostIndex = majorityLost();
+    raiseTheFencingTokens(lostIndex);
+    allAddressesChange();
+    wrongDigest();
+  }
+
+  @Test
+  void wrongReplicasAreRepaired() throws Exception {
+    bootstrapThreeNodes();
+    rebuildADivergedReplica();
+    twoClusters();
+  }
+
+  private void bootstrapThreeNodes() throws Exception {
+    listThreeNodes();
+    startWith(List.of(PERMITTED), "n1", "n2", "n3");
+    run("balsa status --wait=600");
+    write();
   }
 
   private void growFromOneNode() throws Exception {
@@ -85,21 +122,54 @@ class RunbooksIT {
     check();
   }
 
-  /** Hits the node that began alone, and would bootstrap again with its first list. */
+  /** Hits the node that began alone, and that the operator has left with its first member list. */
   private void diskLost() throws Exception {
     open("Disk lost");
     running.remove("n1").kill();
     empty("n1");
     assertThat(bash(blocks.remove()).exitCode()).isOne();
+    members.keySet().retainAll(List.of("n1"));
     start("n1");
+    listThreeNodes();
     check();
   }
 
-  private long backup() throws Exception {
-    open("Backup");
+  private void rollingRestartHaltsAtANodeThatIsDown() throws Exception {
+    open("Rolling restart");
+    String loop = "ssh() { echo restarting $1; }; " + blocks.remove();
+    running.remove("n1").close();
+    Result halted = bash(loop.replace("--wait=120", "--wait=1"));
+    assertThat(halted.exitCode()).isOne();
+    assertThat(halted.output()).doesNotContain("restarting");
+
+    start("n1");
+    assertThat(run(loop)).contains("restarting host3");
+  }
+
+  private void addALearner() throws Exception {
+    open("Add a learner");
     runNextBlock();
+    members.put("n4", "host4:7001");
+    start("n4");
+    assertThat(runNextBlock()).containsPattern("n4 .*learner");
+    write();
+  }
+
+  private void addANode() throws Exception {
+    open("Add a node");
+    members.put("n4", "host4:7001");
+    start("n4");
     runNextBlock();
-    return count;
+    check();
+  }
+
+  private void removeANode() throws Exception {
+    open("Remove a node");
+    runNextBlock();
+    running.remove("n4").close();
+    members.remove("n4");
+    run("balsa status --wait=600");
+    empty("n4");
   }
 
   private void replaceANode() throws Exception {
@@ -122,6 +192,13 @@ class RunbooksIT {
     check();
   }
 
+  private long backup() throws Exception {
+    open("Backup");
+    runNextBlock();
+    runNextBlock();
+    return count;
+  }
+
   /** Both checks must notice that n1 does not use the restored directory. */
   private void restoreIntoTheWrongDirectory() throws Exception {
     restoreFirstNode();
@@ -130,16 +207,14 @@ class RunbooksIT {
     assertThat(bash(blocks.remove()).exitCode()).isOne();
 
     start("n2", "n3");
-    run("balsa status --wait=600"); // an empty cluster is healthy
-    assertThat(bash(blocks.remove()).exitCode()).isOne();
+    assertThat(bash(blocks.remove().replace("--wait=600", "--wait=8")).exitCode()).isOne();
   }
 
-  private void restore(long backedUp) throws Exception {
+  private void restore() throws Exception {
     restoreFirstNode();
     start("n1");
     repeatNextBlockUntilItSucceeds();
     start("n2", "n3");
-    count = backedUp;
     check();
   }
 
@@ -147,21 +222,123 @@ class RunbooksIT {
     open("Restore a backup");
     runNextBlock();
     killAll();
-    empty("n1", "n2", "n3", "n4");
-    listThreeNodes();
+    empty("n1", "n2", "n3");
     runNextBlock();
   }
 
-  private void majorityLost() throws Exception {
-    open("Majority lost");
+  /** Returns the index of the last write, which the survivor has missed. */
+  private long majorityLost() throws Exception {
+    running.remove("n1").close();
+    long survived = count;
+    for (int i = 0; i < 20; i++) {
+      write();
+    }
+    long lostIndex = commitIndex("n2");
     killAll();
     empty("n2", "n3");
-    run("mkdir copies; cp -R data/n1 copies/n1");
+    count = survived;
+    recover("n1");
+    return lostIndex;
+  }
+
+  /** A fencing token is the index of the command that granted the lock. */
+  private void raiseTheFencingTokens(long lostIndex) throws Exception {
+    assertThat(commitIndex("n1")).isLessThan(lostIndex);
+    open("Raise the fencing tokens");
+    runNextBlock();
+    run("mv recovered.backup orders.backup");
+    restore();
+    assertThat(commitIndex("n1")).isGreaterThan(lostIndex);
+  }
+
+  private void allAddressesChange() throws Exception {
+    killAll();
+    ports = FreePorts.find(10);
+    recover("n1", "n2", "n3");
+  }
+
+  private void recover(String... survivors) throws Exception {
+    open("Majority lost");
+    run("rm -rf copies; mkdir copies");
+    for (String id : survivors) {
+      run("cp -R %s/data copies/%s".formatted(id, id));
+    }
     runNextBlock();
     runNextBlock();
     start("n1");
     repeatNextBlockUntilItSucceeds();
+    empty("n2", "n3");
     start("n2", "n3");
+    runNextBlock();
+    check();
+  }
+
+  private void rebuildADivergedReplica() throws Exception {
+    running.remove("n1").close();
+    startFirstNodeWithAWrongDigest();
+    open("Rebuild a diverged replica");
+    running.remove("n1").close();
+    empty("n1");
+    start("n1");
+    check();
+  }
+
+  /** A replica that diverges when it restores a snapshot gets the marker file. */
+  private void wrongDigest() throws Exception {
+    running.remove("n1").close();
+    empty("n1");
+    startFirstNodeWithAWrongDigest();
+    open("Wrong digest");
+    running.remove("n1").close();
+    runNextBlock();
+    restartAllWith("--digest=NONE");
+    runNextBlock();
+    restartAllWith("--digest=RIGHT");
+    write();
+    run("balsa status --wait=600");
+  }
+
+  private void startFirstNodeWithAWrongDigest() throws Exception {
+    startWith(List.of(EXPIRED, "--digest=WRONG"), "n1");
+    RemoteNode node = running.get("n1").remote(http, Await.LIMIT);
+    try (RaftClient client = clientOf(local("host2:7001,host3:7001"))) {
+      Await.until(
+          "the divergence of n1",
+          () -> {
+            increment(client); // nodes compare their states only while commands run
+            return node.status().health().contains("DIVERGED");
+          });
+    }
+  }
+
+  private void restartAllWith(String option) throws Exception {
+    for (String id : members.keySet()) {
+      if (running.containsKey(id)) {
+        run("balsa can-stop %s --wait=120".formatted(id));
+        running.remove(id).close();
+      }
+      startWith(List.of(EXPIRED, option), id);
+    }
+    run("balsa status --wait=600");
+  }
+
+  /** While it is cut off, n1 loses its disk and starts alone, with a valid permission. */
+  private void twoClusters() throws Exception {
+    killAll();
+    empty("n1");
+    members.keySet().retainAll(List.of("n1"));
+    startWith(List.of(PERMITTED), "n1");
+    run("balsa status --wait=600");
+    listThreeNodes();
+    start("n2", "n3");
+    assertThat(bash("balsa status").output()).contains("TWO_CLUSTERS");
+
+    open("Two clusters");
+    runNextBlock();
+    running.remove("n1").close();
+    empty("n1");
+    start("n1");
+    run("balsa status --wait=600"); // n1 is still a member, so adding it must do no harm
     runNextBlock();
     check();
   }
@@ -180,15 +357,26 @@ class RunbooksIT {
 
   /** Adds one to the count, and expects every node to have this write and all earlier ones. */
   private void write() throws Exception {
-    try (RaftClient client =
-        RaftClient.builder(addresses().split(",")).insecure().requestTimeout(Await.LIMIT).open()) {
-      client.propose(new byte[1]).join();
+    try (RaftClient client = clientOf(addresses())) {
+      increment(client);
     }
-    count++;
     for (NodeProcess node : running.values()) {
       RemoteCounter counter = new RemoteCounter(node.remote(http, Await.LIMIT));
       assertThat(counter.get()).as(node.id()).isEqualTo(new Outcome.Executed<>(count));
     }
+  }
+
+  private void increment(RaftClient client) {
+    client.propose(new byte[1]).join();
+    count++;
+  }
+
+  private static RaftClient clientOf(String addresses) throws IOException {
+    return RaftClient.builder(addresses.split(",")).insecure().requestTimeout(Await.LIMIT).open();
+  }
+
+  private long commitIndex(String id) throws Exception {
+    return running.get(id).remote(http, Await.LIMIT).status().commitIndex();
   }
 
   private void listThreeNodes() {
@@ -197,15 +385,22 @@ class RunbooksIT {
   }
 
   private void start(String... ids) throws Exception {
+    startWith(List.of(EXPIRED), ids);
+  }
+
+  private void startWith(List<String> options, String... ids) throws Exception {
     List<String> list =
         members.keySet().stream().map(id -> id + "=" + local(members.get(id))).toList();
     for (String id : ids) {
       Path home = directory.resolve(id);
+      List<String> arguments = new ArrayList<>(options);
+      arguments.add("--database=" + home.resolve("database"));
+      arguments.add("--election-timeout=3000");
       NodeProcess node =
           new NodeProcess(
               DiskCounterNode.class,
               new NodeProcess.Config(id, list, false, home, FreePorts.find(1).get(0)),
-              List.of("--database=" + home.resolve("database"), "--election-timeout=3000"));
+              arguments);
       node.start();
       running.put(id, node);
     }
@@ -226,8 +421,8 @@ class RunbooksIT {
     BLOCK.matcher(section).results().forEach(block -> blocks.add(block.group(1)));
   }
 
-  private void runNextBlock() throws Exception {
-    run(blocks.remove());
+  private String runNextBlock() throws Exception {
+    return run(blocks.remove());
   }
 
   private void repeatNextBlockUntilItSucceeds() throws Exception {
@@ -235,10 +430,10 @@ class RunbooksIT {
     Await.until(block, () -> bash(block).exitCode() == 0);
   }
 
-  private void run(String commands) throws Exception {
+  private String run(String commands) throws Exception {
     Result result = bash(commands);
     assertThat(result.exitCode()).as("%s%n%s", commands, result.output()).isZero();
-    NEW_CLUSTER.matcher(result.output()).results().forEach(id -> newCluster = id.group(1));
+    return result.output();
   }
 
   private Result bash(String commands) throws IOException, InterruptedException {
@@ -262,7 +457,6 @@ class RunbooksIT {
     return ADDRESS
         .matcher(text)
         .replaceAll(host -> "127.0.0.1:" + ports.get(Integer.parseInt(host.group(1))))
-        .replace("data/n1", "n1/data")
-        .replace("CLUSTER_ID", newCluster);
+        .replace("data/n1", "n1/data");
   }
 }

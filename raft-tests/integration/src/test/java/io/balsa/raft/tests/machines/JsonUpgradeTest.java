@@ -179,18 +179,19 @@ class JsonUpgradeTest {
     }
   }
 
-  /** The second release as the guide describes it, with the version and a new map in its state. */
+  // docs/guides/upgrading.md begins
+  /** The second release adds the attempts of each user to the snapshot and the digest. */
   static class CountingSeats extends FirstSeats {
-    record Image(Map<String, Booking> bookings, int version, Map<String, Integer> attempts) {}
+    record Image(Map<String, Booking> bookings, int format, Map<String, Integer> attempts) {}
 
-    int version;
+    int format;
     Map<String, Integer> attempts = new TreeMap<>();
 
     @Override
     public Booking execute(CommandContext context, Reserve command) {
-      Booking booking = super.execute(context, command);
+      Booking booking = super.execute(context, command); // validates the command
       if (context.version() >= 2) {
-        version = context.version();
+        format = 2;
         attempts.merge(command.user, 1, Integer::sum);
       }
       return booking;
@@ -198,23 +199,25 @@ class JsonUpgradeTest {
 
     @Override
     public long digest() {
-      return version >= 2 ? 31 * super.digest() + attempts.hashCode() : super.digest();
+      return format == 2 ? 31 * super.digest() + attempts.hashCode() : super.digest();
     }
 
     @Override
-    public SnapshotWriter snapshot() {
+    public SnapshotWriter snapshot() { // the first release ignores a 0 and an empty map
       return JsonCodec.snapshot(
-          new Image(new TreeMap<>(bookings), version, new TreeMap<>(attempts)));
+          new Image(new TreeMap<>(bookings), format, new TreeMap<>(attempts)));
     }
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
       Image image = JsonCodec.restore(snapshot, Image.class);
       bookings = new TreeMap<>(image.bookings);
-      version = image.version;
+      format = image.format;
       attempts = new TreeMap<>(Objects.requireNonNullElse(image.attempts, Map.of()));
     }
   }
+
+  // docs/guides/upgrading.md ends
 
   @Test
   void allNodesRollBackUntilTheActivation() {
