@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,26 @@ final class ContractReplica<M extends StateMachine> implements Timers {
   }
 
   record Command(CommandContext context, byte[] command) implements Entry {
+    /** Returns a command with the same context and corrupt bytes. */
+    Command corrupt(RandomGenerator random) {
+      byte[] bytes = command.clone();
+      switch (random.nextInt(5)) {
+        case 0 -> bytes = new byte[0];
+        case 1 -> {
+          bytes = new byte[random.nextInt(64)];
+          random.nextBytes(bytes);
+        }
+        case 2 -> bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 1));
+        case 3 -> bytes = Arrays.copyOf(bytes, bytes.length + random.nextInt(1, 9));
+        default -> {
+          if (bytes.length > 0) {
+            bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+          }
+        }
+      }
+      return new Command(context, bytes);
+    }
+
     @Override
     public String toString() {
       return "command " + ContractRule.excerpt(text(command), 0) + " at index " + context.index();
@@ -144,9 +165,17 @@ final class ContractReplica<M extends StateMachine> implements Timers {
         of.index(), of.logTime(), of.session(), of.version(), timers, topic -> {}, problem -> {});
   }
 
-  /** Returns the responses to the executed commands. */
+  /** Applies an entry as a batch of its own. Returns the responses to the executed commands. */
   List<Response> apply(Entry entry) {
-    long index = entry.context().index();
+    List<Response> responses = applyWithinBatch(entry);
+    if (entry instanceof EndOfSession || !responses.isEmpty()) {
+      machine.batchApplied(entry.context().index());
+    }
+    return responses;
+  }
+
+  /** Applies an entry, and leaves it to the caller to end the batch. */
+  List<Response> applyWithinBatch(Entry entry) {
     now = entry.context().logTime();
     CommandContext context = withTimers(entry.context(), this);
     List<Response> responses = new ArrayList<>();
@@ -160,11 +189,7 @@ final class ContractReplica<M extends StateMachine> implements Timers {
           responses.add(execute(context, timer.command.array()));
         }
       }
-      if (responses.isEmpty()) {
-        return responses;
-      }
     }
-    machine.batchApplied(index);
     return responses;
   }
 

@@ -18,6 +18,26 @@ enum ContractRule {
   POISON("a state machine must execute each command, or reject it before any change"),
   APPLIED_INDEX(
       "appliedIndex() must return the index of the last batchApplied(), which a snapshot must contain, or 0 at first"),
+  BATCHES(
+      "the state must not depend on where batches end: let commands and digest() see the open transaction, and undo only the rejected command, for example with a savepoint"),
+  REPORTED_INDEX(
+      "a state machine that keeps the effects of commands across a restart must report their index, or the node applies them twice: store context.index() with each change, and override appliedIndex() to return it"),
+  DURABLE_INDEX(
+      "a restart must not lower appliedIndex(): read the stored index at startup, and return only an index that is committed, also within a batch"),
+  ATOMIC_INDEX(
+      "after a restart, the state must be exactly that at appliedIndex(): store context.index() in the same transaction as each change, not only in batchApplied(), and read it at startup"),
+  REOPENED_DIGEST(
+      "after a restart, digest() must be exactly that at appliedIndex(): store the digest and context.index() in the same transaction as each change, and read both at startup"),
+  REOPENED_STATE(
+      "a reopened state machine must behave like one that never stopped: store each field that affects a command, and read it at startup"),
+  DURABLE_RESTORE(
+      "a restored state must survive a restart: restore() must store the whole state with its index and digest where startup looks for them, and later commands must write there too"),
+  ATOMIC_RESTORE(
+      "a failed restore() must keep the old state and its index: read the whole snapshot into new files, switch to them with one atomic rename, and delete leftovers at startup"),
+  FROZEN_SNAPSHOT(
+      "a snapshot must keep the state of its moment: let snapshot() capture files or a read transaction that no later call changes, and never read the live database in the writer"),
+  SNAPSHOT_ACROSS_RESTORE(
+      "after a restore(), an earlier snapshot's writer must write its own state or throw an IOException: give each snapshot its own files, and never read the live database in the writer"),
   OLD_COMMANDS(
       "a release must execute old commands as before: keep stored names (of a field or enum constant with @JsonProperty), and put new checks and results behind context.version()"),
   OLD_DIGESTS(
@@ -30,10 +50,19 @@ enum ContractRule {
   /** The characters that a report shows on each side of the first difference. */
   private static final int CONTEXT = 60;
 
-  private final String text;
+  final String text;
 
   ContractRule(String text) {
     this.text = text;
+  }
+
+  /** Returns the rule that is broken if the states are equal, but their digests are not. */
+  ContractRule ofDigest() {
+    return switch (this) {
+      case SNAPSHOT -> RESTORED_DIGEST;
+      case ATOMIC_INDEX -> REOPENED_DIGEST;
+      default -> this;
+    };
   }
 
   /**
@@ -41,19 +70,19 @@ enum ContractRule {
    */
   void check(
       @Nullable Object expected, @Nullable Object actual, String subject, Object... arguments) {
-    if (Objects.deepEquals(expected, actual)) {
-      return;
+    if (!Objects.deepEquals(expected, actual)) {
+      throw difference(expected, actual, subject.formatted(arguments));
     }
+  }
+
+  /** Reports a value that is not as expected. */
+  AssertionError difference(@Nullable Object expected, @Nullable Object actual, String subject) {
     String first = describe(expected);
     String second = describe(actual);
     int difference = Math.max(0, Arrays.mismatch(first.toCharArray(), second.toCharArray()));
-    throw new AssertionError(
+    return new AssertionError(
         "%s%n  first difference: %s%n  expected: %s%n   but was: %s"
-            .formatted(
-                text,
-                subject.formatted(arguments),
-                excerpt(first, difference),
-                excerpt(second, difference)));
+            .formatted(text, subject, excerpt(first, difference), excerpt(second, difference)));
   }
 
   /** Returns the result of an action, and reports its exception as a violation. */

@@ -31,11 +31,13 @@ final class LogReplay<M extends StateMachine> {
   private static final int NEW_COMMANDS = 100;
 
   private final StateMachineContract<M> contract;
+  private final StateMachineScope<M> scope;
   private final Path file;
   private final List<Run> runs = new ArrayList<>();
 
-  LogReplay(StateMachineContract<M> contract, Path file) {
+  LogReplay(StateMachineContract<M> contract, StateMachineScope<M> scope, Path file) {
     this.contract = contract;
+    this.scope = scope;
     this.file = file;
   }
 
@@ -91,7 +93,7 @@ final class LogReplay<M extends StateMachine> {
 
   /** A replica, with the rule that a difference would break. */
   private final class Run {
-    private final M machine = contract.stateMachine();
+    private final M machine = scope.create();
     private final ContractReplica<M> replica = new ContractReplica<>(machine);
     private final ContractRule rule;
     private final String origin;

@@ -52,7 +52,9 @@ final class PoisonSearch<M extends StateMachine, C> {
     List<Sample> samples = new ArrayList<>();
     for (List<Entry> log : logs) {
       new PoisonTrial<>(contract).runValid(log); // so that no variant is blamed for these commands
-      collect(log, samples);
+      try (var scope = new StateMachineScope<>(contract)) {
+        collect(scope.replica(List.of()), log, samples);
+      }
     }
     Collections.shuffle(samples, new Random(0));
     samples.sort(Comparator.comparing(Sample::isEarly).thenComparing(Sample::effect));
@@ -72,8 +74,7 @@ final class PoisonSearch<M extends StateMachine, C> {
     }
   }
 
-  private void collect(List<Entry> log, List<Sample> samples) {
-    ContractReplica<M> replica = new ContractReplica<>(contract.stateMachine());
+  private void collect(ContractReplica<M> replica, List<Entry> log, List<Sample> samples) {
     for (int i = 0; i < log.size() - ENTRIES_AFTER; i++) {
       Object before = contract.state(replica.machine);
       List<ContractReplica.Response> responses = replica.apply(log.get(i));

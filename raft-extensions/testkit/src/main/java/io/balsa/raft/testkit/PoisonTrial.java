@@ -11,7 +11,6 @@ import io.balsa.raft.testkit.ContractReplica.EndOfSession;
 import io.balsa.raft.testkit.ContractReplica.Entry;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,11 +34,12 @@ final class PoisonTrial<M extends StateMachine> {
   private record Step(Object name, long startNanos) {}
 
   private final StateMachineContract<M> contract;
-  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final StateMachineScope<M> scope;
   private volatile Step step = new Step("the constructor or the codec", System.nanoTime());
 
   PoisonTrial(StateMachineContract<M> contract) {
     this.contract = contract;
+    scope = new StateMachineScope<>(contract);
   }
 
   void runValid(List<Entry> log) throws InterruptedException {
@@ -100,13 +100,10 @@ final class PoisonTrial<M extends StateMachine> {
   }
 
   private boolean runAndClose(Calls calls) throws Exception {
-    try {
+    try (scope) {
       calls.run();
     } catch (UnknownCommandException permitted) {
       // A node applies nothing more, so the trial ends here.
-    }
-    for (AutoCloseable resource : resources) {
-      resource.close();
     }
     return true;
   }
@@ -117,15 +114,9 @@ final class PoisonTrial<M extends StateMachine> {
 
   /** A replica that knows the end of its log and its open sessions, so it can continue the log. */
   private final class Replica {
-    final ContractReplica<M> state = new ContractReplica<>(contract.stateMachine());
+    final ContractReplica<M> state = scope.replica(List.of());
     final Set<Long> sessions = new TreeSet<>();
     CommandContext last = CommandContext.of(1);
-
-    Replica() {
-      if (state.machine instanceof AutoCloseable resource) {
-        resources.add(resource);
-      }
-    }
 
     void apply(Entry entry) {
       begin(entry);
