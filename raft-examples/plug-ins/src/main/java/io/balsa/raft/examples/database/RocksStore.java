@@ -99,6 +99,11 @@ public final class RocksStore implements StateMachine, Closeable {
     }
   }
 
+  /** Returns the directory of the database. */
+  public Path directory() {
+    return live;
+  }
+
   /** Returns the command that sets the value of a key. */
   public static byte[] put(byte[] key, byte[] value) {
     return command(PUT, key, value);

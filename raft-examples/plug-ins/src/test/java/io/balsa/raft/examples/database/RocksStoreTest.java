@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.database;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -34,11 +35,11 @@ class RocksStoreTest {
     return RocksStore.put(key.getBytes(UTF_8), value.getBytes(UTF_8));
   }
 
-  private static Map<String, String> content(RocksDB db) throws RocksDBException {
+  static Map<String, String> content(RocksDB db) throws RocksDBException {
     Map<String, String> all = new TreeMap<>();
     try (RocksIterator entries = db.newIterator()) {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
-        all.put(new String(entries.key(), UTF_8), new String(entries.value(), UTF_8));
+        all.put(new String(entries.key(), ISO_8859_1), new String(entries.value(), ISO_8859_1));
       }
       entries.status();
     }
@@ -209,7 +210,10 @@ class RocksStoreTest {
     Path sources = Path.of("src/main/java/io/balsa/raft/examples/database");
     String code =
         Files.readString(sources.resolve("RocksStore.java"))
-            + Files.readString(sources.resolve("Replica.java"));
+            + Files.readString(sources.resolve("Replica.java"))
+            + Files.readString(
+                Path.of(
+                    "src/test/java/io/balsa/raft/examples/database/RocksStoreContractTest.java"));
     String[] parts = Files.readString(Path.of("../../docs/guides/database.md")).split("```java");
     assertThat(parts).hasSizeGreaterThan(1);
     for (int i = 1; i < parts.length; i++) {
