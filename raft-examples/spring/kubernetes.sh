@@ -8,7 +8,10 @@ cd target/kubernetes
 
 kubectl() { command kubectl --namespace balsa-test "$@"; }
 step() { echo "$(date +%T) $*"; }
-block() { sed -n "/^\`\`\`$1\$/,/^\`\`\`\$/p" ../../../../docs/operate/kubernetes.md | sed '1d;$d'; }
+blocks() { # the code in a section of the page
+  awk -v heading="## $1" '/^## / { inSection = $0 == heading } /^```/ { inBlock = !inBlock; next } inSection && inBlock' \
+    ../../../../docs/operate/kubernetes.md
+}
 service=http://localhost/api/v1/namespaces/balsa-test/services/jobs-http:http/proxy
 request() { curl -sS --fail-with-body --max-time 20 --unix-socket proxy -H 'Content-Type: text/plain' "$service/$@"; }
 leader() { request actuator/balsa | sed 's/.*"leader":"\([^"]*\)".*/\1/'; }
@@ -27,9 +30,9 @@ trap cleanup EXIT
 
 step "start of three pods"
 command kubectl create namespace balsa-test
-block sh > keys.sh
+blocks Keys > keys.sh
 . ./keys.sh 2> keys.log
-block yaml > three.yaml
+blocks Manifest > three.yaml
 kubectl create configmap jobs-bootstrap --from-literal=until="$(date -u -d tomorrow +%F)"
 kubectl apply -f three.yaml
 await_ready
