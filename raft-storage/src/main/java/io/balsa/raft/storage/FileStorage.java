@@ -1,20 +1,12 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.StorageException;
-import io.balsa.raft.internal.environment.Environment;
-import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.internal.support.Interrupts;
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.LogStorage;
-import io.balsa.raft.spi.Storage;
-import io.balsa.raft.storage.wal.DataDirectory;
-import io.balsa.raft.storage.wal.GroupStore;
+import io.balsa.raft.storage.internal.DirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the log, the term, the vote and the snapshots of one node in a directory.
@@ -31,34 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not edit, remove or restore files in the directory: the node would forget its votes and the
  * entries that it has acknowledged. {@code docs/internals/formats.md} specifies the files.
  *
- * <p>The directory is locked from the start of the node until {@link #close}.
+ * <p>The directory is locked from the start of the node until the storage is closed.
  */
-public final class FileStorage implements Storage {
-  private final DataDirectory directory;
-
-  /** The storage of the application for the log; null for the bundled log. */
-  private final @Nullable LogStorage records;
-
-  /** The name of the group, null if the directory has no other groups. */
-  private final @Nullable String group;
-
-  /** The directory with its groups; null before the first call of {@link #open} if alone. */
-  private @Nullable FileHostStorage host;
-
-  private @Nullable GroupStore store;
-  private boolean closed;
-
-  /** Creates the storage for one group of a host, or for a directory without other groups. */
-  FileStorage(
-      DataDirectory directory,
-      @Nullable LogStorage records,
-      @Nullable FileHostStorage host,
-      @Nullable String group) {
-    this.records = records;
-    this.directory = directory;
-    this.host = host;
-    this.group = group;
-  }
+public final class FileStorage {
+  private FileStorage() {}
 
   /**
    * Returns the storage for a directory. The node creates and locks the directory when it starts.
@@ -69,8 +37,8 @@ public final class FileStorage implements Storage {
    * @throws StorageException if the path is a file
    * @throws IOException if the file system fails
    */
-  public static FileStorage open(Path directory) throws IOException {
-    return new FileStorage(new DataDirectory(directory), null, null, null);
+  public static Storage open(Path directory) throws IOException {
+    return new DirectoryStorage(directory, null);
   }
 
   /**
@@ -87,60 +55,7 @@ public final class FileStorage implements Storage {
    * @throws StorageException if the path is a file
    * @throws IOException if the file system fails
    */
-  public static FileStorage open(Path directory, LogStorage log) throws IOException {
-    Objects.requireNonNull(log, "log");
-    return new FileStorage(new DataDirectory(directory), log, null, null);
-  }
-
-  /**
-   * Creates the directory if it does not exist, locks it and opens the log.
-   *
-   * @throws StorageException if the directory is not writable, is corrupt, belongs to another node
-   *     or group, or is already open in this or another process
-   * @throws IOException if the file system fails
-   * @hidden
-   */
-  @Unstable
-  @Override
-  public synchronized LogStore open(String name, Identity identity, Environment environment)
-      throws IOException {
-    if (closed) {
-      throw new StorageException(directory.path() + ": the storage is closed");
-    }
-    if (host == null) {
-      host = new FileHostStorage(directory, records, environment, true);
-    }
-    boolean interrupted = Thread.interrupted(); // it would close the log of all groups
-    try {
-      checkGroup(name);
-      store = host.open(name, identity, store != null);
-      return store;
-    } finally {
-      Interrupts.restore(interrupted);
-    }
-  }
-
-  private void checkGroup(String name) throws IOException {
-    FileHostStorage.checkName(name);
-    Set<String> expected = group == null ? Objects.requireNonNull(host).groups() : Set.of(group);
-    if (!expected.isEmpty() && !expected.contains(name)) {
-      throw new StorageException(
-          "%s belongs to group %s, not to %s. Use the storage of group %s"
-              .formatted(directory.path(), String.join(", ", expected), name, name));
-    }
-  }
-
-  @Override
-  public synchronized void close() throws IOException {
-    closed = true;
-    try {
-      if (store != null) {
-        store.close();
-      }
-    } finally {
-      if (host != null && group == null) {
-        host.close();
-      }
-    }
+  public static Storage open(Path directory, LogStorage log) throws IOException {
+    return new DirectoryStorage(directory, Objects.requireNonNull(log, "log"));
   }
 }

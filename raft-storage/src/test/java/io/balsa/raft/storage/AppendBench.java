@@ -6,6 +6,7 @@ import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ final class AppendBench {
 
   public static void main(String[] args) throws IOException {
     Path directory = Files.createTempDirectory(Path.of(args[0]), "append-bench");
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
       LogStore log =
           storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, Environment.system());
       log.saveHardState(new HardState(1, null));

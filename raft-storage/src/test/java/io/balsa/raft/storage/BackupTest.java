@@ -11,14 +11,15 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.protocol.SnapshotContent;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.storage.snapshot.SnapshotFormat;
 import io.balsa.raft.storage.snapshot.SnapshotHeader;
 import io.balsa.raft.storage.wal.StorageFixture;
@@ -136,14 +137,14 @@ class BackupTest {
     QuietEnvironment quiet = new QuietEnvironment(10_000);
     Path data = directory.resolve("h7");
     Identity other = new Identity(CLUSTER, NODE.id(), new UUID(1, 1));
-    try (HostStorage host = FileHostStorage.open(data, quiet);
-        Storage storage = host.group("stock")) {
+    try (SharedStorage host = SharedDirectoryStorage.open(data, quiet);
+        NodeStorage storage = host.group("stock")) {
       storage.open("stock", other, quiet);
     }
     Configuration members = backup.restore(data, NODE, quiet);
     Identity node = new Identity(members.clusterId(), NODE.id(), new UUID(1, 1));
-    try (HostStorage host = FileHostStorage.open(data, quiet);
-        Storage storage = host.group(backup.group());
+    try (SharedStorage host = SharedDirectoryStorage.open(data, quiet);
+        NodeStorage storage = host.group(backup.group());
         LogStore log = storage.open(backup.group(), node, quiet)) {
       SnapshotMetadata latest = log.snapshots().latest();
       assertThat(latest.configuration()).isEqualTo(members);
@@ -253,7 +254,7 @@ class BackupTest {
   void restoresTheStateAsTheBeginningOfANewCluster() throws IOException {
     Path data = directory.resolve("new/n7");
     Configuration members = write().restore(data, NODE, environment);
-    try (FileStorage storage = FileStorage.open(data)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(data))) {
       LogStore log =
           storage.open(
               StorageFixture.GROUP,

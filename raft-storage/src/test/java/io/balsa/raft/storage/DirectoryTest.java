@@ -10,6 +10,7 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.FileIo;
@@ -59,13 +60,13 @@ class DirectoryTest {
     fixture.close();
   }
 
-  private static FileStorage storage(Path path) throws IOException {
-    return FileStorage.open(path);
+  private static NodeStorage storage(Path path) throws IOException {
+    return NodeStorage.of(FileStorage.open(path));
   }
 
   /** Returns a storage with an open log. */
-  private static FileStorage opened(Path path) throws IOException {
-    FileStorage storage = storage(path);
+  private static NodeStorage opened(Path path) throws IOException {
+    NodeStorage storage = storage(path);
     storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
     return storage;
   }
@@ -90,7 +91,7 @@ class DirectoryTest {
   void cm15_refusesAnotherDirectoryInThePlaceOfTheOriginal() throws IOException {
     fill();
     Path away = parent.resolve("away");
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       LogStore log = storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
       Identity owner = log.identity();
       log.close();
@@ -103,7 +104,7 @@ class DirectoryTest {
         assertThat(directory).isEmptyDirectory();
       }
       Identity another = new Identity(owner.clusterId(), owner.nodeId(), UUID.randomUUID());
-      try (FileStorage other = storage(parent.resolve("other"))) {
+      try (NodeStorage other = storage(parent.resolve("other"))) {
         other.open(StorageFixture.GROUP, another, Environment.system());
       }
       Files.delete(directory);
@@ -123,7 +124,7 @@ class DirectoryTest {
   void cm15_writesVotesIntoTheOriginalDirectoryOnly() throws IOException {
     Path away = parent.resolve("away");
     HardState vote = new HardState(7, StorageFixture.IDENTITY.nodeId());
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       LogStore log = storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
       Files.move(directory, away);
       Files.createDirectory(directory);
@@ -191,7 +192,7 @@ class DirectoryTest {
     private Opener() {}
 
     public static void main(String[] args) throws IOException {
-      try (FileStorage storage = storage(Path.of(args[0]))) {
+      try (NodeStorage storage = storage(Path.of(args[0]))) {
         storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
         System.out.println("opened");
         if (args[1].equals("wait")) {
@@ -236,7 +237,7 @@ class DirectoryTest {
 
   @Test
   void st15_locksNothingBeforeTheFirstOpening() throws Exception {
-    FileStorage unused = storage(directory);
+    NodeStorage unused = storage(directory);
     assertThat(directory).doesNotExist();
     opened(directory).close();
     unused.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
@@ -250,7 +251,7 @@ class DirectoryTest {
     fill();
     DirectoryImage image = DirectoryImage.of(directory);
     image.without(SEGMENT).layOut(directory);
-    FileStorage failed = storage(directory);
+    NodeStorage failed = storage(directory);
     assertThatThrownBy(() -> failed.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET))
         .hasMessageContaining("the segments of the log are missing");
     image.layOut(directory);
@@ -266,7 +267,7 @@ class DirectoryTest {
   void st15_staysLockedAfterAFailedLaterOpening() throws Exception {
     fill();
     DirectoryImage image = DirectoryImage.of(directory);
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET).close();
       assertThat(lockFromAnotherProcess()).isEqualTo("refused");
       Path segment = fixture.segment(1);
@@ -283,7 +284,7 @@ class DirectoryTest {
 
   @Test
   void st15_refusesASecondOpenLog() throws IOException {
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       LogStore first = storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET);
       assertThatThrownBy(() -> storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, QUIET))
           .isInstanceOf(StorageException.class)
@@ -299,7 +300,7 @@ class DirectoryTest {
     UUID cluster = StorageFixture.IDENTITY.clusterId();
     NodeId node = StorageFixture.IDENTITY.nodeId();
     UUID incarnation = StorageFixture.IDENTITY.incarnation();
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       Identity otherNode = new Identity(cluster, new NodeId("n9"), incarnation);
       assertThatThrownBy(() -> storage.open(StorageFixture.GROUP, otherNode, QUIET))
           .isInstanceOf(StorageException.class)
@@ -315,7 +316,7 @@ class DirectoryTest {
   void takesTheIncarnationFromTheDirectoryAndTheClusterFromTheCaller() throws IOException {
     fill();
     NodeId node = StorageFixture.IDENTITY.nodeId();
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       Identity joined = new Identity(new UUID(9, 9), node, new UUID(7, 7));
       assertThat(storage.open(StorageFixture.GROUP, joined, QUIET).identity())
           .isEqualTo(new Identity(new UUID(9, 9), node, StorageFixture.IDENTITY.incarnation()));
@@ -324,7 +325,7 @@ class DirectoryTest {
 
   @Test
   void validatesGroupNames() throws IOException {
-    try (FileStorage storage = storage(directory)) {
+    try (NodeStorage storage = storage(directory)) {
       for (String name : new String[] {"", "a\nb", "x".repeat(256)}) {
         assertThatThrownBy(() -> storage.open(name, StorageFixture.IDENTITY, QUIET))
             .isInstanceOf(IllegalArgumentException.class);

@@ -12,8 +12,10 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.storage.wal.RecordBuffer;
 import io.balsa.raft.storage.wal.StorageFixture;
 import io.balsa.raft.storage.wal.WalFormat;
@@ -132,7 +134,7 @@ class FileStorageTest {
 
   @Test
   void closesTwice() throws IOException {
-    FileStorage storage = FileStorage.open(directory.resolve("twice"));
+    NodeStorage storage = NodeStorage.of(FileStorage.open(directory.resolve("twice")));
     LogStore log =
         storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, new QuietEnvironment(1000));
     log.close();
@@ -151,7 +153,7 @@ class FileStorageTest {
   @Test
   void worksWithTheDefaultEnvironment() throws IOException {
     Path path = directory.resolve("defaults");
-    try (FileStorage storage = FileStorage.open(path)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(path))) {
       LogStore log =
           storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, Environment.system());
       log.saveHardState(new HardState(1, null));
@@ -164,9 +166,10 @@ class FileStorageTest {
 
   @Test
   void limitsTheNameOfTheGroup() {
-    assertThatCode(() -> FileHostStorage.checkName("g".repeat(255))).doesNotThrowAnyException();
+    assertThatCode(() -> SharedDirectoryStorage.checkName("g".repeat(255)))
+        .doesNotThrowAnyException();
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> FileHostStorage.checkName("g".repeat(256)))
+        .isThrownBy(() -> SharedDirectoryStorage.checkName("g".repeat(256)))
         .withMessageContainingAll("255", "256");
   }
 }

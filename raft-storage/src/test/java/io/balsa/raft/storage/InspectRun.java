@@ -3,6 +3,8 @@ package io.balsa.raft.storage;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.Configuration;
+import io.balsa.raft.storage.internal.InspectedGroup;
+import io.balsa.raft.storage.internal.Inspection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -16,6 +16,7 @@ import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.storage.InspectRun.Result;
+import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.storage.wal.StorageFixture;
 import io.balsa.raft.storage.wal.WalFormat;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class KillTest {
       }
       assertThat(writer.waitFor(2, TimeUnit.MINUTES)).isTrue();
       assertThat(acknowledged).as("the writer has written enough").isGreaterThanOrEqualTo(enough);
-      try (FileStorage storage = FileStorage.open(directory)) {
+      try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
         LogStore log = open(storage);
         assertThat(log.recovered().hardState().term()).isGreaterThanOrEqualTo(round);
         assertThat(log.recovered().lastIndex()).isGreaterThanOrEqualTo(acknowledged);
@@ -54,7 +55,7 @@ class KillTest {
   }
 
   /** Real threads, and many segments. */
-  private static LogStore open(FileStorage storage) throws IOException {
+  private static LogStore open(NodeStorage storage) throws IOException {
     Environment system = Environment.system();
     Environment manySegments =
         new Environment() {
@@ -101,7 +102,7 @@ class KillTest {
     private Writer() {}
 
     public static void main(String[] args) throws IOException {
-      FileStorage storage = FileStorage.open(Path.of(args[0]));
+      NodeStorage storage = NodeStorage.of(FileStorage.open(Path.of(args[0])));
       LogStore log = open(storage);
       log.saveHardState(new HardState(log.recovered().hardState().term() + 1, null));
       for (long last = log.recovered().lastIndex(); ; last += 7) {

@@ -10,6 +10,8 @@ import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.storage.internal.InspectedGroup;
+import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.storage.wal.StorageFixture;
 import java.io.IOException;
 import java.io.InputStream;

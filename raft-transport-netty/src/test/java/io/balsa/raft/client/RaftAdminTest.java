@@ -37,7 +37,7 @@ class RaftAdminTest {
       admin.discardReplica().join();
 
       assertThat(requests).containsExactly("b DeleteGroup", "a DiscardReplica");
-      assertThat(node.transport.usage().clients()).isOne();
+      assertThat(node.transport().usage().clients()).isOne();
     }
   }
 

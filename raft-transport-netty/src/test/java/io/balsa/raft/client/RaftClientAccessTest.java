@@ -39,7 +39,7 @@ class RaftClientAccessTest {
   }
 
   private static RaftClient.Builder builder(TestNode node) {
-    return RaftClient.builder(node.transport.address()).group(TestNode.GROUP);
+    return RaftClient.builder(node.address()).group(TestNode.GROUP);
   }
 
   private static Tls keys(String uri) {
@@ -103,7 +103,7 @@ class RaftClientAccessTest {
               failure(client.withTimeout(SHORT).read(COMMAND))
                   .getMessage()
                   .contains("may neither read nor write"));
-      assertThat(node.transport.problems()).as("the node itself works").isEmpty();
+      assertThat(node.transport().problems()).as("the node itself works").isEmpty();
     }
   }
 

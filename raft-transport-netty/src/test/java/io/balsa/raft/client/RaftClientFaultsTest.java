@@ -11,10 +11,10 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.transport.netty.NettyTransport;
 import io.balsa.raft.transport.netty.RecordingReceiver;
 import io.balsa.raft.transport.netty.TestNode;
 import java.io.IOException;
@@ -51,7 +51,8 @@ class RaftClientFaultsTest {
 
   /** A node whose responses the test scripts, except those about the leader and the session. */
   private final class FakeNode implements RecordingReceiver.Service {
-    final NettyTransport transport;
+    final PacketTransport transport;
+    final String address;
     final NodeId id;
     final List<ClientRequest> asked = new CopyOnWriteArrayList<>();
     volatile String absentGroup = "";
@@ -62,13 +63,14 @@ class RaftClientFaultsTest {
       id = new NodeId(name);
       TestNode node = TestNode.named(name);
       toClose.add(node);
-      transport = node.transport;
+      transport = node.transport();
+      address = node.address();
       node.inbox.service = this;
       leader = member();
     }
 
     Member member() {
-      return new Member(id, transport.address());
+      return new Member(id, address);
     }
 
     @Override
@@ -145,7 +147,7 @@ class RaftClientFaultsTest {
   void cl09_skipsNodeThatNeverResponds() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.script = RaftClientFaultsTest::echo;
-    RaftClient client = client(blackHole(), node.transport.address());
+    RaftClient client = client(blackHole(), node.address);
     assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
     assertThat(client.withTimeout(LONG).read(COMMAND).join()).isEqualTo(COMMAND);
   }
@@ -154,7 +156,7 @@ class RaftClientFaultsTest {
   void cl09_skipsAddressWithUnknownZone() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.script = RaftClientFaultsTest::echo;
-    RaftClient client = client("[fe80::1%no-such0]:7000", node.transport.address());
+    RaftClient client = client("[fe80::1%no-such0]:7000", node.address);
     assertThat(client.withTimeout(LONG).propose(COMMAND)).succeedsWithin(LONG).isEqualTo(COMMAND);
     awaitReason(client("[fe80::1%no-such0]:7000"), "unknown host: no such interface no-such0");
   }
@@ -169,7 +171,7 @@ class RaftClientFaultsTest {
   @Test
   void cl09_outcomeIsUnknownWhenLeaderNeverResponds() throws Exception {
     FakeNode node = new FakeNode("n1");
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     TestNode.until( // the client first has to find the leader
         () ->
             failure(client.withTimeout(SHORT).propose(COMMAND)) instanceof OutcomeUnknownException);
@@ -184,7 +186,7 @@ class RaftClientFaultsTest {
     FakeNode two = new FakeNode("n2");
     one.leader = two.member();
     two.leader = one.member();
-    RaftClient client = client(one.transport.address());
+    RaftClient client = client(one.address);
     TestNode.until( // the client first has to find the second node
         () ->
             failure(client.withTimeout(SHORT).propose(COMMAND)) instanceof OutcomeUnknownException);
@@ -205,7 +207,7 @@ class RaftClientFaultsTest {
             reply.accept(new ClientResponse.Failed(Failure.UNKNOWN, "test"));
           }
         };
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
     List<ClientRequest.Propose> sent =
         node.asked.stream()
@@ -219,7 +221,7 @@ class RaftClientFaultsTest {
   @Test
   void cl05_closeCompletesAllRequests() throws Exception {
     FakeNode node = new FakeNode("n1");
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     CompletableFuture<byte[]> proposal = client.withTimeout(LONG).propose(COMMAND);
     CompletableFuture<byte[]> read = client.withTimeout(LONG).read(COMMAND);
     TestNode.until(() -> node.proposals() == 1);
@@ -236,7 +238,7 @@ class RaftClientFaultsTest {
     // A callback of a complete future would block the thread of this test.
     CompletableFuture<Void> haveCallbacks = new CompletableFuture<>();
     node.script = (request, reply) -> haveCallbacks.thenRun(() -> echo(request, reply));
-    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    RaftClient client = client(node.address).withTimeout(LONG);
     CountDownLatch begun = new CountDownLatch(10);
     CountDownLatch end = new CountDownLatch(1);
     try {
@@ -268,7 +270,7 @@ class RaftClientFaultsTest {
     FakeNode node = new FakeNode("n1");
     List<Runnable> later = new CopyOnWriteArrayList<>();
     node.script = (request, reply) -> later.add(0, () -> echo(request, reply));
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     List<CompletableFuture<byte[]>> all = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       all.add(client.openSession(LONG).join().propose(new byte[] {(byte) i}, LONG));
@@ -284,7 +286,7 @@ class RaftClientFaultsTest {
   void reportsBusyLeader() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.script = (request, reply) -> reply.accept(new ClientResponse.Failed(Failure.BUSY, "busy"));
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     awaitReason(client, "busy");
   }
 
@@ -293,7 +295,7 @@ class RaftClientFaultsTest {
     FakeNode node = new FakeNode("n1");
     node.script =
         (request, reply) -> reply.accept(new ClientResponse.Failed(Failure.REFUSED, "no such key"));
-    RaftClient client = client(node.transport.address());
+    RaftClient client = client(node.address);
     assertThat(failure(client.withTimeout(LONG).read(COMMAND)))
         .isInstanceOf(NotExecutedException.class)
         .hasMessage("no such key");
@@ -306,7 +308,7 @@ class RaftClientFaultsTest {
   void returnsStatusWithoutLeader() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.leader = null;
-    ClusterStatus status = client(node.transport.address()).clusterStatus().join();
+    ClusterStatus status = client(node.address).clusterStatus().join();
     assertThat(status.leader()).isNull();
     assertThat(status.members()).containsExactly(node.member());
   }
@@ -315,7 +317,7 @@ class RaftClientFaultsTest {
   void followsLeaderToAnotherNode() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.script = RaftClientFaultsTest::echo;
-    RaftClient client = client(node.transport.address(), blackHole());
+    RaftClient client = client(node.address, blackHole());
     assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
     FakeNode next = new FakeNode("n2");
     next.script = RaftClientFaultsTest::echo;
@@ -338,7 +340,7 @@ class RaftClientFaultsTest {
     without.absentGroup = TestNode.GROUP;
     FakeNode with = new FakeNode("n2");
     with.script = RaftClientFaultsTest::echo;
-    RaftClient client = client(without.transport.address(), with.transport.address());
+    RaftClient client = client(without.address, with.address);
     assertThat(client.withTimeout(LONG).propose(COMMAND).join()).isEqualTo(COMMAND);
   }
 
@@ -347,7 +349,7 @@ class RaftClientFaultsTest {
   void reportsWhyAHostDoesNotServeTheGroup() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.absentGroup = TestNode.GROUP;
-    RaftClient client = client(node.transport.address(), "127.0.0.1:1");
+    RaftClient client = client(node.address, "127.0.0.1:1");
     awaitReason(client, "127.0.0.1:1");
     awaitReason(client, "n1 lacks main");
     assertThat(failure(client.withTimeout(SHORT).read(COMMAND)))
@@ -358,7 +360,7 @@ class RaftClientFaultsTest {
   void groupsShareOneConnection() throws Exception {
     FakeNode node = new FakeNode("n1");
     node.script = RaftClientFaultsTest::echo;
-    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    RaftClient client = client(node.address).withTimeout(LONG);
     List<CompletableFuture<byte[]>> results = new ArrayList<>();
     for (int i = 0; i < 1000; i++) { // together more than the window of the connection
       results.add(client.group("g" + i).propose(new byte[10_000 + i]));
@@ -371,7 +373,7 @@ class RaftClientFaultsTest {
 
   @Test
   void closingTheViewOfAGroupLeavesTheClientOpen() throws Exception {
-    RaftClient client = client(new FakeNode("n1").transport.address()).withTimeout(LONG);
+    RaftClient client = client(new FakeNode("n1").address).withTimeout(LONG);
     RaftClient view = client.group("other");
     view.close();
     view.withTimeout(LONG).close();
@@ -384,7 +386,7 @@ class RaftClientFaultsTest {
   @Test
   void outcomeIsUnknownWhenAGroupLeavesASharedConnection() throws Exception {
     FakeNode node = new FakeNode("n1");
-    RaftClient client = client(node.transport.address()).withTimeout(LONG);
+    RaftClient client = client(node.address).withTimeout(LONG);
     client.group("stays").clusterStatus().join();
     CompletableFuture<byte[]> proposal = client.propose(COMMAND);
     TestNode.until(() -> node.proposals() == 1);
@@ -405,7 +407,7 @@ class RaftClientFaultsTest {
     FakeNode leader = new FakeNode("n2");
     follower.leader = leader.member();
     leader.script = RaftClientFaultsTest::echo;
-    client(follower.transport.address()).withTimeout(LONG).read(COMMAND).join();
+    client(follower.address).withTimeout(LONG).read(COMMAND).join();
     TestNode.until(() -> follower.transport.usage().clients() == 0);
   }
 

@@ -6,8 +6,8 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.link.HostLink;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.support.LogLimiter;
-import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +58,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   public HostEnvironment(
       Environment machine,
       String host,
-      Transport transport,
+      PacketTransport transport,
       Duration electionTimeout,
       HostLink link,
       Runnable watchdog) {

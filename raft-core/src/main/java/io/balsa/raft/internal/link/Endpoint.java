@@ -2,8 +2,8 @@ package io.balsa.raft.internal.link;
 
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -21,7 +21,7 @@ public interface Endpoint extends AutoCloseable {
       String group, Identity identity, String address, boolean hasLog, Link.Receiver receiver)
       throws IOException;
 
-  /** Creates the runner for the event loop; see {@link Transport#runner}. */
+  /** Creates the runner for the event loop; see {@link PacketTransport#runner}. */
   Runner runner(Environment environment, String name, Duration period);
 
   /** Called at each tick of the event loop. */

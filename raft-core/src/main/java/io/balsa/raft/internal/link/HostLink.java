@@ -7,11 +7,11 @@ import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.Packet.HostedGroup;
 import io.balsa.raft.internal.protocol.Packet.Standing;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  *   <li>The transport is never called under the lock: see {@link #flush}.
  * </ul>
  */
-public final class HostLink implements Transport.Receiver {
+public final class HostLink implements PacketTransport.Receiver {
   /** The name under which hosts are authorized. No group can have it. */
   public static final String HOSTS = "(hosts)";
 
@@ -86,7 +86,7 @@ public final class HostLink implements Transport.Receiver {
   /** Null for a standalone node. */
   private final Owner owner;
 
-  final Transport transport;
+  final PacketTransport transport;
   final long electionNanos;
 
   /** The time after which a node repeats an identity that the other node has not accepted. */
@@ -113,7 +113,7 @@ public final class HostLink implements Transport.Receiver {
   /** Creates the link. {@code owner} is null for a standalone node. */
   public HostLink(
       NodeId self,
-      Transport transport,
+      PacketTransport transport,
       Environment environment,
       Duration electionTimeout,
       Owner owner) {
@@ -125,7 +125,7 @@ public final class HostLink implements Transport.Receiver {
     repeatNanos = Math.min(electionNanos, Duration.ofSeconds(1).toNanos());
   }
 
-  /** Starts the transport; see {@link Transport#start}. */
+  /** Starts the transport; see {@link PacketTransport#start}. */
   public void start(String scope) throws IOException {
     long millis = Math.max(1, environment.wallClock().toEpochMilli());
     long number = (millis << RANDOM_BITS) | environment.random().nextInt(1 << RANDOM_BITS);

@@ -2,19 +2,20 @@ package io.balsa.raft.internal.link;
 
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
 
 /** The endpoint of a node with its own transport. Other processes see a host with one group. */
 public final class NodeEndpoint implements Endpoint {
-  private final Transport transport;
+  private final PacketTransport transport;
   private final Environment environment;
   private final Duration electionTimeout;
   private HostLink host;
 
-  public NodeEndpoint(Transport transport, Environment environment, Duration electionTimeout) {
+  public NodeEndpoint(
+      PacketTransport transport, Environment environment, Duration electionTimeout) {
     this.transport = transport;
     this.environment = environment;
     this.electionTimeout = electionTimeout;

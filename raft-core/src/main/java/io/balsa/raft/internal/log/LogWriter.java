@@ -12,8 +12,8 @@ import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.settings.NodeSettings;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.status.NodeEvent.Kind;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -273,7 +273,7 @@ public final class LogWriter {
   }
 
   private void close() {
-    Storage storage = settings.storage();
+    NodeStorage storage = settings.storage();
     try (storage) {
       store.close();
     } catch (IOException e) {

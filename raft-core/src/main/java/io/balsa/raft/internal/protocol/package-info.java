@@ -1,4 +1,4 @@
-/** The packets between nodes, and the requests and responses of clients. */
+/** The packets between nodes, the requests and responses of clients, and their transport. */
 @NullMarked
 package io.balsa.raft.internal.protocol;
 

@@ -8,11 +8,11 @@ import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +39,7 @@ class GroupLinkTest {
   private Predicate<Packet.HostedGroups> isLost = packet -> false;
 
   /** A process, its node, and what the link has reported to the node. */
-  private final class Node implements Link.Receiver, Transport {
+  private final class Node implements Link.Receiver, PacketTransport {
     final ProcessId process;
     final UUID incarnation;
     final HostLink host;
@@ -114,7 +114,7 @@ class GroupLinkTest {
     public void clientRequested(String client, ClientRequest r, Consumer<ClientResponse> reply) {}
 
     @Override
-    public void start(ProcessId self, String scope, Transport.Receiver receiver) {}
+    public void start(ProcessId self, String scope, PacketTransport.Receiver receiver) {}
 
     @Override
     public void setPeers(Collection<Member> peers) {

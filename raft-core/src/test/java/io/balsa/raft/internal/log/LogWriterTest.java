@@ -19,12 +19,12 @@ import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.settings.TestSettings;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.AbstractList;
@@ -122,8 +122,8 @@ class LogWriterTest {
   }
 
   private LogWriter writer(LogStore to, Executor afterRound, DiskMonitor disk) {
-    Storage reopened =
-        new Storage() {
+    NodeStorage reopened =
+        new NodeStorage() {
           @Override
           public LogStore open(String group, Identity identity, Environment environment) {
             return to;

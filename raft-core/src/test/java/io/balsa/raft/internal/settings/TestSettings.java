@@ -8,10 +8,10 @@ import io.balsa.raft.internal.fakes.IdleRunner;
 import io.balsa.raft.internal.monitor.DiskMonitor;
 import io.balsa.raft.internal.monitor.EventRecorder;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.support.Deadlines;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Storage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class TestSettings {
         new TestEnvironment(limits, IdleRunner::new, System::nanoTime, random));
   }
 
-  public static NodeSettings of(Storage storage) {
+  public static NodeSettings of(NodeStorage storage) {
     return of(null, null, storage, Environment.system().limits());
   }
 
@@ -99,7 +99,7 @@ public final class TestSettings {
   }
 
   private static NodeSettings of(
-      Configuration members, StateMachine stateMachine, Storage storage, Limits limits) {
+      Configuration members, StateMachine stateMachine, NodeStorage storage, Limits limits) {
     return of(
         members,
         stateMachine,
@@ -108,7 +108,10 @@ public final class TestSettings {
   }
 
   private static NodeSettings of(
-      Configuration members, StateMachine stateMachine, Storage storage, Environment environment) {
+      Configuration members,
+      StateMachine stateMachine,
+      NodeStorage storage,
+      Environment environment) {
     return new NodeSettings(
         new NodeId("n1"),
         "default",

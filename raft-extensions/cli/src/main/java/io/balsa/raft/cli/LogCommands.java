@@ -3,7 +3,7 @@ package io.balsa.raft.cli;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.cli.offline.DirectoryPrinter;
 import io.balsa.raft.cli.output.FactPrinter;
-import io.balsa.raft.storage.Inspection;
+import io.balsa.raft.storage.internal.Inspection;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine;

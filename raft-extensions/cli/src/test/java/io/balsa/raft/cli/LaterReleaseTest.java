@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.internal.protocol.ClientResponse;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.ByteArrayOutputStream;
@@ -31,7 +31,7 @@ class LaterReleaseTest {
         RaftNode.builder("n1", new LocalCluster.Register())
             .members("n1=" + transport.address())
             .storage(FileStorage.open(directory))
-            .transport(ofLaterRelease(Transport.class, transport))
+            .transport(ofLaterRelease(PacketTransport.class, transport))
             .start()) {
       node.ready().join();
       String nodes = "--nodes=" + transport.address();
@@ -58,7 +58,7 @@ class LaterReleaseTest {
             (proxy, method, arguments) -> {
               for (int i = 0; i < method.getParameterCount(); i++) {
                 Class<?> parameter = method.getParameterTypes()[i];
-                if (parameter == Transport.Receiver.class || parameter == Consumer.class) {
+                if (parameter == PacketTransport.Receiver.class || parameter == Consumer.class) {
                   arguments[i] = ofLaterRelease(parameter, arguments[i]);
                 } else if (arguments[i] instanceof ClientResponse response) {
                   arguments[i] = withUnknownConstants(response);

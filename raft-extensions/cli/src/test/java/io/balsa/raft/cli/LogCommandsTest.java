@@ -8,6 +8,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.storage.FileStorage;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +70,7 @@ class LogCommandsTest {
   @Test
   @Tag("slow")
   void printsUtf8WithoutALocale() throws Exception {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
       Identity identity =
           new Identity(StoppedNode.CLUSTER, new NodeId("n1"), StoppedNode.INCARNATION);
       LogStore log = storage.open("orders", identity, Environment.system());

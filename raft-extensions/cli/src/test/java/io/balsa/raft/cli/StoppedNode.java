@@ -8,6 +8,7 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.storage.FileStorage;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public final class StoppedNode {
 
   public static Path write(Path directory, long lastIndex, long lastTerm, String members)
       throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
       Identity identity = new Identity(CLUSTER, new NodeId("n1"), INCARNATION);
       LogStore log = storage.open("orders", identity, Environment.system());
       List<Entry> entries = new ArrayList<>();

@@ -1,10 +1,11 @@
 package io.balsa.raft.testkit;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ public final class MemoryNetwork {
     return !cuts.isEmpty() && cuts.contains(new Cut(from.id(), to.id()));
   }
 
-  private final class MemoryTransport implements Transport {
+  private final class MemoryTransport implements PacketTransport {
     private final Map<ProcessId, MemoryTransport> connected = new ConcurrentHashMap<>();
     private volatile List<NodeId> peers = List.of();
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
@@ -200,7 +201,7 @@ class InspectSnapshotTest {
     assertThat(tool.output()).contains("no snapshot covers");
 
     Path elsewhere = parent.resolve("elsewhere");
-    try (FileStorage storage = FileStorage.open(elsewhere)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(elsewhere))) {
       log = storage.open("orders", StorageFixture.IDENTITY, new QuietEnvironment(1000));
       publish(snapshot.last());
     }

@@ -10,16 +10,16 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.storage.DirectoryImage;
 import io.balsa.raft.storage.FastTempDir;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.QuietEnvironment;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,13 +42,13 @@ class CorruptRecordTest {
   @TempDir(factory = FastTempDir.class)
   Path directory;
 
-  private HostStorage openHost() throws IOException {
-    HostStorage host = FileHostStorage.open(directory, QUIET);
+  private SharedStorage openHost() throws IOException {
+    SharedStorage host = SharedDirectoryStorage.open(directory, QUIET);
     host.claim(StorageFixture.IDENTITY.nodeId());
     return host;
   }
 
-  private static LogStore open(HostStorage host, String group) throws IOException {
+  private static LogStore open(SharedStorage host, String group) throws IOException {
     return host.group(group).open(group, StorageFixture.IDENTITY, QUIET);
   }
 
@@ -78,7 +78,7 @@ class CorruptRecordTest {
     Files.write(directory.resolve(FIRST), Arrays.copyOf(content, at + 1), StandardOpenOption.WRITE);
   }
 
-  private static void assertRefuses(HostStorage host, String group) {
+  private static void assertRefuses(SharedStorage host, String group) {
     assertThatThrownBy(() -> open(host, group))
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining(REBUILD);
@@ -87,7 +87,7 @@ class CorruptRecordTest {
   @Test
   void st02_aRecordThatTheCleanerFindsCorruptStopsOnlyItsGroup() throws IOException {
     List<DirectoryImage> images = new ArrayList<>();
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore quiet = open(host, "quiet");
       LogStore corrupt = open(host, "corrupt");
       LogStore busy = open(host, "busy");
@@ -118,7 +118,7 @@ class CorruptRecordTest {
     }
     for (DirectoryImage image : images) {
       image.layOut(directory);
-      try (HostStorage host = openHost()) {
+      try (SharedStorage host = openHost()) {
         assertRefuses(host, "corrupt");
         assertThat(open(host, "quiet").read(1, 1, 1)).containsExactly(entry(0, 1, "intact"));
         host.delete("corrupt");
@@ -146,7 +146,7 @@ class CorruptRecordTest {
   /** Each record with "obsolete" is covered by a snapshot; the term and the vote are repeated. */
   @Test
   void st02_aCorruptRecordThatNoGroupNeedsStopsNoGroup() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       append(open(host, "other"), 0, 1, "keeps the segment");
       LogStore log = open(host, "orders");
       append(log, 0, 1, "obsolete entry");
@@ -161,7 +161,7 @@ class CorruptRecordTest {
       image.layOut(directory);
       flip(text);
       for (int opening = 0; opening < 2; opening++) {
-        try (HostStorage host = openHost()) {
+        try (SharedStorage host = openHost()) {
           LogStore log = open(host, "orders");
           assertThat(log.recovered().hardState()).isEqualTo(VOTE);
           assertThat(log.read(3, 3, 1)).containsExactly(entry(2, 3, "needed"));
@@ -194,7 +194,7 @@ class CorruptRecordTest {
   }
 
   private void writeHistory(Random random) throws IOException {
-    try (HostStorage host = FileHostStorage.open(directory, new QuietEnvironment(8000))) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, new QuietEnvironment(8000))) {
       append(open(host, "other"), 0, 1, "keeps the segment");
       LogStore log = open(host, "orders");
       long term = 0;
@@ -236,7 +236,7 @@ class CorruptRecordTest {
 
   /** Returns term, vote and the entries after the snapshot. */
   private List<Object> content() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore log = open(host, "orders");
       RecoveredLog found = log.recovered();
       List<Object> content = new ArrayList<>(List.of(found.hardState(), found.last()));
@@ -251,11 +251,11 @@ class CorruptRecordTest {
   /** The command that rebuilds a group needs a running host. */
   @Test
   void st02_aCorruptSegmentHeaderNeedsAnEmptyDirectory() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       append(open(host, "orders"), 0, 1, "");
     }
     flip("BALSAWL");
-    try (HostStorage host = FileHostStorage.open(directory, QUIET)) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, QUIET)) {
       assertThatThrownBy(() -> host.claim(StorageFixture.IDENTITY.nodeId()))
           .isInstanceOf(CorruptDataException.class)
           .hasMessageContaining("empty directory")

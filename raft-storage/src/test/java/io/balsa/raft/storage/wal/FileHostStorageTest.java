@@ -11,18 +11,19 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.DirectoryImage;
 import io.balsa.raft.storage.FastTempDir;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.QuietEnvironment;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -48,8 +49,8 @@ class FileHostStorageTest {
   @TempDir(factory = FastTempDir.class)
   Path parent;
 
-  private static long write(HostStorage host, String group, int entries) throws IOException {
-    try (Storage storage = host.group(group)) {
+  private static long write(SharedStorage host, String group, int entries) throws IOException {
+    try (NodeStorage storage = host.group(group)) {
       LogStore log = storage.open(group, StorageFixture.IDENTITY, QUIET);
       long last = log.recovered().lastIndex();
       if (entries > 0) {
@@ -62,12 +63,12 @@ class FileHostStorageTest {
 
   @Test
   void keepsTheGroupsApart() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")))) {
       assertThat(host.groups()).isEmpty();
       write(host, "orders", 3);
       write(host, "..", 5);
     }
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")))) {
       assertThat(host.groups()).containsExactly("..", "orders");
       assertThat(write(host, "orders", 0)).isEqualTo(3);
       assertThat(write(host, "..", 0)).isEqualTo(5);
@@ -77,8 +78,8 @@ class FileHostStorageTest {
   /** The monitor is held while the log is opened again, and the disk can hang meanwhile. */
   @Test
   void groupClosesWhileAnotherWaitsForTheDisk() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
-      Storage storage = host.group("orders");
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")))) {
+      NodeStorage storage = host.group("orders");
       storage.open("orders", StorageFixture.IDENTITY, QUIET);
       FutureTask<Void> closing =
           new FutureTask<>(
@@ -96,9 +97,9 @@ class FileHostStorageTest {
   /** Records that are far apart need memory, although they are small. */
   @Test
   void oneOfManyGroupsNeedsASnapshotAfterManyScatteredRecords() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"));
-        Storage first = host.group("quiet");
-        Storage second = host.group("busy")) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")));
+        NodeStorage first = host.group("quiet");
+        NodeStorage second = host.group("busy")) {
       QuietEnvironment environment = new QuietEnvironment(16 << 20);
       LogStore quiet = first.open("quiet", StorageFixture.IDENTITY, environment);
       LogStore busy = second.open("busy", StorageFixture.IDENTITY, environment);
@@ -124,7 +125,7 @@ class FileHostStorageTest {
 
   @Test
   void deletesAClosedGroup() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")))) {
       write(host, "orders", 3);
       write(host, "stock", 4);
       host.delete("orders");
@@ -137,8 +138,8 @@ class FileHostStorageTest {
 
   @Test
   void refusesToDeleteAnOpenGroup() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"))) {
-      try (Storage storage = host.group("orders")) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")))) {
+      try (NodeStorage storage = host.group("orders")) {
         storage.open("orders", StorageFixture.IDENTITY, QUIET);
         assertThatThrownBy(() -> host.delete("orders"))
             .isInstanceOf(StorageException.class)
@@ -151,9 +152,9 @@ class FileHostStorageTest {
   /** A reader skips the records of other groups by the lengths in their headers. */
   @Test
   void st02_readsPastARecordOfAnotherGroupThatBecomesCorrupt() throws IOException {
-    try (HostStorage host = FileHostStorage.open(parent.resolve("h1"));
-        Storage first = host.group("orders");
-        Storage second = host.group("stock")) {
+    try (SharedStorage host = SharedStorage.of(FileHostStorage.open(parent.resolve("h1")));
+        NodeStorage first = host.group("orders");
+        NodeStorage second = host.group("stock")) {
       LogStore orders = first.open("orders", StorageFixture.IDENTITY, QUIET);
       LogStore stock = second.open("stock", StorageFixture.IDENTITY, QUIET);
       String marker = "of stock";
@@ -187,7 +188,7 @@ class FileHostStorageTest {
 
   /** Creates a log of several segments, in which group "idle" has written only at the beginning. */
   private DirectoryImage logOfThreeGroups() throws IOException {
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       write(host, "idle", 4);
       for (int i = 0; i < 12; i++) {
         write(host, "orders", 5);
@@ -197,12 +198,12 @@ class FileHostStorageTest {
     return DirectoryImage.of(parent.resolve("h1"));
   }
 
-  private HostStorage open() throws IOException {
-    return FileHostStorage.open(parent.resolve("h1"), QUIET);
+  private SharedStorage open() throws IOException {
+    return SharedDirectoryStorage.open(parent.resolve("h1"), QUIET);
   }
 
   /** Returns the last index of a group, -1 if it cannot be opened. */
-  private static long last(HostStorage host, String group) throws IOException {
+  private static long last(SharedStorage host, String group) throws IOException {
     try {
       return write(host, group, 0);
     } catch (CorruptDataException e) {
@@ -219,7 +220,7 @@ class FileHostStorageTest {
     for (int offset = WalFormat.SEGMENT_HEADER; offset < 1900; offset += 13) {
       image.withFlippedBit(first, offset, random).layOut(parent.resolve("h1"));
       for (int opening = 0; opening < 2; opening++) { // the damage is remembered
-        try (HostStorage host = open()) {
+        try (SharedStorage host = open()) {
           int affected = 0;
           for (String group : List.of("idle", "orders", "stock")) {
             long last = last(host, group);
@@ -242,8 +243,8 @@ class FileHostStorageTest {
     String segment = "wal/" + WalFormat.fileName(1);
     DirectoryImage image;
     int corrupt;
-    try (HostStorage host = open();
-        Storage idle = host.group("idle")) {
+    try (SharedStorage host = open();
+        NodeStorage idle = host.group("idle")) {
       LogStore log = idle.open("idle", StorageFixture.IDENTITY, QUIET);
       log.append(StorageFixture.entries(1, 4, 0), 0);
       write(host, "orders", 1);
@@ -257,7 +258,7 @@ class FileHostStorageTest {
     }
     image = proof.equals("close") ? DirectoryImage.of(directory) : image;
     image.withFlippedBit(segment, corrupt, new Random(1)).layOut(directory);
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "orders")).isEqualTo(-1);
       assertThat(last(host, "idle")).isEqualTo(4);
     }
@@ -269,7 +270,7 @@ class FileHostStorageTest {
     String last = "wal/" + WalFormat.fileName(lastSegment(parent.resolve("h1")));
     int inList = image.endOfContent(last) - WalFormat.MARK_RECORD - 16;
     image.withFlippedBit(last, inList, new Random(1)).layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "idle")).isEqualTo(4);
       assertThat(last(host, "stock")).isEqualTo(60);
     }
@@ -281,8 +282,8 @@ class FileHostStorageTest {
     Path directory = parent.resolve("h1");
     String segment = "wal/" + WalFormat.fileName(1);
     DirectoryImage image;
-    try (HostStorage host = open();
-        Storage stock = host.group("stock")) {
+    try (SharedStorage host = open();
+        NodeStorage stock = host.group("stock")) {
       LogStore log = stock.open("stock", StorageFixture.IDENTITY, QUIET);
       write(host, "orders", 1);
       int begin = DirectoryImage.of(directory).endOfContent(segment) + WalFormat.MARK_RECORD;
@@ -293,7 +294,7 @@ class FileHostStorageTest {
       image = DirectoryImage.of(directory).withZeros(segment, begin, end);
     }
     image.layOut(directory);
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "stock")).isEqualTo(-1);
     }
   }
@@ -305,12 +306,12 @@ class FileHostStorageTest {
     image
         .withFlippedBit("wal/" + WalFormat.fileName(1), at, new Random(1))
         .layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "idle")).isEqualTo(-1);
       host.delete("idle");
       assertThat(write(host, "idle", 2)).isZero();
     }
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "idle")).isEqualTo(2);
       assertThat(last(host, "orders")).isEqualTo(60);
     }
@@ -319,7 +320,7 @@ class FileHostStorageTest {
   @Test
   void st02_remembersTheDamageAfterTheCorruptSegmentIsRemoved() throws IOException {
     String first = "wal/" + WalFormat.fileName(1);
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       write(host, "idle", 4);
       write(host, "orders", 90);
     }
@@ -327,8 +328,8 @@ class FileHostStorageTest {
     DirectoryImage.of(parent.resolve("h1"))
         .withFlippedBit(first, at, new Random(1))
         .layOut(parent.resolve("h1"));
-    try (HostStorage host = open();
-        Storage storage = host.group("orders")) {
+    try (SharedStorage host = open();
+        NodeStorage storage = host.group("orders")) {
       LogStore log = storage.open("orders", StorageFixture.IDENTITY, QUIET);
       Configuration members = Configuration.of(List.of(Member.parse("n1=host:1")));
       try (SnapshotStore.Writer image =
@@ -338,7 +339,7 @@ class FileHostStorageTest {
       log.compact(90);
       assertThat(parent.resolve("h1").resolve(first)).doesNotExist();
     }
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(host.groups()).containsExactly("idle", "orders");
       assertThat(last(host, "idle")).isEqualTo(-1);
       assertThat(last(host, "orders")).isEqualTo(90);
@@ -350,7 +351,7 @@ class FileHostStorageTest {
     DirectoryImage image = logOfThreeGroups();
     String snapshot = "groups/1/snapshots/" + "0".repeat(18) + "4-" + "0".repeat(18) + "1-";
     image.with(snapshot + new UUID(1, 1) + ".snap", new byte[100]).layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThatThrownBy(() -> write(host, "idle", 0)).isInstanceOf(CorruptDataException.class);
       assertThat(last(host, "orders")).isEqualTo(60);
     }
@@ -364,7 +365,7 @@ class FileHostStorageTest {
       image = image.with("groups/" + group + file + new UUID(1, 1) + ".snap", new byte[100]);
     }
     image.layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "idle")).isEqualTo(-1);
       host.delete("idle");
       assertThat(write(host, "idle", 0)).isZero();
@@ -373,19 +374,19 @@ class FileHostStorageTest {
 
   @Test
   void theOnlyGroupCanBeDeletedAlsoIfItIsCorrupt() throws IOException {
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       write(host, "orders", 4);
     }
     String snapshot = "groups/1/snapshots/" + "0".repeat(18) + "4-" + "0".repeat(18) + "1-";
     DirectoryImage.of(parent.resolve("h1"))
         .with(snapshot + new UUID(1, 1) + ".snap", new byte[100])
         .layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(host.groups()).containsExactly("orders");
       assertThat(write(host, "stock", 1)).isZero();
       host.delete("stock");
     }
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       host.delete("orders");
       assertThat(write(host, "orders", 0)).isZero();
     }
@@ -395,8 +396,8 @@ class FileHostStorageTest {
   @Test
   void st02_findsAMissingSegmentAlsoIfOtherRecordsAreCorrupt() throws IOException {
     logOfThreeGroups();
-    try (HostStorage host = open()) {
-      try (Storage idle = host.group("idle")) {
+    try (SharedStorage host = open()) {
+      try (NodeStorage idle = host.group("idle")) {
         LogStore log = idle.open("idle", StorageFixture.IDENTITY, QUIET);
         log.saveHardState(new HardState(1, null));
         log.sync();
@@ -409,7 +410,7 @@ class FileHostStorageTest {
         .withFlippedBit("wal/" + WalFormat.fileName(2), 1000, new Random(1))
         .without("wal/" + WalFormat.fileName(1))
         .layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThatThrownBy(() -> write(host, "idle", 0)).isInstanceOf(CorruptDataException.class);
     }
   }
@@ -422,13 +423,13 @@ class FileHostStorageTest {
     logOfThreeGroups();
     Path directory = parent.resolve("h1");
     String last;
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       long number = 1 + lastSegment(directory);
       last = "wal/" + WalFormat.fileName(number);
       while (!Files.exists(directory.resolve(last))) {
         write(host, "orders", 1);
       }
-      try (Storage idle = host.group("idle")) {
+      try (NodeStorage idle = host.group("idle")) {
         LogStore log = idle.open("idle", StorageFixture.IDENTITY, QUIET);
         log.saveHardState(new HardState(1, null));
         log.sync();
@@ -455,7 +456,7 @@ class FileHostStorageTest {
 
   private void refusesAllGroups(DirectoryImage image) throws IOException {
     image.layOut(parent.resolve("h1"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThatThrownBy(host::groups).isInstanceOf(CorruptDataException.class);
     }
     assertThat(DirectoryImage.of(parent.resolve("h1")).files())
@@ -468,9 +469,9 @@ class FileHostStorageTest {
     Path directory = parent.resolve("h1");
     String segment = "wal/" + WalFormat.fileName(1);
     int corrupt;
-    try (HostStorage host = open();
-        Storage orders = host.group("orders");
-        Storage stock = host.group("stock")) {
+    try (SharedStorage host = open();
+        NodeStorage orders = host.group("orders");
+        NodeStorage stock = host.group("stock")) {
       LogStore first = orders.open("orders", StorageFixture.IDENTITY, QUIET);
       LogStore second = stock.open("stock", StorageFixture.IDENTITY, QUIET);
       first.append(StorageFixture.entries(1, 5, 0), 0);
@@ -491,12 +492,12 @@ class FileHostStorageTest {
     records.take().get(content, end + WalFormat.MARK_RECORD, WalFormat.MARK_RECORD);
     content[end] ^= 1;
     image.layOut(directory);
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(host.groups()).containsExactly("orders", "stock");
       image = DirectoryImage.of(directory); // as after a power failure
     }
     image.layOut(directory);
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(last(host, "stock")).isEqualTo(5);
       assertThat(last(host, "orders")).isEqualTo(-1);
     }
@@ -510,8 +511,8 @@ class FileHostStorageTest {
     int begin;
     int end;
     DirectoryImage image;
-    try (HostStorage host = open();
-        Storage idle = host.group("idle")) {
+    try (SharedStorage host = open();
+        NodeStorage idle = host.group("idle")) {
       idle.open("idle", StorageFixture.IDENTITY, QUIET); // the log stays open, and has no list
       write(host, "orders", 5);
       begin = DirectoryImage.of(directory).endOfContent(segment);
@@ -529,8 +530,8 @@ class FileHostStorageTest {
   @Test
   void el03_doesNotCreateALostGroupAgainForARunningNode() throws IOException {
     Path directory = parent.resolve("h1");
-    try (HostStorage host = open();
-        Storage storage = host.group("young")) {
+    try (SharedStorage host = open();
+        NodeStorage storage = host.group("young")) {
       write(host, "orders", 5);
       DirectoryImage older = DirectoryImage.of(directory);
       LogStore log = storage.open("young", StorageFixture.IDENTITY, QUIET);
@@ -547,7 +548,7 @@ class FileHostStorageTest {
   @Test
   void hasNoGroupsAfterACrashDuringTheCreation() throws IOException {
     Path directory = parent.resolve("h1");
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       write(host, "orders", 0);
     }
     String segment = "wal/" + WalFormat.fileName(1);
@@ -555,7 +556,7 @@ class FileHostStorageTest {
     int end = image.files().get(segment).length;
     image.withZeros(segment, WalFormat.SEGMENT_HEADER, end).layOut(directory);
     Files.delete(directory.resolve("groups"));
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(host.groups()).isEmpty();
       assertThat(write(host, "orders", 1)).isZero();
     }
@@ -564,8 +565,8 @@ class FileHostStorageTest {
   /** An interrupt closes the file that the thread writes, which is the log of all groups. */
   @Test
   void anInterruptedThreadDoesNotStopOtherGroups() throws IOException {
-    try (HostStorage host = open();
-        Storage orders = host.group("orders")) {
+    try (SharedStorage host = open();
+        NodeStorage orders = host.group("orders")) {
       LogStore log = orders.open("orders", StorageFixture.IDENTITY, QUIET);
       Thread.currentThread().interrupt();
       write(host, "stock", 0);
@@ -585,7 +586,7 @@ class FileHostStorageTest {
       log.append(StorageFixture.entries(1, 3, 0), 0);
       log.sync();
     }
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       assertThat(host.groups()).containsExactly(StorageFixture.GROUP);
       write(host, "orders", 2);
       assertThat(write(host, StorageFixture.GROUP, 1)).isEqualTo(3);
@@ -602,12 +603,12 @@ class FileHostStorageTest {
     try (StorageFixture node = new StorageFixture(directory, 2000)) {
       node.open();
     }
-    try (HostStorage host = open()) {
+    try (SharedStorage host = open()) {
       host.delete(StorageFixture.GROUP);
     }
     Identity old = StorageFixture.IDENTITY;
     Identity fresh = new Identity(old.clusterId(), old.nodeId(), new UUID(7, 7));
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
       assertThat(storage.open(StorageFixture.GROUP, fresh, QUIET).identity()).isEqualTo(fresh);
     }
   }

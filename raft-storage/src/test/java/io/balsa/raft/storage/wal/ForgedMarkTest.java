@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.internal.environment.Environment;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.storage.FastTempDir;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.QuietEnvironment;
 import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -45,8 +45,9 @@ class ForgedMarkTest {
   /** Returns the last index of the log. */
   private static long open(Path directory, boolean isHost, long seed) throws IOException {
     Environment environment = new QuietEnvironment(2000, seed);
-    try (HostStorage host = isHost ? FileHostStorage.open(directory, environment) : null;
-        Storage storage = isHost ? host.group(GROUP) : FileStorage.open(directory)) {
+    try (SharedStorage host = isHost ? SharedDirectoryStorage.open(directory, environment) : null;
+        NodeStorage storage =
+            isHost ? host.group(GROUP) : NodeStorage.of(FileStorage.open(directory))) {
       return storage.open(GROUP, IDENTITY, environment).recovered().lastIndex();
     }
   }

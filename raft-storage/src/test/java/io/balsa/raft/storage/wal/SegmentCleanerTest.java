@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.FastTempDir;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.QuietEnvironment;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,12 +51,12 @@ class SegmentCleanerTest {
 
   @Test
   void deletionOfALargeGroupShrinksTheLog() throws IOException {
-    try (HostStorage host = FileHostStorage.open(directory, QUIET);
-        Storage first = host.group("quiet");
-        Storage second = host.group("busy")) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, QUIET);
+        NodeStorage first = host.group("quiet");
+        NodeStorage second = host.group("busy")) {
       append(first.open("quiet", StorageFixture.IDENTITY, QUIET), 20);
       LogStore busy = second.open("busy", StorageFixture.IDENTITY, QUIET);
-      try (Storage third = host.group("large")) {
+      try (NodeStorage third = host.group("large")) {
         append(third.open("large", StorageFixture.IDENTITY, QUIET), 0, 150);
       }
       for (int round = 0; round < 50; round++) {
@@ -77,9 +77,9 @@ class SegmentCleanerTest {
 
   /** The quiet group writes an entry in each round that is a multiple of the period. */
   private void write(int period, int bytes) throws IOException {
-    try (HostStorage host = FileHostStorage.open(directory, QUIET);
-        Storage first = host.group("quiet");
-        Storage second = host.group("busy")) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, QUIET);
+        NodeStorage first = host.group("quiet");
+        NodeStorage second = host.group("busy")) {
       LogStore quiet = first.open("quiet", StorageFixture.IDENTITY, QUIET);
       LogStore busy = second.open("busy", StorageFixture.IDENTITY, QUIET);
       for (int round = 0; round < ROUNDS; round++) {
@@ -90,8 +90,8 @@ class SegmentCleanerTest {
         mostSegments = Math.max(mostSegments, new DataDirectory(directory).segments().size());
       }
     }
-    try (HostStorage host = FileHostStorage.open(directory, QUIET);
-        Storage first = host.group("quiet")) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, QUIET);
+        NodeStorage first = host.group("quiet")) {
       LogStore quiet = first.open("quiet", StorageFixture.IDENTITY, QUIET);
       assertThat(quiet.read(1, quietEntries.size(), Long.MAX_VALUE)).isEqualTo(quietEntries);
     }

@@ -5,6 +5,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.storage.FileStorage;
@@ -47,7 +48,7 @@ public final class StorageFixture implements AutoCloseable {
 
   public final Path directory;
   private final long segmentBytes;
-  private FileStorage storage;
+  private NodeStorage storage;
   private LogStore log;
 
   public StorageFixture(Path directory, long segmentBytes) {
@@ -73,7 +74,7 @@ public final class StorageFixture implements AutoCloseable {
 
   public LogStore open() throws IOException {
     close();
-    storage = FileStorage.open(directory);
+    storage = NodeStorage.of(FileStorage.open(directory));
     try {
       log = storage.open(GROUP, IDENTITY, new QuietEnvironment(segmentBytes));
     } catch (IOException e) {

@@ -5,8 +5,8 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ public class AppendBenchmark {
   public int batch;
 
   private Path dir;
-  private Storage storage;
+  private NodeStorage storage;
   private LogStore store;
   private long index;
 
@@ -50,7 +50,7 @@ public class AppendBenchmark {
   @Setup
   public void setUp() throws IOException {
     dir = BenchmarkDirectory.create();
-    storage = FileStorage.open(dir);
+    storage = NodeStorage.of(FileStorage.open(dir));
     Identity identity = new Identity(UUID.randomUUID(), new NodeId("n1"), UUID.randomUUID());
     store = storage.open("default", identity, Environment.system());
   }

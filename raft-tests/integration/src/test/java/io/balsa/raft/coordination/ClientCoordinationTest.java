@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Transport;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.examples.demo.FreePorts;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.Storage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
@@ -53,7 +54,7 @@ class RaftMetricsTest {
     node.ready().get(2, TimeUnit.MINUTES);
   }
 
-  private static FileStorage storage() throws IOException {
+  private static Storage storage() throws IOException {
     return FileStorage.open(new SimulatedDisk(new SplittableRandom(1)).root().resolve("data"));
   }
 
@@ -61,7 +62,7 @@ class RaftMetricsTest {
     return startAlone(storage());
   }
 
-  private static RaftNode<Echo> startAlone(FileStorage storage) throws IOException {
+  private static RaftNode<Echo> startAlone(Storage storage) throws IOException {
     return RaftNode.builder("n1", new Echo())
         .members("n1=memory:1")
         .storage(storage)

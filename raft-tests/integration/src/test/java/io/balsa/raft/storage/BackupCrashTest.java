@@ -8,13 +8,13 @@ import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.disk.CrashStates;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.ByteArrayInputStream;
@@ -49,7 +49,7 @@ class BackupCrashTest {
     Configuration members =
         Configurations.withClusterId(
             Configuration.of(List.of(Member.parse("n1=host1:1"))), OLD.clusterId());
-    try (Storage storage = FileStorage.open(source.root().resolve("n1"))) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(source.root().resolve("n1")))) {
       LogStore log = storage.open("group", OLD, environment());
       try (SnapshotStore.Writer out =
           log.snapshots().create(new UUID(0, 9), new LogPosition(1, 20), 1, members)) {
@@ -82,7 +82,7 @@ class BackupCrashTest {
   }
 
   private static void assertRestored(SimulatedDisk disk, Configuration members) throws IOException {
-    try (Storage storage = FileStorage.open(data(disk))) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(data(disk)))) {
       Identity identity = new Identity(null, NODE.id(), new UUID(2, 2));
       LogStore log = storage.open("group", identity, environment());
       SnapshotMetadata found = log.snapshots().latest();

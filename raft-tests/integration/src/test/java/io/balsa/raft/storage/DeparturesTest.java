@@ -8,9 +8,10 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Departure;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
@@ -40,18 +41,18 @@ class DeparturesTest {
     return disk.root().resolve("h1");
   }
 
-  private static HostStorage open(SimulatedDisk disk) throws IOException {
+  private static SharedStorage open(SimulatedDisk disk) throws IOException {
     return TestStorage.openHost(directory(disk), SimulatedLog.SEGMENT_BYTES);
   }
 
-  private static HostStorage claim(SimulatedDisk disk) throws IOException {
-    HostStorage host = open(disk);
+  private static SharedStorage claim(SimulatedDisk disk) throws IOException {
+    SharedStorage host = open(disk);
     host.claim(SimulatedLog.NODE.nodeId());
     return host;
   }
 
   private static List<Departure> stored(SimulatedDisk disk) throws IOException {
-    try (HostStorage host = open(disk)) {
+    try (SharedStorage host = open(disk)) {
       host.claim(SimulatedLog.NODE.nodeId());
       return host.departures();
     }
@@ -66,7 +67,7 @@ class DeparturesTest {
   }
 
   private void storeAll() throws IOException {
-    try (HostStorage host = claim(disk)) {
+    try (SharedStorage host = claim(disk)) {
       for (Departure trace : TRACES) {
         host.addDeparture(trace);
       }
@@ -75,14 +76,14 @@ class DeparturesTest {
 
   @Test
   void anEmptyDirectoryBelongsToItsFirstHost() throws IOException {
-    try (HostStorage host = claim(disk);
-        HostStorage second = open(disk)) {
+    try (SharedStorage host = claim(disk);
+        SharedStorage second = open(disk)) {
       assertThat(host.groups()).isEmpty();
       assertThat(host.departures()).isEmpty();
       assertThatThrownBy(() -> second.claim(SimulatedLog.NODE.nodeId()))
           .isInstanceOf(StorageException.class);
     }
-    try (HostStorage other = open(disk)) {
+    try (SharedStorage other = open(disk)) {
       assertThatThrownBy(() -> other.claim(new NodeId("n2"))).isInstanceOf(StorageException.class);
     }
   }
@@ -90,7 +91,7 @@ class DeparturesTest {
   @Test
   void aSingleNodeAndAnInspectionAcceptTheTraces() throws IOException {
     storeAll();
-    try (FileStorage node = FileStorage.open(directory(disk))) {
+    try (NodeStorage node = NodeStorage.of(FileStorage.open(directory(disk)))) {
       SimulatedLog.open(node);
     }
     try (Inspection found = Inspection.open(directory(disk))) {
@@ -103,7 +104,7 @@ class DeparturesTest {
   void keepsAcknowledgedTracesAfterACrashAtAnyOperation() throws IOException {
     record Crash(SimulatedDisk disk, int acknowledged) {}
     List<Crash> crashes = new ArrayList<>();
-    try (HostStorage host = claim(disk)) {
+    try (SharedStorage host = claim(disk)) {
       int[] acknowledged = {0};
       disk.intercept(operation -> crashes.add(new Crash(disk.copy(), acknowledged[0])));
       for (Departure trace : TRACES) {
@@ -138,7 +139,7 @@ class DeparturesTest {
             faulty -> faulty.limitSpace(0));
     for (Consumer<SimulatedDisk> fault : faults) {
       SimulatedDisk faulty = disk.copy();
-      try (HostStorage host = claim(faulty)) {
+      try (SharedStorage host = claim(faulty)) {
         host.addDeparture(TRACES.get(0));
         fault.accept(faulty);
         assertThatIOException().isThrownBy(() -> host.addDeparture(TRACES.get(1)));
@@ -193,12 +194,12 @@ class DeparturesTest {
   @Test
   void createsAndDeletesGroupsWithoutReadingTheLog() throws IOException {
     List<Operation> operations = new ArrayList<>();
-    try (HostStorage host = claim(disk)) {
+    try (SharedStorage host = claim(disk)) {
       host.addDeparture(LATER);
       disk.intercept(operations::add);
       for (String name : List.of("a", "b", "c")) {
         assertThat(host.groups()).isEmpty();
-        try (Storage group = host.group(name)) {
+        try (NodeStorage group = host.group(name)) {
           group.open(name, SimulatedLog.NODE, Environment.system());
         }
         assertThat(host.groups()).containsExactly(name);

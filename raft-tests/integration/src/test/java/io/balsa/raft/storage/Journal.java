@@ -1,8 +1,11 @@
 package io.balsa.raft.storage;
 
 import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.FileIo;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.storage.wal.DataDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -27,13 +30,13 @@ public class Journal implements LogStorage {
     file = directory.resolve("journal");
   }
 
-  public static FileStorage ofNode(Path directory) throws IOException {
-    return FileStorage.open(directory, new Journal(directory.resolve("log")));
+  public static NodeStorage ofNode(Path directory) throws IOException {
+    return NodeStorage.of(FileStorage.open(directory, new Journal(directory.resolve("log"))));
   }
 
-  public static FileHostStorage ofHost(Path directory, Environment environment) throws IOException {
+  public static SharedStorage ofHost(Path directory, Environment environment) throws IOException {
     Journal log = new Journal(directory.resolve("log"));
-    return new FileHostStorage(new DataDirectory(directory), log, environment, false);
+    return new SharedDirectoryStorage(new DataDirectory(directory), log, environment, false);
   }
 
   /** Rewrites the file, because a failed fsync can leave bytes that are visible but not durable. */

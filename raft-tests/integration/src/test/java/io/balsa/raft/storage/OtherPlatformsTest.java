@@ -3,6 +3,7 @@ package io.balsa.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.store.LogStore;
@@ -38,7 +39,7 @@ class OtherPlatformsTest {
   @MethodSource("platforms")
   void supportsAllOperations(String platform, List<DiskFeature> missing) throws IOException {
     disk.disable(missing.toArray(DiskFeature[]::new));
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       for (int term = 1; term <= 3; term++) {
         log.saveHardState(new HardState(term, SimulatedLog.NODE.nodeId()));
@@ -53,7 +54,7 @@ class OtherPlatformsTest {
       log.compact(90);
       SimulatedLog.append(log, 101, 110);
     }
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       assertThat(log.recovered().hardState())
           .isEqualTo(new HardState(3, SimulatedLog.NODE.nodeId()));
@@ -78,7 +79,7 @@ class OtherPlatformsTest {
   void refusesASecondStorageInThisProcess(String platform, List<DiskFeature> missing)
       throws IOException {
     disk.disable(missing.toArray(DiskFeature[]::new));
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       SimulatedLog.open(storage);
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() -> SimulatedLog.open(FileStorage.open(directory)))
@@ -86,7 +87,7 @@ class OtherPlatformsTest {
             .hasMessageContaining("open in this process");
       }
     }
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       SimulatedLog.open(storage);
     }
   }
@@ -94,7 +95,7 @@ class OtherPlatformsTest {
   /** The storage must not treat a failed fsync of a directory as a missing feature. */
   @Test
   void reportsAFailedSyncOfADirectory() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 5);
@@ -111,7 +112,7 @@ class OtherPlatformsTest {
         .hasMessageContainingAll("/data/n1", "lock", "No locks available", "local disk");
     assertThat(disk.openFiles()).isEmpty();
     disk.disable();
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       SimulatedLog.open(storage);
     }
   }
@@ -119,7 +120,7 @@ class OtherPlatformsTest {
   @Test
   void removesASegmentOnceItsReaderIsClosed() throws IOException {
     disk.disable(DiskFeature.REMOVE_OPEN_FILE);
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 100);

@@ -11,11 +11,11 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
 import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.spi.LogStorage.Key;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -76,13 +76,13 @@ class RecordLogTest {
     }
   }
 
-  private static LogStore open(Storage storage, String group) throws IOException {
+  private static LogStore open(NodeStorage storage, String group) throws IOException {
     Identity identity = new Identity(new UUID(1, 1), NODE, UUID.randomUUID());
     return storage.open(group, identity, Environment.system());
   }
 
-  private HostStorage host() throws IOException {
-    HostStorage host = FileHostStorage.open(directory, records);
+  private SharedStorage host() throws IOException {
+    SharedStorage host = SharedStorage.of(FileHostStorage.open(directory, records));
     host.claim(NODE);
     return host;
   }
@@ -92,7 +92,7 @@ class RecordLogTest {
     log.append(List.of(new Entry(term, index, EntryType.COMMAND, new byte[] {7})), 0);
   }
 
-  private static void use(Storage storage) throws IOException {
+  private static void use(NodeStorage storage) throws IOException {
     try (storage) {
       LogStore log = open(storage, "a");
       append(log, 1, 1);
@@ -102,7 +102,7 @@ class RecordLogTest {
 
   @Test
   void groupsShareAWrite() throws IOException {
-    try (HostStorage host = host()) {
+    try (SharedStorage host = host()) {
       List<LogStore> logs = List.of(open(host.group("a"), "a"), open(host.group("b"), "b"));
       records.writes = 0;
       for (LogStore log : logs) {
@@ -117,8 +117,8 @@ class RecordLogTest {
 
   @Test
   void failedWriteStopsAllGroupsUntilTheyOpenAgain() throws IOException {
-    try (HostStorage host = host()) {
-      Storage storage = host.group("a");
+    try (SharedStorage host = host()) {
+      NodeStorage storage = host.group("a");
       LogStore a = open(storage, "a");
       LogStore b = open(host.group("b"), "b");
       append(a, 1, 1);
@@ -140,9 +140,9 @@ class RecordLogTest {
 
   @Test
   void opensTheStorageAgainAfterAFailedRead() throws IOException {
-    try (HostStorage host = host()) {
+    try (SharedStorage host = host()) {
       open(host.group("b"), "b");
-      Storage storage = host.group("a");
+      NodeStorage storage = host.group("a");
       try (LogStore log = open(storage, "a")) {
         append(log, 1, 1);
         log.sync();
@@ -155,13 +155,13 @@ class RecordLogTest {
 
   @Test
   void deletedGroupLeavesNoEntriesAndBeginsAgain() throws IOException {
-    try (HostStorage host = host()) {
+    try (SharedStorage host = host()) {
       use(host.group("a"));
       open(host.group("b"), "b").close();
       host.delete("a");
     }
     assertThat(records.all.keySet()).allMatch(key -> key.log() == 0);
-    try (HostStorage host = host()) {
+    try (SharedStorage host = host()) {
       assertThat(host.groups()).containsExactly("b");
       assertThat(open(host.group("a"), "a").recovered().hardState()).isEqualTo(HardState.INITIAL);
     }
@@ -169,7 +169,7 @@ class RecordLogTest {
 
   @Test
   void reportsEntryThatIsMissingCorruptMisplacedOrStale() throws IOException {
-    try (Storage storage = FileStorage.open(directory, records)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory, records))) {
       LogStore log = open(storage, "a");
       append(log, 1, 1);
       append(log, 1, 2);
@@ -193,7 +193,7 @@ class RecordLogTest {
 
   @Test
   void refusesStorageThatHasLostTheVoteOfAGroup() throws IOException {
-    use(FileStorage.open(directory, records));
+    use(NodeStorage.of(FileStorage.open(directory, records)));
     records.all.remove(new Key(0, 1));
     assertThatThrownBy(this::host).isInstanceOf(CorruptDataException.class);
     assertThat(records.isOpen).isFalse();
@@ -201,24 +201,24 @@ class RecordLogTest {
 
   @Test
   void refusesDirectoryAndLogThatDoNotBelongTogether() throws IOException {
-    use(FileStorage.open(directory, records));
+    use(NodeStorage.of(FileStorage.open(directory, records)));
     Path bundled = directory.resolveSibling("bundled");
-    use(FileStorage.open(bundled));
+    use(NodeStorage.of(FileStorage.open(bundled)));
     Path empty = directory.resolveSibling("empty");
     Records other = new Records();
 
-    for (Storage wrong :
+    for (NodeStorage wrong :
         List.of(
-            FileStorage.open(directory, other),
-            FileStorage.open(empty, records),
-            FileStorage.open(directory),
-            FileStorage.open(bundled, other))) {
+            NodeStorage.of(FileStorage.open(directory, other)),
+            NodeStorage.of(FileStorage.open(empty, records)),
+            NodeStorage.of(FileStorage.open(directory)),
+            NodeStorage.of(FileStorage.open(bundled, other)))) {
       assertThatThrownBy(() -> use(wrong)).isExactlyInstanceOf(StorageException.class);
     }
 
     assertThat(other.all).isEmpty();
-    use(FileStorage.open(directory, records));
-    use(FileStorage.open(bundled));
-    use(FileStorage.open(empty, other));
+    use(NodeStorage.of(FileStorage.open(directory, records)));
+    use(NodeStorage.of(FileStorage.open(bundled)));
+    use(NodeStorage.of(FileStorage.open(empty, other)));
   }
 }

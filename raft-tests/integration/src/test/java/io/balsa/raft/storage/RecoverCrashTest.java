@@ -9,10 +9,12 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.storage.internal.InspectedGroup;
+import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.testkit.disk.CrashStates;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
@@ -47,7 +49,7 @@ class RecoverCrashTest {
     return TestStorage.quiet(Environment.system(), 2_000);
   }
 
-  private static LogStore open(Storage storage) throws IOException {
+  private static LogStore open(NodeStorage storage) throws IOException {
     return storage.open("group", NODE, environment());
   }
 
@@ -78,7 +80,7 @@ class RecoverCrashTest {
     for (long index = 2; index <= LAST; index++) {
       entries.add(new Entry(1, index, EntryType.COMMAND, new byte[40]));
     }
-    try (Storage storage = FileStorage.open(directory(disk))) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory(disk)))) {
       LogStore log = open(storage);
       log.saveHardState(new HardState(3, new NodeId("n2")));
       log.append(entries, 12);

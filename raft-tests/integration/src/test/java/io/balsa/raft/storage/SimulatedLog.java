@@ -1,10 +1,12 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
@@ -29,8 +31,9 @@ public final class SimulatedLog {
 
   private SimulatedLog() {}
 
-  public static LogStore open(FileStorage storage) throws IOException {
-    return storage.open("group", NODE, TestStorage.quiet(Environment.system(), SEGMENT_BYTES));
+  public static LogStore open(Storage storage) throws IOException {
+    return NodeStorage.of(storage)
+        .open("group", NODE, TestStorage.quiet(Environment.system(), SEGMENT_BYTES));
   }
 
   public static List<Entry> entries(long first, long last) {

@@ -5,8 +5,9 @@ import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.storage.wal.GroupLogStore;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
@@ -21,9 +22,9 @@ public final class TestStorage {
   private TestStorage() {}
 
   /** Opens a directory. */
-  public static Storage open(Path directory, long segmentBytes) throws IOException {
-    FileStorage files = FileStorage.open(directory);
-    return new Storage() {
+  public static NodeStorage open(Path directory, long segmentBytes) throws IOException {
+    NodeStorage files = NodeStorage.of(FileStorage.open(directory));
+    return new NodeStorage() {
       @Override
       public LogStore open(String group, Identity identity, Environment environment)
           throws IOException {
@@ -38,33 +39,34 @@ public final class TestStorage {
   }
 
   /** Opens the directory of a host. */
-  public static HostStorage openHost(Path directory, long segmentBytes) throws IOException {
-    return FileHostStorage.open(directory, quiet(Environment.system(), segmentBytes));
+  public static SharedStorage openHost(Path directory, long segmentBytes) throws IOException {
+    return SharedDirectoryStorage.open(directory, quiet(Environment.system(), segmentBytes));
   }
 
   /** Opens the directory of a host with a background thread. */
-  public static HostStorage openHostWithThread(Path directory, long segmentBytes)
+  public static SharedStorage openHostWithThread(Path directory, long segmentBytes)
       throws IOException {
     return openHost(directory, segmentBytes, Environment.system().runner("background", 1_000_000));
   }
 
   /** Opens the directory of a host with a runner for the background. */
-  public static HostStorage openHost(Path directory, long segmentBytes, Runner background)
+  public static SharedStorage openHost(Path directory, long segmentBytes, Runner background)
       throws IOException {
-    return FileHostStorage.open(directory, quiet(Environment.system(), segmentBytes, background));
+    return SharedDirectoryStorage.open(
+        directory, quiet(Environment.system(), segmentBytes, background));
   }
 
   /** Deletes a group as if the process died before it removes the files of the group. */
-  public static void deleteOnlyInLog(HostStorage host, String group) throws IOException {
-    ((FileHostStorage) host).deleteInLog(group);
+  public static void deleteOnlyInLog(SharedStorage host, String group) throws IOException {
+    ((SharedDirectoryStorage) host).deleteInLog(group);
   }
 
   /** Opens the storage of one group in the directory of a host. */
-  public static Storage openGroup(Path directory, long segmentBytes, String name)
+  public static NodeStorage openGroup(Path directory, long segmentBytes, String name)
       throws IOException {
-    HostStorage host = openHost(directory, segmentBytes);
-    Storage group = host.group(name);
-    return new Storage() {
+    SharedStorage host = openHost(directory, segmentBytes);
+    NodeStorage group = host.group(name);
+    return new NodeStorage() {
       @Override
       public LogStore open(String opened, Identity identity, Environment environment)
           throws IOException {
@@ -86,8 +88,8 @@ public final class TestStorage {
   }
 
   /** Returns an empty storage on a disk in memory. */
-  public static Storage inMemory() throws IOException {
-    return FileStorage.open(newDisk().resolve("data"));
+  public static NodeStorage inMemory() throws IOException {
+    return NodeStorage.of(FileStorage.open(newDisk().resolve("data")));
   }
 
   /** An environment with this segment size and without background threads. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.wal.WalFormat;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
@@ -24,7 +24,7 @@ class WorkingDirectoryTest {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     Path here = disk.root().getFileSystem().getPath("");
     for (int i = 0; i < 2; i++) {
-      try (Storage storage = TestStorage.open(here, 2_000)) {
+      try (NodeStorage storage = TestStorage.open(here, 2_000)) {
         storage.open("group", NODE, Environment.system());
       }
     }

@@ -84,7 +84,7 @@ class FaultyLinkTest {
         TestNode a =
             new TestNode(
                 "n1",
-                NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
+                TcpTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
       Member localhost = new Member(b.id(), "localhost:" + b.port());
       a.transport.setPeers(List.of(new Member(new NodeId("n9"), "hangs:7000"), localhost));
       b.awaitInbound(a);
@@ -102,8 +102,8 @@ class FaultyLinkTest {
     Tls tls = KeyDirectory.of(SecureNodes.AUTHORITY, KeyDirectory.node("n1")).tls();
     Security security = usesTls ? Security.tls(tls, new LogLines().logger()) : Security.none();
     try (TestNode b = usesTls ? SecureNodes.named("n2") : TestNode.named("n2");
-        NettyTransport a =
-            NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, security, host -> both)) {
+        TcpTransport a =
+            TcpTransport.open("127.0.0.1:0", TestNode.LIMITS, security, host -> both)) {
       for (int i = 0; i < 20; i++) { // the order of the addresses is random
         Attempt attempt = new Attempt();
         a.reactor.execute(
@@ -277,7 +277,7 @@ class FaultyLinkTest {
         TestNode a =
             new TestNode(
                 "n1",
-                NettyTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
+                TcpTransport.open("127.0.0.1:0", TestNode.LIMITS, Security.none(), resolver))) {
       a.transport.setPeers(List.of(new Member(b.id(), "moves:" + b.port())));
       b.awaitInbound(a);
       TestNode.until(() -> a.send(b.id(), TestNode.heartbeat(3)));

@@ -170,8 +170,8 @@ class KeysReloadTest {
   @Test
   void reloadsChangedFilesPeriodicallyAlsoAfterAnInvalidOne() throws Exception {
     Path file = keys1.file("own.pem");
-    try (NettyTransport impatient =
-        NettyTransport.open(
+    try (TcpTransport impatient =
+        TcpTransport.open(
             "127.0.0.1:0",
             SecureNodes.lookingForKeysOften(),
             Security.tls(keys1.tls(), log.logger()),

@@ -166,10 +166,10 @@ class NettyTransportTest {
 
   @Test
   void startsOnlyOnceAndNotAfterClose() throws IOException {
-    NettyTransport closed = NettyTransport.insecure("127.0.0.1:0");
+    TcpTransport closed = TcpTransport.insecure("127.0.0.1:0");
     closed.close();
     try (TestNode a = TestNode.named("n1")) {
-      for (NettyTransport transport : List.of(a.transport, closed)) {
+      for (TcpTransport transport : List.of(a.transport, closed)) {
         assertThatThrownBy(() -> transport.start(a.process, TestNode.GROUP, a.inbox))
             .isInstanceOf(IllegalStateException.class);
       }
@@ -178,7 +178,7 @@ class NettyTransportTest {
 
   @Test
   void refusesConnectionsBeforeItsStart() throws IOException {
-    try (NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
+    try (TcpTransport transport = TcpTransport.insecure("127.0.0.1:0");
         RawConnection peer = RawConnection.with(HostPort.parse(transport.address()).port())) {
       assertThat(peer.send(BadInput.hello("n2", "n1")).answer().refusal())
           .isEqualTo(Refusal.STARTING);
@@ -260,7 +260,7 @@ class NettyTransportTest {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the local address 127.0.0.2")
   void se07_bindsOnlyTheGivenAddress() throws IOException {
-    try (NettyTransport transport = NettyTransport.insecure("127.0.0.1:0")) {
+    try (TcpTransport transport = TcpTransport.insecure("127.0.0.1:0")) {
       int port = HostPort.parse(transport.address()).port();
       try (ServerSocket elsewhere = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2"))) {
         assertThat(elsewhere.isBound()).isTrue();

@@ -41,7 +41,7 @@ class NetworkTransportTest {
     final ProcessId process;
     final Member member;
     final MemoryNetwork network;
-    final NetworkTransport transport;
+    final ReactorTransport transport;
 
     Node(String id, String authenticatedAs, AccessRules rules, TransportLimits limits)
         throws IOException {
@@ -52,7 +52,7 @@ class NetworkTransportTest {
               networks,
               member.address(),
               new Principal.Node("orders", new NodeId(authenticatedAs)));
-      transport = NetworkTransport.of(network, rules, limits);
+      transport = ReactorTransport.of(network, rules, limits);
       transport.start(process, "g", inbox);
       nodes.add(this);
     }

@@ -6,9 +6,9 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Collects all calls for a test, and checks their order. */
-public final class RecordingReceiver implements Transport.Receiver {
+public final class RecordingReceiver implements PacketTransport.Receiver {
   private static final int TIMEOUT_SECONDS = 120;
 
   /** Responds to clients. */

@@ -6,6 +6,7 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -44,11 +45,11 @@ public final class TestNode implements AutoCloseable {
 
   private static final AtomicLong PROCESSES = new AtomicLong();
 
-  public final NettyTransport transport;
+  final TcpTransport transport;
   public final ProcessId process;
   public final RecordingReceiver inbox = new RecordingReceiver();
 
-  TestNode(String id, NettyTransport transport) {
+  TestNode(String id, TcpTransport transport) {
     this.transport = transport;
     process = new ProcessId(new NodeId(id), PROCESSES.incrementAndGet());
     transport.start(process, GROUP, inbox);
@@ -84,9 +85,9 @@ public final class TestNode implements AutoCloseable {
     return new TestNode(id, bind("127.0.0.1:0", limits, security));
   }
 
-  static NettyTransport bind(String address, TransportLimits limits, Security security)
+  static TcpTransport bind(String address, TransportLimits limits, Security security)
       throws IOException {
-    return NettyTransport.open(address, limits, security, InetAddress::getAllByName);
+    return TcpTransport.open(address, limits, security, InetAddress::getAllByName);
   }
 
   /** Starts a node at any free port. */
@@ -105,6 +106,10 @@ public final class TestNode implements AutoCloseable {
 
   public String address() {
     return transport.address();
+  }
+
+  public PacketTransport transport() {
+    return transport;
   }
 
   public int port() {

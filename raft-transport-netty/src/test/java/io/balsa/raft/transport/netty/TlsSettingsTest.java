@@ -213,7 +213,7 @@ class TlsSettingsTest {
 
   @Test
   void se02_rejectsJoinUnderAnotherNodeId() throws IOException {
-    try (NettyTransport transport = NettyTransport.bind("127.0.0.1:0", good().tls())) {
+    try (TcpTransport transport = TcpTransport.bind("127.0.0.1:0", good().tls())) {
       ProcessId other = new ProcessId(new NodeId("n2"), 1);
       assertThatThrownBy(() -> transport.start(other, "g", new RecordingReceiver()))
           .isInstanceOf(IllegalArgumentException.class)

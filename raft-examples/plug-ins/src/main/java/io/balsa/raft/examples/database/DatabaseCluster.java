@@ -2,7 +2,7 @@ package io.balsa.raft.examples.database;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.Transport;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Files;

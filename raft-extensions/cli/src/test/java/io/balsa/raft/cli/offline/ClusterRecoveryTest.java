@@ -9,10 +9,11 @@ import io.balsa.raft.cli.output.FactPrinter;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.storage.FileStorage;
-import io.balsa.raft.storage.InspectedGroup;
-import io.balsa.raft.storage.Inspection;
+import io.balsa.raft.storage.internal.InspectedGroup;
+import io.balsa.raft.storage.internal.Inspection;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -130,7 +131,7 @@ class ClusterRecoveryTest {
   /** The node would not start, and would ask for an empty directory. */
   @Test
   void refusesDivergedDirectoryUntilItsMarkIsDeleted() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(directory))) {
       Identity identity =
           new Identity(StoppedNode.CLUSTER, new NodeId("n1"), StoppedNode.INCARNATION);
       storage.open("orders", identity, Environment.system()).markDiverged("on purpose");

@@ -8,13 +8,13 @@ import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>The storage reports only operations on the log that was opened last.
  * </ul>
  */
-public final class WatchedStorage implements Storage {
+public final class WatchedStorage implements NodeStorage {
   private static final long BATCH_BYTES = 1 << 20;
 
-  private final Storage storage;
+  private final NodeStorage storage;
   private final Consumer<Observation> observer;
   private volatile @Nullable WatchedLog open;
 
@@ -47,7 +47,7 @@ public final class WatchedStorage implements Storage {
    * @param storage the storage that keeps the log
    * @param observer receives the reports, on the thread that calls the storage
    */
-  public WatchedStorage(Storage storage, Consumer<Observation> observer) {
+  public WatchedStorage(NodeStorage storage, Consumer<Observation> observer) {
     this.storage = storage;
     this.observer = observer;
   }

@@ -4,11 +4,11 @@ import io.balsa.raft.core.RaftView;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -43,7 +43,7 @@ final class LaterRelease {
       Pattern.compile("(?<=^|\n|next-)(learner|witness)(?= .* " + PRIORITY + "\n)");
 
   private static final List<Class<?>> INTERFACES =
-      List.of(Storage.class, LogStore.class, SnapshotStore.class, RaftView.class);
+      List.of(NodeStorage.class, LogStore.class, SnapshotStore.class, RaftView.class);
 
   /** The JDK does not cache the components of a record, and finds them slowly. */
   private static final ClassValue<RecordComponent[]> COMPONENTS =

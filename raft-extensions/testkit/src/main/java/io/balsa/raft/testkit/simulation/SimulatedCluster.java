@@ -7,11 +7,11 @@ import io.balsa.raft.core.Decision;
 import io.balsa.raft.core.RaftView;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.testkit.invariant.Invariants;
 import io.balsa.raft.testkit.invariant.Observation;
 import io.balsa.raft.testkit.schedule.Fault;
@@ -194,11 +194,11 @@ final class SimulatedCluster<M extends StateMachine> {
     return settings.workload();
   }
 
-  Storage openStorage(Path directory) throws IOException {
-    return settings.storage().open(directory);
+  NodeStorage openStorage(Path directory) throws IOException {
+    return NodeStorage.of(settings.storage().open(directory));
   }
 
-  HostStorage openHostStorage(Path directory, Environment environment) throws IOException {
+  SharedStorage openHostStorage(Path directory, Environment environment) throws IOException {
     return requireNonNull(settings.hosts()).open(directory, environment);
   }
 

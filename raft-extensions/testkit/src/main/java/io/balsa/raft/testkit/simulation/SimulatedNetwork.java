@@ -7,10 +7,10 @@ import io.balsa.raft.core.Message;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.schedule.DurationDistribution;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ final class SimulatedNetwork<M extends StateMachine> {
     random = cluster.random().split();
   }
 
-  Transport transport(SimulatedProcess<M> process) {
+  PacketTransport transport(SimulatedProcess<M> process) {
     return new Endpoint(process);
   }
 
@@ -206,7 +206,7 @@ final class SimulatedNetwork<M extends StateMachine> {
         .clientRequested("client", SimulatedProcess.MAIN_GROUP, request, reply);
   }
 
-  private final class Endpoint implements Transport {
+  private final class Endpoint implements PacketTransport {
     private final SimulatedProcess<M> process;
     private final TreeMap<ProcessId, Endpoint> connected = new TreeMap<>();
     private final TreeMap<ProcessId, Integer> silentRetries = new TreeMap<>();

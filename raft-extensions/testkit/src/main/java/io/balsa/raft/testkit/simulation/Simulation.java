@@ -1,9 +1,9 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.protocol.Packet;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.SharedStorage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ public final class Simulation {
      * Opens the storage in a directory.
      *
      * @param directory a directory on a simulated disk
-     * @return the storage, for example a {@code FileStorage}
+     * @return the storage, the result of {@code FileStorage.open}
      * @throws IOException if the storage cannot be opened
      */
     Storage open(Path directory) throws IOException;
@@ -81,7 +81,7 @@ public final class Simulation {
   /** Opens the storage of a host with several groups. */
   @FunctionalInterface
   interface HostOpener {
-    HostStorage open(Path directory, Environment environment) throws IOException;
+    SharedStorage open(Path directory, Environment environment) throws IOException;
   }
 
   private final SimulationSettings<?> settings;

@@ -12,6 +12,7 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import java.io.IOException;
@@ -32,7 +33,8 @@ class WatchedStorageTest {
 
   @BeforeEach
   void createStorage() throws IOException {
-    storage = new WatchedStorage(FileStorage.open(disk.root().resolve("a")), told::add);
+    storage =
+        new WatchedStorage(NodeStorage.of(FileStorage.open(disk.root().resolve("a"))), told::add);
   }
 
   @AfterEach

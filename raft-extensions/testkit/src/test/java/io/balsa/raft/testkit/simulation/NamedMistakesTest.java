@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.Storage;
 import io.balsa.raft.UnknownCommandException;
+import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.schedule.RunStatistics;
 import java.io.BufferedOutputStream;
@@ -305,6 +307,13 @@ class NamedMistakesTest {
     SimpleCounter counter = new SimpleCounter(() -> null);
     assertThatThrownBy(() -> Simulation.of(counter, FileStorage::open).run(1))
         .hasMessageStartingWith("seed 1 failed: the workload's stateMachine returns null");
+  }
+
+  @Test
+  void refusesForeignStorage() {
+    Storage foreign = () -> {};
+    assertThatThrownBy(() -> Simulation.of(with(1), directory -> foreign).run(1))
+        .hasMessageContaining(LogStorage.class.getName());
   }
 
   @Test

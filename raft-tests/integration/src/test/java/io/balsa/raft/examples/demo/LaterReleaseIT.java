@@ -7,6 +7,7 @@ import io.balsa.raft.examples.counter.CounterNode;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus;
@@ -48,7 +49,7 @@ class LaterReleaseIT {
   /** Appends a session request. */
   private static void append(NodeProcess.Config config, byte[] request) throws Exception {
     Identity identity = new Identity(null, new NodeId(config.id()), new UUID(1, 1));
-    try (FileStorage storage = FileStorage.open(config.dataDirectory());
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(config.dataDirectory()));
         LogStore log = storage.open("default", identity, Environment.system())) {
       LogPosition last = log.recovered().last();
       log.append(

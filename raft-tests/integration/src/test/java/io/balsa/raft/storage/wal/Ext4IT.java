@@ -9,6 +9,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.SimulatedLog;
@@ -128,7 +129,7 @@ class Ext4IT {
     }
   }
 
-  private static LogStore open(FileStorage storage) throws IOException {
+  private static LogStore open(NodeStorage storage) throws IOException {
     Environment environment = TestStorage.quiet(Environment.system(), 4 << 20);
     return storage.open("group", SimulatedLog.NODE, environment);
   }
@@ -136,7 +137,7 @@ class Ext4IT {
   @Test
   void st03_acknowledgedEntriesSurviveRemountAfterRefusedWrite() throws Exception {
     long last = 1;
-    try (FileStorage storage = FileStorage.open(disk.resolve("n1"))) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(disk.resolve("n1")))) {
       LogStore log = open(storage);
       log.saveHardState(new HardState(1, null));
       append(log, last);
@@ -159,7 +160,7 @@ class Ext4IT {
     }
     assertThat(runs("umount", disk.toString())).as(lastOutput).isTrue();
     mount();
-    try (FileStorage storage = FileStorage.open(disk.resolve("n1"))) {
+    try (NodeStorage storage = NodeStorage.of(FileStorage.open(disk.resolve("n1")))) {
       assertThat(open(storage).recovered().lastIndex()).isEqualTo(last);
     }
   }

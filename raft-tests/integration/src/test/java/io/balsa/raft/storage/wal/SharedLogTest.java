@@ -10,12 +10,12 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.SimulatedLog;
 import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.testkit.internal.Await;
@@ -42,21 +42,21 @@ class SharedLogTest {
 
   private final TestStorage.ManualRunner background = new TestStorage.ManualRunner();
 
-  private HostStorage openHost() throws IOException {
+  private SharedStorage openHost() throws IOException {
     return openHost(disk);
   }
 
-  private HostStorage openHost(SimulatedDisk from) throws IOException {
+  private SharedStorage openHost(SimulatedDisk from) throws IOException {
     Environment environment = TestStorage.quiet(Environment.system(), 2000, background);
-    return FileHostStorage.open(from.root().resolve("h1"), environment);
+    return SharedDirectoryStorage.open(from.root().resolve("h1"), environment);
   }
 
-  private static LogStore open(HostStorage host, String group) throws IOException {
+  private static LogStore open(SharedStorage host, String group) throws IOException {
     return host.group(group).open(group, SimulatedLog.NODE, Environment.system());
   }
 
   /** Opens a group that replaces all its entries, so that no group needs the first segments. */
-  private static LogStore openBusy(HostStorage host) throws IOException {
+  private static LogStore openBusy(SharedStorage host) throws IOException {
     LogStore busy = open(host, "busy");
     for (int term = 1; term <= 2; term++) {
       busy.saveHardState(new HardState(term, null));
@@ -108,7 +108,7 @@ class SharedLogTest {
   @Test
   void el03_keepsAVoteWhileItsSegmentIsRemoved() throws Exception {
     HardState vote = new HardState(5, new NodeId("n2"));
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore idle = open(host, "idle");
       idle.saveHardState(new HardState(5, null));
       LogStore busy = openBusy(host);
@@ -116,7 +116,7 @@ class SharedLogTest {
       idle.sync();
     }
     assertThat(disk.files()).noneMatch(file -> file.endsWith(WalFormat.fileName(1)));
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       assertThat(open(host, "idle").recovered().hardState()).isEqualTo(vote);
     }
   }
@@ -125,9 +125,9 @@ class SharedLogTest {
   @Test
   void el03_recoversOnlyDurableVotes() throws IOException {
     HardState vote = new HardState(5, new NodeId("n2"));
-    HostStorage host = openHost();
+    SharedStorage host = openHost();
     open(host, "other");
-    Storage storage = host.group("orders");
+    NodeStorage storage = host.group("orders");
     LogStore log = storage.open("orders", SimulatedLog.NODE, Environment.system());
     log.saveHardState(vote);
     log.close();
@@ -137,7 +137,7 @@ class SharedLogTest {
       SimulatedDisk crashed = disk.copy(new SplittableRandom(seed));
       crashed.cutPower();
       crashed.restorePower();
-      try (HostStorage restarted = openHost(crashed)) {
+      try (SharedStorage restarted = openHost(crashed)) {
         assertThat(open(restarted, "orders").recovered().hardState()).isEqualTo(vote);
       }
     }
@@ -145,8 +145,8 @@ class SharedLogTest {
 
   @Test
   void keepsAGroupDeletedWhileItsSegmentIsRemoved() throws Exception {
-    try (HostStorage host = openHost()) {
-      try (Storage storage = host.group("old")) {
+    try (SharedStorage host = openHost()) {
+      try (NodeStorage storage = host.group("old")) {
         storage.open("old", SimulatedLog.NODE, Environment.system());
       }
       LogStore busy = openBusy(host);
@@ -159,13 +159,13 @@ class SharedLogTest {
   @Test
   void opensAfterAGroupHasBegunASegmentDuringTheRemovalOfOthers() throws Exception {
     List<Entry> large = List.of(new Entry(2, 41, EntryType.COMMAND, new byte[1900]));
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore busy = openBusy(host);
       duringSync(() -> TestStorage.maintain(busy), () -> busy.append(large, 0));
       busy.sync();
     }
     assertThat(disk.files()).noneMatch(file -> file.endsWith(WalFormat.fileName(1)));
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       assertThat(open(host, "busy").recovered().lastIndex()).isEqualTo(41);
     }
   }
@@ -177,7 +177,7 @@ class SharedLogTest {
 
   @Test
   void groupsThatWriteDuringASyncShareTheNextOne() throws Exception {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore first = open(host, "first");
       LogStore second = open(host, "second");
       LogStore third = open(host, "third");
@@ -192,7 +192,7 @@ class SharedLogTest {
   @Test
   void st03_aFailedSyncFailsTheGroupsThatWaitForIt() throws Exception {
     List<Throwable> problems = new ArrayList<>();
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore first = open(host, "first");
       LogStore second = open(host, "second");
       first.saveHardState(new HardState(1, null));
@@ -218,7 +218,7 @@ class SharedLogTest {
   @Test
   void st15_closesOnlyAfterAFileForTheNextSegmentIsPrepared() throws Exception {
     CompletableFuture<Void> diskWorks = new CompletableFuture<>();
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore one = open(host, "one");
       one.append(List.of(new Entry(0, 1, EntryType.COMMAND, new byte[1000])), 0);
       one.sync();
@@ -248,7 +248,7 @@ class SharedLogTest {
   /** Otherwise an idle node would not know that it can no longer vote. */
   @Test
   void st03_eachGroupLearnsOfAFailureOfAnother() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore failing = open(host, "failing");
       LogStore idle = open(host, "idle");
       assertThat(idle.usage().segments()).isEqualTo(1);
@@ -271,7 +271,7 @@ class SharedLogTest {
           }
         };
     Path directory = disk.root().resolve("h1");
-    try (HostStorage host = FileHostStorage.open(directory, environment)) {
+    try (SharedStorage host = SharedDirectoryStorage.open(directory, environment)) {
       LogStore first = open(host, "first");
       LogStore second = open(host, "second");
       long free = first.usage().freeBytes();
@@ -286,8 +286,8 @@ class SharedLogTest {
     }
   }
 
-  private static void storeSnapshot(HostStorage host, String group) throws IOException {
-    try (Storage storage = host.group(group)) {
+  private static void storeSnapshot(SharedStorage host, String group) throws IOException {
+    try (NodeStorage storage = host.group(group)) {
       LogStore log = storage.open(group, SimulatedLog.NODE, Environment.system());
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 1);
@@ -298,7 +298,7 @@ class SharedLogTest {
   /** Otherwise, a crash would leave a group without its state, and its host could not start. */
   @Test
   void keepsTheSnapshotsOfAGroupUntilItsDeletionIsDurable() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       storeSnapshot(host, "old");
       disk.intercept(
           operation -> {
@@ -315,7 +315,7 @@ class SharedLogTest {
   /** Operators delete groups to free space. */
   @Test
   void st04_deletesAGroupOnAFullDisk() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       storeSnapshot(host, "old");
       LogStore log = open(host, "new");
       log.saveHardState(new HardState(1, null));
@@ -332,7 +332,7 @@ class SharedLogTest {
   /** The first group that opens the log again has closed it for the others. */
   @Test
   void st03_aGroupLearnsTheCauseOfAFailureAfterOthersHaveOpenedTheLogAgain() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore failing = open(host, "failing");
       LogStore late = open(host, "late");
       failing.saveHardState(new HardState(1, null));
@@ -347,7 +347,7 @@ class SharedLogTest {
   /** Its snapshots are emptied first, and the log opens without them. */
   @Test
   void st04_deletesTheOnlyGroupOnAFullDisk() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore log = open(host, "only");
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 20);
@@ -365,7 +365,7 @@ class SharedLogTest {
   /** Even a complete log lacks the data from which the group was created. */
   @Test
   void st04_aHalfDeletedGroupDoesNotOpenWithoutItsSnapshot() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       LogStore log = open(host, "old");
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 2);
@@ -377,7 +377,7 @@ class SharedLogTest {
       assertThatThrownBy(() -> host.delete("old")).isInstanceOf(StorageException.class);
     }
     disk.heal();
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       assertThatThrownBy(() -> open(host, "old")).isInstanceOf(CorruptDataException.class);
       host.delete("old");
       assertThat(host.groups()).isEmpty();
@@ -387,9 +387,9 @@ class SharedLogTest {
   /** Otherwise, a host with many groups would read its log all the time while the disk is full. */
   @Test
   void oneGroupTriesToOpenTheLogAgainForAll() throws IOException {
-    try (HostStorage host = openHost();
-        Storage one = host.group("one");
-        Storage other = host.group("other")) {
+    try (SharedStorage host = openHost();
+        NodeStorage one = host.group("one");
+        NodeStorage other = host.group("other")) {
       LogStore first = one.open("one", SimulatedLog.NODE, Environment.system());
       LogStore second = other.open("other", SimulatedLog.NODE, Environment.system());
       first.saveHardState(new HardState(1, null));
@@ -419,12 +419,12 @@ class SharedLogTest {
   /** Otherwise two processes could write to one log. */
   @Test
   void st15_isLockedWhileOpenAfterAFailureToRemoveADeletedGroup() throws IOException {
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       storeSnapshot(host, "old");
       open(host, "new");
       TestStorage.deleteOnlyInLog(host, "old");
     }
-    try (HostStorage host = openHost()) {
+    try (SharedStorage host = openHost()) {
       disk.intercept(
           operation -> {
             if (operation.kind() == Operation.Kind.DELETE && operation.path().endsWith(".snap")) {
@@ -434,7 +434,7 @@ class SharedLogTest {
       assertThatThrownBy(() -> open(host, "new")).hasMessageContaining("injected failure");
       disk.heal();
       open(host, "newer");
-      try (HostStorage other = openHost()) {
+      try (SharedStorage other = openHost()) {
         assertThatThrownBy(() -> open(other, "new")).hasMessageContaining("already open");
       }
       assertThat(disk.files()).noneMatch(file -> file.endsWith(".snap"));

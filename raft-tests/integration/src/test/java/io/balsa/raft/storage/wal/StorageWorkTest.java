@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.Storage;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
@@ -62,9 +64,9 @@ class StorageWorkTest {
 
   @Test
   void countsTheSyncsOfEachOperation() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       Environment oneSegment = TestStorage.quiet(Environment.system(), 100_000);
-      LogStore log = storage.open("group", SimulatedLog.NODE, oneSegment);
+      LogStore log = NodeStorage.of(storage).open("group", SimulatedLog.NODE, oneSegment);
       assertThat(syncs(() -> log.saveHardState(new HardState(1, null)))).isZero();
       assertThat(syncs(() -> log.append(SimulatedLog.entries(1, 5), 0))).isZero();
       assertThat(counts).isEmpty();
@@ -84,9 +86,9 @@ class StorageWorkTest {
   void firstWriteToAPageFillsIt() throws IOException {
     int page = RecordBuffer.PAGE;
     List<Operation> writes = new ArrayList<>();
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       Environment environment = TestStorage.quiet(Environment.system(), 100 * page);
-      LogStore log = storage.open("group", SimulatedLog.NODE, environment);
+      LogStore log = NodeStorage.of(storage).open("group", SimulatedLog.NODE, environment);
       log.saveHardState(new HardState(1, null));
       disk.intercept(writes::add);
       for (int index = 1; index < 200; index += 5) {
@@ -117,9 +119,9 @@ class StorageWorkTest {
           }
         };
     List<String> warnings = new ArrayList<>();
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       Environment environment = TestStorage.quiet(clock, SimulatedLog.SEGMENT_BYTES);
-      LogStore log = storage.open("group", SimulatedLog.NODE, environment);
+      LogStore log = NodeStorage.of(storage).open("group", SimulatedLog.NODE, environment);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 12);
       disk.intercept(
@@ -139,7 +141,7 @@ class StorageWorkTest {
 
   @Test
   void createsNoFileForASegmentAfterACompaction() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 60);
@@ -163,7 +165,7 @@ class StorageWorkTest {
   void sn02_keepsALargeEntryAfterACompaction() throws IOException {
     Entry large =
         new Entry(1, 61, EntryType.COMMAND, new byte[3 * (int) SimulatedLog.SEGMENT_BYTES]);
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 60);
@@ -172,14 +174,14 @@ class StorageWorkTest {
       log.append(List.of(large), 60);
       log.sync();
     }
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       assertThat(SimulatedLog.open(storage).read(61, 61, 1)).containsExactly(large);
     }
   }
 
   @Test
   void keepsNoMoreFilesThanTheLimit() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 13L * (SegmentPreallocator.MAX_REUSABLE + 1) + 1);
@@ -195,7 +197,7 @@ class StorageWorkTest {
   /** The segments of many groups become obsolete together. */
   @Test
   void reusesAsManyFilesAsTheLogStillHas() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 13 * 20);
@@ -208,10 +210,10 @@ class StorageWorkTest {
 
   @Test
   void fillsNoFileInAdvanceDuringAFastTransfer() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log =
-          storage.open(
-              "group", SimulatedLog.NODE, TestStorage.quiet(Environment.system(), 8 << 20));
+          NodeStorage.of(storage)
+              .open("group", SimulatedLog.NODE, TestStorage.quiet(Environment.system(), 8 << 20));
       log.saveHardState(new HardState(1, null));
       Entry large = new Entry(1, 1, EntryType.COMMAND, new byte[6 << 20]);
       log.append(List.of(large), 0);
@@ -230,16 +232,16 @@ class StorageWorkTest {
   /** Otherwise, a node with a small disk would never continue after the disk was full. */
   @Test
   void opensAgainWithLessSpaceThanNextFileNeeds() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       Environment largeFiles = TestStorage.quiet(Environment.system(), 64 << 20);
-      LogStore log = storage.open("group", SimulatedLog.NODE, largeFiles);
+      LogStore log = NodeStorage.of(storage).open("group", SimulatedLog.NODE, largeFiles);
       log.saveHardState(new HardState(1, null));
       log.close();
       disk.limitSpace(1 << 20);
-      assertThatThrownBy(() -> storage.open("group", SimulatedLog.NODE, largeFiles))
+      assertThatThrownBy(() -> NodeStorage.of(storage).open("group", SimulatedLog.NODE, largeFiles))
           .hasStackTraceContaining("No space left on device (the log needs 8 MiB)");
       disk.limitSpace(10 << 20);
-      LogStore again = storage.open("group", SimulatedLog.NODE, largeFiles);
+      LogStore again = NodeStorage.of(storage).open("group", SimulatedLog.NODE, largeFiles);
       assertThat(again.recovered().hardState().term()).isEqualTo(1);
     }
   }
@@ -247,7 +249,7 @@ class StorageWorkTest {
   /** A {@link PrintStream} of the state machine hides the first exception. */
   @Test
   void snapshotNamesAFailureThatItsWriterHasIgnored() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory);
+    try (Storage storage = FileStorage.open(directory);
         SnapshotStore.Writer image =
             SimulatedLog.open(storage)
                 .snapshots()
@@ -275,7 +277,7 @@ class StorageWorkTest {
 
   @Test
   void closesEachFileAfterAFailureOfAnyOperation() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       use(SimulatedLog.open(storage));
     }
     int n = 1;
@@ -294,7 +296,7 @@ class StorageWorkTest {
             throw new IOException("injected failure");
           }
         });
-    FileStorage storage = FileStorage.open(copy.root().resolve("n1"));
+    Storage storage = FileStorage.open(copy.root().resolve("n1"));
     try {
       use(SimulatedLog.open(storage));
     } catch (StorageException e) {
@@ -321,7 +323,7 @@ class StorageWorkTest {
   void supportsPartialReadsAndWrites(int bytes) throws IOException {
     disk.limitTransfer(bytes);
     for (int i = 0; i < 2; i++) {
-      try (FileStorage storage = FileStorage.open(directory)) {
+      try (Storage storage = FileStorage.open(directory)) {
         use(SimulatedLog.open(storage));
       }
     }
@@ -330,7 +332,7 @@ class StorageWorkTest {
   /** Otherwise a node on a full disk would fail and resume again and again. */
   @Test
   void st04_opensAgainOnlyWithSpaceForTheNextSegment() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       log.saveHardState(new HardState(1, null));
       disk.limitSpace(SimulatedLog.SEGMENT_BYTES - 1);
@@ -352,15 +354,16 @@ class StorageWorkTest {
   void el03_noticesTheLossOfTheLastSegmentAfterAPowerFailure() throws IOException {
     for (int seed = 0; seed < 10; seed++) {
       SimulatedDisk failing = new SimulatedDisk(new SplittableRandom(seed));
-      FileStorage storage = FileStorage.open(failing.root().resolve("n1"));
+      Storage storage = FileStorage.open(failing.root().resolve("n1"));
       LogStore log =
-          storage.open(
-              "group",
-              SimulatedLog.NODE,
-              TestStorage.quiet(
-                  Environment.system(),
-                  SimulatedLog.SEGMENT_BYTES,
-                  new TestStorage.ManualRunner())); // has no time for the seal
+          NodeStorage.of(storage)
+              .open(
+                  "group",
+                  SimulatedLog.NODE,
+                  TestStorage.quiet(
+                      Environment.system(),
+                      SimulatedLog.SEGMENT_BYTES,
+                      new TestStorage.ManualRunner())); // has no time for the seal
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 14);
       log.saveHardState(new HardState(2, new NodeId("n2")));
@@ -370,7 +373,7 @@ class StorageWorkTest {
       failing.restorePower();
       Path found = failing.root().resolve("n1");
       Files.delete(found.resolve("wal").resolve(WalFormat.fileName(2)));
-      try (FileStorage next = FileStorage.open(found)) {
+      try (Storage next = FileStorage.open(found)) {
         assertThatThrownBy(() -> SimulatedLog.open(next)).isInstanceOf(CorruptDataException.class);
       }
     }
@@ -379,7 +382,7 @@ class StorageWorkTest {
   /** A disk that accepts no bytes, without an error, must not block the node forever. */
   @Test
   void failsIfTheDiskIsFull() throws IOException {
-    try (FileStorage storage = FileStorage.open(directory)) {
+    try (Storage storage = FileStorage.open(directory)) {
       LogStore log = SimulatedLog.open(storage);
       disk.limitSpace(3_000);
       assertThatIOException().isThrownBy(() -> use(log)).withMessageContaining("No space left");

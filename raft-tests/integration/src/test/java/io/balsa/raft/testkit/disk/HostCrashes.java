@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,14 +27,14 @@ public final class HostCrashes {
   private final SimulatedDisk disk;
   private final int segmentBytes;
   private final List<Workload> groups = new ArrayList<>();
-  private HostStorage host;
+  private SharedStorage host;
 
   /** The group that is doing something. */
   private Workload active;
 
   private record Opener(HostCrashes run, String group) implements Workload.Opener {
     @Override
-    public Storage open() throws IOException {
+    public NodeStorage open() throws IOException {
       return run.host.group(group);
     }
   }

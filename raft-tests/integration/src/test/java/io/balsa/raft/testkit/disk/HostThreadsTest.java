@@ -8,9 +8,9 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
+import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,12 +38,12 @@ class HostThreadsTest {
       new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(2, 2));
 
   private final ExecutorService threads = Executors.newFixedThreadPool(GROUPS + 1);
-  private HostStorage host;
+  private SharedStorage host;
   private volatile boolean hasPower;
 
   private record Opener(HostThreadsTest test, String group) implements Workload.Opener {
     @Override
-    public Storage open() throws IOException {
+    public NodeStorage open() throws IOException {
       return test.host.group(group);
     }
 
@@ -109,7 +109,7 @@ class HostThreadsTest {
     try {
       while (true) {
         host.delete("replaced");
-        try (Storage storage = host.group("replaced")) {
+        try (NodeStorage storage = host.group("replaced")) {
           LogStore log = storage.open("replaced", NODE, Environment.system());
           assertThat(log.recovered().hardState()).isEqualTo(HardState.INITIAL);
           assertThat(log.recovered().lastIndex()).isZero();

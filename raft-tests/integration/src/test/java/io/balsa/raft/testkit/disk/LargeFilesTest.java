@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.TestStorage;
 import java.io.ByteArrayInputStream;
@@ -37,7 +37,7 @@ class LargeFilesTest {
   @BeforeEach
   void takeSnapshot() throws IOException {
     disk.intercept(this::count);
-    try (Storage storage = storage("n1")) {
+    try (NodeStorage storage = storage("n1")) {
       SnapshotStore store = snapshots(storage);
       try (SnapshotStore.Writer out =
           store.create(new UUID(0, 9), new LogPosition(1, 20), 1, SentSnapshot.MEMBERS)) {
@@ -58,11 +58,11 @@ class LargeFilesTest {
     }
   }
 
-  private Storage storage(String name) throws IOException {
+  private NodeStorage storage(String name) throws IOException {
     return TestStorage.open(disk.root().resolve(name), 2000);
   }
 
-  private static SnapshotStore snapshots(Storage storage) throws IOException {
+  private static SnapshotStore snapshots(NodeStorage storage) throws IOException {
     Identity identity = new Identity(new UUID(1, 1), new NodeId("n1"), new UUID(3, 3));
     return storage.open("group", identity, Environment.system()).snapshots();
   }
@@ -86,7 +86,7 @@ class LargeFilesTest {
   @Test
   void receivedSnapshotIsDurableAlthoughAStepHasFailed() throws IOException {
     SimulatedDisk afterCrash;
-    try (Storage storage = storage("n2")) {
+    try (NodeStorage storage = storage("n2")) {
       SnapshotStore store = snapshots(storage);
       try (SnapshotStore.Receiver receiver = store.receive(snapshot)) {
         disk.failForce(1);
@@ -99,7 +99,7 @@ class LargeFilesTest {
     }
     afterCrash.cutPower();
     afterCrash.restorePower();
-    try (Storage storage = TestStorage.open(afterCrash.root().resolve("n2"), 2000)) {
+    try (NodeStorage storage = TestStorage.open(afterCrash.root().resolve("n2"), 2000)) {
       assertThat(Arrays.mismatch(snapshots(storage).read(snapshot.id(), 0, bytes.length), bytes))
           .isEqualTo(-1);
     }

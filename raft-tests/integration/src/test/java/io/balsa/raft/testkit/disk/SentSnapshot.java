@@ -3,13 +3,13 @@ package io.balsa.raft.testkit.disk;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.util.List;
@@ -52,7 +52,7 @@ record SentSnapshot(SnapshotMetadata snapshot, byte[] bytes) {
   static SentSnapshot of(String group, UUID id, LogPosition last) throws IOException {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     Identity sender = new Identity(new UUID(1, 1), new NodeId("n2"), new UUID(3, 3));
-    try (Storage storage = TestStorage.open(disk.root().resolve("n2"), 400);
+    try (NodeStorage storage = TestStorage.open(disk.root().resolve("n2"), 400);
         LogStore log = storage.open(group, sender, Environment.system())) {
       SnapshotMetadata snapshot = write(log.snapshots(), id, last).publish();
       return new SentSnapshot(snapshot, log.snapshots().read(id, 0, Integer.MAX_VALUE));

@@ -10,11 +10,11 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,12 +36,12 @@ final class Workload {
 
   private ExpectedLog expectedLog;
   private Consumer<ExpectedLog> listener = p -> {};
-  private Storage storage;
+  private NodeStorage storage;
   private LogStore log;
 
   /** Opens the storage of a group. */
   interface Opener {
-    Storage open() throws IOException;
+    NodeStorage open() throws IOException;
 
     /** Returns the name of the group. */
     default String group() {
@@ -277,7 +277,7 @@ final class Workload {
 
   void close() throws IOException {
     if (storage != null) {
-      Storage closing = storage;
+      NodeStorage closing = storage;
       storage = null;
       closing.close();
     }

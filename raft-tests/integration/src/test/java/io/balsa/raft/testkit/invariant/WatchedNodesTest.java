@@ -6,10 +6,10 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
@@ -92,7 +92,7 @@ class WatchedNodesTest {
     NodeId id = new NodeId(name);
     SimulatedDisk disk =
         disks.computeIfAbsent(name, n -> new SimulatedDisk(new SplittableRandom(1)));
-    Storage storage = FileStorage.open(disk.root().resolve(name));
+    NodeStorage storage = NodeStorage.of(FileStorage.open(disk.root().resolve(name)));
     nodes.put(
         name,
         RaftNode.builder(name, new Machine(id))

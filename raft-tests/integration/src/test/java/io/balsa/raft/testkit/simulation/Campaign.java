@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.simulation;
 
 import io.balsa.raft.coordination.LockWorkload;
 import io.balsa.raft.coordination.MapWorkload;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.Journal;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.schedule.Fault;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.Comparator;
@@ -151,7 +151,7 @@ public final class Campaign {
             ? Simulation.of(workload, Journal::ofNode, CodecRoundTrip::of)
                 .withHosts(Journal::ofHost)
             : Simulation.of(workload, FileStorage::open, CodecRoundTrip::of)
-                .withHosts(FileHostStorage::open);
+                .withHosts(SharedDirectoryStorage::open);
     if (workload instanceof Registers registers) {
       simulation =
           simulation

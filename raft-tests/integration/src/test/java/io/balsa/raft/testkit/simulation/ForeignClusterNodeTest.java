@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ class ForeignClusterNodeTest {
   private static SimulatedCluster<?> withSeveralHosts() {
     SimulationSettings<Registers.Machine> settings =
         new SimulationSettings<>(new Registers(false), FileStorage::open, CodecRoundTrip::of)
-            .withHosts(FileHostStorage::open);
+            .withHosts(SharedDirectoryStorage::open);
     for (long seed = 1; ; seed++) {
       RunParameters parameters = RunParameters.draw(new SplittableRandom(seed)).withoutFaults();
       SimulatedCluster<?> cluster = new SimulatedCluster<>(settings, seed, parameters, null);

@@ -106,7 +106,7 @@ final class IdleState {
           "GroupLog.configurations",
           "GroupLogs.groups",
           "GroupLogs.names",
-          "FileHostStorage.open",
+          "SharedDirectoryStorage.open",
           "HostLink.absences",
           "RecordLog.groups",
           "RecordLog.numbers",

@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +15,7 @@ class SimulationTest {
 
   private final Simulation simulation =
       Simulation.of(new Registers(), FileStorage::open, CodecRoundTrip::of)
-          .withHosts(FileHostStorage::open);
+          .withHosts(SharedDirectoryStorage::open);
 
   @Test
   void clustersRecoverFromAllFaults() throws InterruptedException {

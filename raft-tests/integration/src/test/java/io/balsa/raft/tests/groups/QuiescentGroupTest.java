@@ -12,11 +12,11 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.TaskListener;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.status.NodeStatus.Problem;
@@ -170,7 +170,7 @@ class QuiescentGroupTest {
     Packet.HostedGroup identity =
         new Packet.HostedGroup(
             "g", new UUID(1, 1), new UUID(2, 2), true, null, Packet.Standing.UNKNOWN, 0);
-    Transport.Receiver hosts = network.receiver;
+    PacketTransport.Receiver hosts = network.receiver;
     hosts.connected(OTHER_HOST);
     hosts.received(OTHER_HOST, 0, new Packet.HostedGroups(List.of(identity), false));
     hosts.disconnected(OTHER_HOST);

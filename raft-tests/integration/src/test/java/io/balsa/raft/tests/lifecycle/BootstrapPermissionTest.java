@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.spi.Transport;
+import io.balsa.raft.Transport;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.TestStorage;

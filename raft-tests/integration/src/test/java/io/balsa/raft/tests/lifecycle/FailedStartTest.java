@@ -10,6 +10,7 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.examples.demo.FreePorts;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.internal.Await;
@@ -118,7 +119,8 @@ class FailedStartTest {
   void nodeDoesNotStartOnATransportThatAnErrorHasEnded() throws IOException {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     AtomicInteger polls = new AtomicInteger();
-    Runner runner = transport.runner(Environment.system(), "test", Duration.ofDays(1));
+    Runner runner =
+        PacketTransport.of(transport).runner(Environment.system(), "test", Duration.ofDays(1));
     runner.start(
         () -> {
           if (polls.incrementAndGet() == 1) {

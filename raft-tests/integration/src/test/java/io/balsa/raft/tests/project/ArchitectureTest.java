@@ -21,10 +21,6 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import io.balsa.raft.internal.NodeLoop;
 import io.balsa.raft.internal.environment.Environment;
-import io.balsa.raft.spi.HostStorage;
-import io.balsa.raft.spi.Storage;
-import io.balsa.raft.spi.Transport;
-import io.balsa.raft.storage.InspectedGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +53,7 @@ class ArchitectureTest {
           List.of(
               ".model",
               ".status",
+              ".spi",
               "",
               ".core.log",
               ".core",
@@ -65,7 +62,6 @@ class ArchitectureTest {
               ".internal.environment",
               ".internal.protocol",
               ".internal.store",
-              ".spi",
               ".internal.session",
               ".internal.clientsession",
               ".internal.link",
@@ -79,7 +75,12 @@ class ArchitectureTest {
               ".internal",
               ".internal.host"),
           "storage",
-          List.of(".storage.file", ".storage.snapshot", ".storage.wal", ".storage"),
+          List.of(
+              ".storage.file",
+              ".storage.snapshot",
+              ".storage.wal",
+              ".storage.internal",
+              ".storage"),
           "transport-netty",
           List.of(
               NETTY,
@@ -101,7 +102,7 @@ class ArchitectureTest {
           c ->
               c.getName()
                   .matches(
-                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|NettyTransport|NetworkTransport|RaftClient)(\\$.*)?"));
+                      ".*\\.(RaftNode|RaftHost|GroupLifecycle|LeaderTask|(Netty|Network|Reactor|Tcp)Transport|RaftClient)(\\$.*)?"));
 
   private static final JavaClasses LIBRARY =
       compiled("classes", "raft-core", "raft-storage", "raft-transport-netty");
@@ -221,7 +222,7 @@ class ArchitectureTest {
         signature(type)
             .flatMap(t -> t.getAllInvolvedRawTypes().stream())
             .filter(t -> !t.isPrimitive() && !t.getPackageName().matches("(java|org\\.slf4j).*"))
-            .filter(t -> !API.test(t) && !(isUnstable(type) && ALGORITHM.test(t)))
+            .filter(t -> !API.test(t) && !(ALGORITHM.test(type) && ALGORITHM.test(t)))
             .filter(t -> !isHiddenFromUsers(type, t))
             .forEach(t -> wrong.add(type.getName() + " mentions " + t.getName()));
         signature(type)
@@ -232,18 +233,9 @@ class ArchitectureTest {
     assertThat(wrong).isEmpty();
   }
 
-  private static boolean isUnstable(JavaClass type) {
-    return ALGORITHM.test(type) || type.getName().startsWith(InspectedGroup.class.getName());
-  }
-
-  /**
-   * A service only passes a storage and a transport on, and only the simulator replaces the
-   * environment. The Javadoc hides their methods for the runtime.
-   */
+  /** Only the simulator replaces the environment. The Javadoc hides these methods. */
   private static boolean isHiddenFromUsers(JavaClass type, JavaClass part) {
-    return Stream.of(Storage.class, HostStorage.class, Transport.class, Transport.Receiver.class)
-            .anyMatch(type::isAssignableTo)
-        || (type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class));
+    return type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class);
   }
 
   private static boolean isVisible(JavaClass type) {

@@ -13,8 +13,8 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.storage.Backup;
-import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.tests.support.FastEnvironment;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
@@ -163,7 +163,7 @@ class ReleasedDataTest {
 
   private RaftHost<Text> host() throws IOException {
     return RaftHost.builder("n1", group -> new Text())
-        .storage(FileHostStorage.open(directory.resolve("host"), SMALL))
+        .storage(SharedDirectoryStorage.open(directory.resolve("host"), SMALL))
         .transport(new MemoryNetwork().transport())
         .configure(group -> group.requestTimeout(Duration.ofMinutes(2)))
         .environment(SMALL)

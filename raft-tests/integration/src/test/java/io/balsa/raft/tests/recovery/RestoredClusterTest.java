@@ -9,14 +9,14 @@ import io.balsa.raft.Session;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.Backup;
-import io.balsa.raft.storage.InspectedGroup;
-import io.balsa.raft.storage.Inspection;
 import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.storage.internal.InspectedGroup;
+import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
 import java.io.ByteArrayInputStream;
@@ -34,8 +34,8 @@ class RestoredClusterTest {
   private final Path dir = TestStorage.newDisk();
 
   /** The storage of a running node, whose snapshots the test reads. */
-  private static final class OpenStorage implements Storage {
-    private final Storage storage;
+  private static final class OpenStorage implements NodeStorage {
+    private final NodeStorage storage;
     private volatile LogStore log;
 
     OpenStorage(Path directory) throws IOException {

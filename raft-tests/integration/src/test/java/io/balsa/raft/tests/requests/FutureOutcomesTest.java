@@ -16,8 +16,8 @@ import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.Role;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
@@ -156,7 +156,7 @@ class FutureOutcomesTest {
   }
 
   /** Fails all writes, and cannot be opened, while it is broken. */
-  private record FailingStorage(Storage storage, AtomicBoolean broken) implements Storage {
+  private record FailingStorage(NodeStorage storage, AtomicBoolean broken) implements NodeStorage {
     private void check() throws IOException {
       if (broken.get()) {
         throw new IOException("broken");

@@ -1,6 +1,6 @@
 package io.balsa.raft.tests.stores;
 
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.storage.Journal;
 import io.balsa.raft.storage.TestStorage;
 import java.io.IOException;
@@ -11,7 +11,7 @@ class RecordSnapshotsContractTest extends SnapshotStoreContract {
   private final Path disk = TestStorage.newDisk();
 
   @Override
-  protected Storage open(Path name) throws IOException {
+  protected NodeStorage open(Path name) throws IOException {
     return Journal.ofNode(disk.resolve(name.getFileName().toString()));
   }
 }

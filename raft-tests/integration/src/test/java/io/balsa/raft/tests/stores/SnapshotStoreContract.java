@@ -13,13 +13,13 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ abstract class SnapshotStoreContract extends StoragePlace {
           PEER.clusterId());
 
   private final Random random = new Random(7);
-  private Storage peerStorage;
+  private NodeStorage peerStorage;
   private SnapshotStore peer;
 
   @BeforeEach

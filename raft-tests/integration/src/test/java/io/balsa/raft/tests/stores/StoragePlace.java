@@ -7,8 +7,8 @@ import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ abstract class StoragePlace {
   static final long ALL = Long.MAX_VALUE;
 
   @TempDir Path parent;
-  Storage storage;
+  NodeStorage storage;
   LogStore log;
 
   /**
@@ -38,7 +38,7 @@ abstract class StoragePlace {
    * @return the storage
    * @throws IOException if the storage cannot be opened
    */
-  protected abstract Storage open(Path directory) throws IOException;
+  protected abstract NodeStorage open(Path directory) throws IOException;
 
   @BeforeEach
   void openEmpty() throws IOException {

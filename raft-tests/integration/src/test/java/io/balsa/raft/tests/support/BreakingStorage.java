@@ -1,21 +1,22 @@
 package io.balsa.raft.tests.support;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A storage whose writes and whose close() fail with an error while it is broken. */
-public final class BreakingStorage implements Storage {
-  private final Storage storage;
+public final class BreakingStorage implements NodeStorage {
+  private final NodeStorage storage;
   private final AtomicBoolean broken;
 
   public BreakingStorage(Storage storage, AtomicBoolean broken) {
-    this.storage = storage;
+    this.storage = NodeStorage.of(storage);
     this.broken = broken;
   }
 

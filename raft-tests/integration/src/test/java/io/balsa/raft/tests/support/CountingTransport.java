@@ -1,8 +1,8 @@
 package io.balsa.raft.tests.support;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.transport.netty.codec.CodecRoundTrip;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,19 +1,20 @@
 package io.balsa.raft.tests.support;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.Transport;
 import java.io.IOException;
 import java.util.Collection;
 
 /** Forwards all calls to another transport; tests override some. */
-public class ForwardingTransport implements Transport {
-  private final Transport real;
+public class ForwardingTransport implements PacketTransport {
+  private final PacketTransport real;
   private volatile Receiver receiver;
 
   public ForwardingTransport(Transport real) {
-    this.real = real;
+    this.real = PacketTransport.of(real);
   }
 
   /** Returns the receiver of the process, to which the test can pass packets and events. */

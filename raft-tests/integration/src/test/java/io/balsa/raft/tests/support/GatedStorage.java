@@ -1,22 +1,23 @@
 package io.balsa.raft.tests.support;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.spi.Storage;
+import io.balsa.raft.internal.store.NodeStorage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /** A storage that reads and writes entries only when the test allows it. */
-public final class GatedStorage implements Storage {
-  private final Storage storage;
+public final class GatedStorage implements NodeStorage {
+  private final NodeStorage storage;
   private final CountDownLatch reads = new CountDownLatch(1);
   private final CountDownLatch writes = new CountDownLatch(1);
 
   public GatedStorage(Storage storage) {
-    this.storage = storage;
+    this.storage = NodeStorage.of(storage);
   }
 
   public void allowReads() {

@@ -1,15 +1,15 @@
 package io.balsa.raft.tests.support;
 
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeStatus.Problem;
 import java.util.Collection;
 import java.util.List;
 
 /** A network in which the test plays all other nodes and the clients. */
-public final class PlayedNetwork implements Transport {
+public final class PlayedNetwork implements PacketTransport {
   /** The receiver of the process, to which the test passes packets and requests. */
   public volatile Receiver receiver;
 

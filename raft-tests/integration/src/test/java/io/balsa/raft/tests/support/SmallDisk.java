@@ -1,21 +1,22 @@
 package io.balsa.raft.tests.support;
 
+import io.balsa.raft.Storage;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SnapshotStore;
-import io.balsa.raft.spi.Storage;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 
 /** A storage with room for the log, but not for the snapshot of another node. */
-public final class SmallDisk implements Storage {
-  private final Storage storage;
+public final class SmallDisk implements NodeStorage {
+  private final NodeStorage storage;
   public boolean isFull = true;
 
   public SmallDisk(Storage storage) {
-    this.storage = storage;
+    this.storage = NodeStorage.of(storage);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.balsa.raft.tests.transports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.Transport;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
@@ -11,7 +12,6 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;

@@ -1,7 +1,7 @@
 package io.balsa.raft.tests.transports;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.MemoryNetwork;
 import java.util.ArrayList;
 import java.util.List;

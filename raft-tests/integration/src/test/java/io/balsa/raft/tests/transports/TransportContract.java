@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.core.Message;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.records.RandomRecords;
 import java.io.IOException;
@@ -27,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests the bundled implementations of {@link Transport}. A transport may drop packets, so the
- * tests send a packet again until it arrives.
+ * Tests the bundled implementations of {@link PacketTransport}. A transport may drop packets, so
+ * the tests send a packet again until it arrives.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 abstract class TransportContract<T extends Transport> {
@@ -94,7 +95,7 @@ abstract class TransportContract<T extends Transport> {
         List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes])));
   }
 
-  private static void assertClosesInTime(Transport transport) throws IOException {
+  private static void assertClosesInTime(PacketTransport transport) throws IOException {
     long start = System.nanoTime();
     transport.close();
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(CLOSE_LIMIT);

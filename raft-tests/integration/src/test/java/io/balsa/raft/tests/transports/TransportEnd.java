@@ -1,12 +1,13 @@
 package io.balsa.raft.tests.transports;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
-import io.balsa.raft.spi.Transport;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.records.RandomRecords;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /** A process for tests of transports, which records the calls of its receiver. */
-final class TransportEnd implements Transport.Receiver {
+final class TransportEnd implements PacketTransport.Receiver {
   /** The channel of packets that are not recorded. */
   static final long UNRECORDED = 4711;
 
@@ -30,7 +31,7 @@ final class TransportEnd implements Transport.Receiver {
 
   record Received(ProcessId from, long channel, String text) {}
 
-  final Transport transport;
+  final PacketTransport transport;
   final ProcessId id;
   final String address;
   final Queue<Received> packets = new ConcurrentLinkedQueue<>();
@@ -42,10 +43,10 @@ final class TransportEnd implements Transport.Receiver {
   private volatile CountDownLatch gate = new CountDownLatch(0);
 
   TransportEnd(Transport transport, ProcessId id, String address) throws IOException {
-    this.transport = transport;
+    this.transport = PacketTransport.of(transport);
     this.id = id;
     this.address = address;
-    transport.start(id, "group", this);
+    this.transport.start(id, "group", this);
   }
 
   void setPeers(TransportEnd... others) {

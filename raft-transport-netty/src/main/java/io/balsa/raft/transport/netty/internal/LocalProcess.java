@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
-import io.balsa.raft.spi.Transport;
 import java.util.function.Consumer;
 
 /** The node or host that has started a transport, with its peers and clients. */
@@ -9,15 +9,15 @@ public final class LocalProcess {
   final TransportContext context;
   private final ProcessId id;
   final String scope;
-  private final Transport.Receiver receiver;
+  private final PacketTransport.Receiver receiver;
   final Authorizations authorizations;
   private final Peers peers;
   final ClientAdmission clients;
   private boolean isStopped;
 
-  /** See {@link Transport#start}. */
+  /** See {@link PacketTransport#start}. */
   public LocalProcess(
-      TransportContext context, ProcessId id, String scope, Transport.Receiver receiver) {
+      TransportContext context, ProcessId id, String scope, PacketTransport.Receiver receiver) {
     this.context = context;
     this.id = id;
     this.scope = scope;
@@ -47,7 +47,7 @@ public final class LocalProcess {
   }
 
   /** Calls the receiver. Returns false after its exception, which ends no connection. */
-  boolean tell(Consumer<Transport.Receiver> call) {
+  boolean tell(Consumer<PacketTransport.Receiver> call) {
     try {
       if (!isStopped) {
         call.accept(receiver);

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.protocol.PacketTransport;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
@@ -42,7 +43,7 @@ public final class Peers {
     this.local = local;
   }
 
-  /** See {@link io.balsa.raft.spi.Transport#setPeers}. */
+  /** See {@link PacketTransport#setPeers}. */
   public void connectTo(List<Member> members) {
     Map<Member, PeerDialer> before = dialers;
     Map<Member, PeerDialer> after = new LinkedHashMap<>();
@@ -118,7 +119,7 @@ public final class Peers {
     }
   }
 
-  /** See {@link io.balsa.raft.spi.Transport#send}. */
+  /** See {@link PacketTransport#send}. */
   public boolean send(ProcessId to, long channel, Packet packet) {
     Route route = routes.get(to);
     if (route == null) {
@@ -128,7 +129,7 @@ public final class Peers {
     return (outbound.lane() == Lane.BULK ? route.bulk : route.consensus).offer(outbound);
   }
 
-  /** See {@link io.balsa.raft.spi.Transport#unreachablePeers}. */
+  /** See {@link PacketTransport#unreachablePeers}. */
   public List<UnreachablePeer> unreachable() {
     Map<NodeId, UnreachablePeer> outages = new TreeMap<>(); // null for a peer that is reached
     for (Map.Entry<Member, PeerDialer> dialer : dialers.entrySet()) {

@@ -1,19 +1,28 @@
-package io.balsa.raft.spi;
+package io.balsa.raft.internal.store;
 
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.Storage;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
-import io.balsa.raft.internal.store.Identity;
-import io.balsa.raft.internal.store.LogStore;
-import io.balsa.raft.model.Unstable;
 import java.io.IOException;
+import java.util.Objects;
 
-/**
- * The durable storage of a node. An application gets one from {@code FileStorage}, and passes it to
- * the builder of the node. Do not implement this interface: a custom log implements {@link
- * LogStorage}.
- */
-public interface Storage extends AutoCloseable {
+/** The storage of one node, as the runtime uses it. Each {@link Storage} is one of these. */
+public interface NodeStorage extends Storage {
+  /**
+   * Returns the implementation behind a handle.
+   *
+   * @throws IllegalArgumentException if the application has implemented the handle itself
+   */
+  static NodeStorage of(Storage storage) {
+    if (Objects.requireNonNull(storage, "storage") instanceof NodeStorage ours) {
+      return ours;
+    }
+    throw new IllegalArgumentException(
+        storage.getClass().getName()
+            + " is not a storage that Balsa has created. Implement io.balsa.raft.spi.LogStorage"
+            + " instead of Storage, and pass FileStorage.open(directory, log)");
+  }
 
   /**
    * Opens the log of a group and recovers it after a crash. Blocks until recovery is complete. The
@@ -33,16 +42,6 @@ public interface Storage extends AutoCloseable {
    * @throws StorageException if the storage belongs to another node or group, has a later format,
    *     is already open, or is not accessible
    * @throws IOException if the file system fails
-   * @hidden
    */
-  @Unstable
   LogStore open(String group, Identity identity, Environment environment) throws IOException;
-
-  /**
-   * Closes the open logs and releases the storage. Idempotent.
-   *
-   * @throws IOException if the file system fails; the storage is released nevertheless
-   */
-  @Override
-  void close() throws IOException;
 }

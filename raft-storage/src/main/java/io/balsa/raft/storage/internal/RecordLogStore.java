@@ -1,4 +1,4 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.storage.internal;
 
 import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.core.log.Entry;

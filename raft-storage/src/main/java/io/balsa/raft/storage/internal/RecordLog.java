@@ -1,4 +1,4 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.storage.internal;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,8 +8,8 @@ import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.spi.LogStorage.Key;
-import io.balsa.raft.storage.RecordFormat.Group;
-import io.balsa.raft.storage.RecordFormat.Root;
+import io.balsa.raft.storage.internal.RecordFormat.Group;
+import io.balsa.raft.storage.internal.RecordFormat.Root;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupStore;
 import io.balsa.raft.storage.wal.HostLog;

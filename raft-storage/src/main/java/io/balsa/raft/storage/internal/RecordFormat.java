@@ -1,4 +1,4 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.storage.internal;
 
 import static java.util.Objects.requireNonNull;
 

@@ -1,4 +1,4 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.storage.internal;
 
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
@@ -9,12 +9,11 @@ import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
+import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
-import io.balsa.raft.model.Unstable;
-import io.balsa.raft.spi.Storage;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.snapshot.FileSnapshots;
 import io.balsa.raft.storage.snapshot.SnapshotReader;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * One group in the data directory of a stopped node; see {@link Inspection}. The types of {@link
  * io.balsa.raft.core.log}, which show its entries, are unstable.
  */
-@Unstable
 public final class InspectedGroup {
   private final DataDirectory directory;
   private final Owner owner;
@@ -51,7 +49,6 @@ public final class InspectedGroup {
 
   /** Receives the entries of a log in order. */
   @FunctionalInterface
-  @Unstable
   public interface EntryVisitor {
     /**
      * Receives an entry.
@@ -231,7 +228,8 @@ public final class InspectedGroup {
     replaceMembers(address, cluster, report, Environment.system());
   }
 
-  void replaceMembers(String address, UUID cluster, String report, Environment environment)
+  /** Does the same in another environment. */
+  public void replaceMembers(String address, UUID cluster, String report, Environment environment)
       throws IOException {
     long term = Math.max(recovered.hardState().term(), recovered.last().term()) + 1;
     HardState next = new HardState(term, null);
@@ -241,8 +239,9 @@ public final class InspectedGroup {
         List.of(
             new Entry(term, index + 1, EntryType.CONFIGURATION, alone(address, cluster).toBytes()),
             new Entry(term, index + 2, EntryType.NO_OP, text));
-    try (FileHostStorage host = new FileHostStorage(directory, null, environment, false);
-        Storage storage = host.group(name())) {
+    try (SharedDirectoryStorage host =
+            new SharedDirectoryStorage(directory, null, environment, false);
+        NodeStorage storage = host.group(name())) {
       LogStore store = storage.open(name(), identity(), environment);
       checkUnchanged(store);
       store.saveHardState(next);

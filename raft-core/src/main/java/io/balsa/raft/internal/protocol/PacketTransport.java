@@ -1,30 +1,40 @@
-package io.balsa.raft.spi;
+package io.balsa.raft.internal.protocol;
 
+import io.balsa.raft.Transport;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
-import io.balsa.raft.internal.protocol.ClientRequest;
-import io.balsa.raft.internal.protocol.ClientResponse;
-import io.balsa.raft.internal.protocol.Failure;
-import io.balsa.raft.internal.protocol.LinkUsage;
-import io.balsa.raft.internal.protocol.Packet;
-import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.status.UnreachablePeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * The network of a node or host. An application gets one from {@code NettyTransport}, and passes it
- * to the builder. Do not implement this interface: a custom network implements {@link Network}.
+ * Carries packets between processes, and brings the requests of clients. Each {@link Transport} is
+ * one of these. It is not an extension point, because the packets change with the runtime.
  */
-public interface Transport extends AutoCloseable {
+public interface PacketTransport extends Transport {
+  /**
+   * Returns the implementation behind a handle.
+   *
+   * @throws IllegalArgumentException if the application has implemented the handle itself
+   */
+  static PacketTransport of(Transport transport) {
+    if (Objects.requireNonNull(transport, "transport") instanceof PacketTransport ours) {
+      return ours;
+    }
+    throw new IllegalArgumentException(
+        transport.getClass().getName()
+            + " is not a transport that Balsa has created. Implement io.balsa.raft.spi.Network"
+            + " instead of Transport, and pass NetworkTransport.of(network)");
+  }
+
   /**
    * Begins to accept connections of other processes and of clients. Called once, before the other
    * methods except {@link #isLocal}, {@link #runner} and {@link #close}. All methods are
@@ -46,9 +56,7 @@ public interface Transport extends AutoCloseable {
    * @throws IllegalArgumentException if the transport cannot act as this node
    * @throws IllegalStateException if the transport has been started before, or is closed
    * @throws IOException if the network fails
-   * @hidden
    */
-  @Unstable
   void start(ProcessId self, String scope, Receiver receiver) throws IOException;
 
   /**
@@ -59,9 +67,7 @@ public interface Transport extends AutoCloseable {
    * @param peers ids and addresses. An id occurs several times if groups disagree about its
    *     address. The transport does not connect to its own id
    * @throws IllegalArgumentException if the transport does not support an address
-   * @hidden
    */
-  @Unstable
   void setPeers(Collection<Member> peers);
 
   /**
@@ -75,9 +81,7 @@ public interface Transport extends AutoCloseable {
    *     allowed, up to {@link Limits#commandBytes} plus metadata
    * @return false if the packet was certainly dropped: no connection, queue full, or closed. True
    *     does not mean that the packet arrives
-   * @hidden
    */
-  @Unstable
   boolean send(ProcessId to, long channel, Packet packet);
 
   /**
@@ -85,9 +89,7 @@ public interface Transport extends AutoCloseable {
    * peer has connected to this process, they can still exchange packets.
    *
    * @return the peers without an outbound connection; empty if the transport does not know them
-   * @hidden
    */
-  @Unstable
   default List<UnreachablePeer> unreachablePeers() {
     return List.of();
   }
@@ -97,9 +99,7 @@ public interface Transport extends AutoCloseable {
    * block, because the event loops call it at each tick.
    *
    * @return at most one problem for each condition; by default none
-   * @hidden
    */
-  @Unstable
   default List<NodeStatus.Problem> problems() {
     return List.of();
   }
@@ -109,9 +109,7 @@ public interface Transport extends AutoCloseable {
    * transport needs no permission to bootstrap.
    *
    * @return by default false
-   * @hidden
    */
-  @Unstable
   default boolean isLocal() {
     return false;
   }
@@ -120,9 +118,7 @@ public interface Transport extends AutoCloseable {
    * Returns measurements of the connections.
    *
    * @return the current usage
-   * @hidden
    */
-  @Unstable
   default LinkUsage usage() {
     return LinkUsage.UNKNOWN;
   }
@@ -135,30 +131,16 @@ public interface Transport extends AutoCloseable {
    * @param name the name of a runner with its own thread
    * @param period the longest time between two polls
    * @return a runner that has not been started; by default, a runner of the environment
-   * @hidden
    */
-  @Unstable
   default Runner runner(Environment environment, String name, Duration period) {
     return environment.runner(name, period.toNanos());
   }
 
   /**
-   * Sends the queued packets as far as the network accepts them, closes all connections and
-   * releases the port, in bounded time. Idempotent.
-   *
-   * @throws IOException if the network fails; the port is released nevertheless
-   */
-  @Override
-  void close() throws IOException;
-
-  /**
    * Receives packets and events on threads of the transport. The methods return quickly and throw
    * no exceptions. For each process, {@link #connected} and {@link #disconnected} alternate, and
    * its packets arrive only in between.
-   *
-   * @hidden
    */
-  @Unstable
   interface Receiver {
     /**
      * Reports that packets of all kinds can be sent to a process.

@@ -1,7 +1,6 @@
-package io.balsa.raft.storage;
+package io.balsa.raft.storage.internal;
 
 import io.balsa.raft.StorageException;
-import io.balsa.raft.model.Unstable;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.wal.DataDirectory;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>No node can open the directory until this object is closed.
  * </ul>
  */
-@Unstable
 public final class Inspection implements Closeable {
   private final DataDirectory directory;
   private final DirectoryLock lock;

@@ -1,20 +1,33 @@
-package io.balsa.raft.spi;
+package io.balsa.raft.internal.store;
 
+import io.balsa.raft.HostStorage;
 import io.balsa.raft.StorageException;
-import io.balsa.raft.internal.store.Departure;
 import io.balsa.raft.model.NodeId;
-import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
- * The durable storage of all groups of a host. An application gets one from {@code
- * FileHostStorage}, and passes it to the builder of the host. Do not implement this interface: a
- * custom log implements {@link LogStorage}. Thread-safe.
+ * The storage that the groups of a host share, as the runtime uses it. Each {@link HostStorage} is
+ * one of these. Thread-safe.
  */
-@Unstable
-public interface HostStorage extends AutoCloseable {
+public interface SharedStorage extends HostStorage {
+  /**
+   * Returns the implementation behind a handle.
+   *
+   * @throws IllegalArgumentException if the application has implemented the handle itself
+   */
+  static SharedStorage of(HostStorage storage) {
+    if (Objects.requireNonNull(storage, "storage") instanceof SharedStorage ours) {
+      return ours;
+    }
+    throw new IllegalArgumentException(
+        storage.getClass().getName()
+            + " is not a storage that Balsa has created. Implement io.balsa.raft.spi.LogStorage"
+            + " instead of HostStorage, and pass FileHostStorage.open(directory, log)");
+  }
+
   /**
    * Takes the storage for a host, and recovers it after a crash. Called first, and blocks. An empty
    * storage belongs to this host from now on.
@@ -23,31 +36,25 @@ public interface HostStorage extends AutoCloseable {
    * @throws io.balsa.raft.CorruptDataException if data that all groups need is corrupt
    * @throws StorageException if the storage belongs to another host, is in use, or cannot be used
    * @throws IOException if the file system fails
-   * @hidden
    */
-  @Unstable
   void claim(NodeId host) throws IOException;
 
   /**
-   * Returns the storage of one group. The first {@link Storage#open} creates its data.
+   * Returns the storage of one group. The first {@link NodeStorage#open} creates its data.
    *
    * @param name the name of the group
    * @return the storage, which the node of this group closes
    * @throws StorageException if the storage of this host is closed
    * @throws IOException if the file system fails
-   * @hidden
    */
-  @Unstable
-  Storage group(String name) throws IOException;
+  NodeStorage group(String name) throws IOException;
 
   /**
    * Returns the names of the groups that have data.
    *
    * @return the names, sorted
    * @throws IOException if the file system fails
-   * @hidden
    */
-  @Unstable
   Set<String> groups() throws IOException;
 
   /**
@@ -57,9 +64,7 @@ public interface HostStorage extends AutoCloseable {
    * @param name the name of the group, whose storage is closed
    * @throws StorageException if the storage of the group is open
    * @throws IOException if the file system fails; call this method again
-   * @hidden
    */
-  @Unstable
   void invalidate(String name) throws IOException;
 
   /**
@@ -68,9 +73,7 @@ public interface HostStorage extends AutoCloseable {
    * @param name the name of the group
    * @return true after {@link #invalidate}, until the data is deleted
    * @throws IOException if the disk fails
-   * @hidden
    */
-  @Unstable
   boolean isInvalidated(String name) throws IOException;
 
   /**
@@ -80,9 +83,7 @@ public interface HostStorage extends AutoCloseable {
    * @throws StorageException if the storage of the group is open
    * @throws IOException if the file system fails; call this method again. Files that still remain
    *     are removed when the host starts the next time
-   * @hidden
    */
-  @Unstable
   void delete(String name) throws IOException;
 
   /**
@@ -90,9 +91,7 @@ public interface HostStorage extends AutoCloseable {
    *
    * @param departure the departure
    * @throws IOException if the file system fails; the departure may be stored nevertheless
-   * @hidden
    */
-  @Unstable
   void addDeparture(Departure departure) throws IOException;
 
   /**
@@ -100,16 +99,6 @@ public interface HostStorage extends AutoCloseable {
    *
    * @return the arguments of {@link #addDeparture}, the oldest first
    * @throws IOException if the file system fails
-   * @hidden
    */
-  @Unstable
   List<Departure> departures() throws IOException;
-
-  /**
-   * Releases the storage. The storages of the groups are closed before. Idempotent.
-   *
-   * @throws IOException if the file system fails; the storage is released nevertheless
-   */
-  @Override
-  void close() throws IOException;
 }
