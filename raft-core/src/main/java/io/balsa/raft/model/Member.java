@@ -102,7 +102,10 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
   /**
    * Returns whether the two members are different nodes with the same id. The result is true only
    * if both incarnations are known and differ.
+   *
+   * @hidden
    */
+  @Unstable
   public boolean isOtherThan(Member member) {
     return incarnation != null
         && member.incarnation != null

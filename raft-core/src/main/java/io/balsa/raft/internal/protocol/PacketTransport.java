@@ -4,15 +4,16 @@ import io.balsa.raft.Transport;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.support.Handles;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.status.UnreachablePeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -26,13 +27,8 @@ public interface PacketTransport extends Transport {
    * @throws IllegalArgumentException if the application has implemented the handle itself
    */
   static PacketTransport of(Transport transport) {
-    if (Objects.requireNonNull(transport, "transport") instanceof PacketTransport ours) {
-      return ours;
-    }
-    throw new IllegalArgumentException(
-        transport.getClass().getName()
-            + " is not a transport that Balsa has created. Implement io.balsa.raft.spi.Network"
-            + " instead of Transport, and pass NetworkTransport.of(network)");
+    return Handles.unwrap(
+        transport, PacketTransport.class, Network.class, "NetworkTransport.of(network)");
   }
 
   /**

@@ -4,8 +4,9 @@ import io.balsa.raft.CorruptDataException;
 import io.balsa.raft.Storage;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.support.Handles;
+import io.balsa.raft.spi.LogStorage;
 import java.io.IOException;
-import java.util.Objects;
 
 /** The storage of one node, as the runtime uses it. Each {@link Storage} is one of these. */
 public interface NodeStorage extends Storage {
@@ -15,13 +16,8 @@ public interface NodeStorage extends Storage {
    * @throws IllegalArgumentException if the application has implemented the handle itself
    */
   static NodeStorage of(Storage storage) {
-    if (Objects.requireNonNull(storage, "storage") instanceof NodeStorage ours) {
-      return ours;
-    }
-    throw new IllegalArgumentException(
-        storage.getClass().getName()
-            + " is not a storage that Balsa has created. Implement io.balsa.raft.spi.LogStorage"
-            + " instead of Storage, and pass FileStorage.open(directory, log)");
+    return Handles.unwrap(
+        storage, NodeStorage.class, LogStorage.class, "FileStorage.open(directory, log)");
   }
 
   /**

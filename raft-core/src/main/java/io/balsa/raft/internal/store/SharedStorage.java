@@ -2,10 +2,11 @@ package io.balsa.raft.internal.store;
 
 import io.balsa.raft.HostStorage;
 import io.balsa.raft.StorageException;
+import io.balsa.raft.internal.support.Handles;
 import io.balsa.raft.model.NodeId;
+import io.balsa.raft.spi.LogStorage;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -19,13 +20,8 @@ public interface SharedStorage extends HostStorage {
    * @throws IllegalArgumentException if the application has implemented the handle itself
    */
   static SharedStorage of(HostStorage storage) {
-    if (Objects.requireNonNull(storage, "storage") instanceof SharedStorage ours) {
-      return ours;
-    }
-    throw new IllegalArgumentException(
-        storage.getClass().getName()
-            + " is not a storage that Balsa has created. Implement io.balsa.raft.spi.LogStorage"
-            + " instead of HostStorage, and pass FileHostStorage.open(directory, log)");
+    return Handles.unwrap(
+        storage, SharedStorage.class, LogStorage.class, "FileHostStorage.open(directory, log)");
   }
 
   /**

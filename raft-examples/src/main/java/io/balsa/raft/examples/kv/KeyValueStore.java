@@ -4,7 +4,6 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.EntryHash;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.coordination.ImmutableTree;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -14,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import org.pcollections.TreePMap;
 
 /**
  * A key-value store with versions.
@@ -22,8 +22,9 @@ import java.util.Optional;
  *   <li>The version of a key is the log index of the command that wrote it. Versions are never
  *       reused, also not after a delete. So a compare-and-set changes exactly the value that was
  *       read.
- *   <li>The state is a reference to an immutable tree. Capturing a snapshot copies only this
- *       reference, regardless of its size.
+ *   <li>The state is a reference to an immutable {@link TreePMap} of PCollections. Each change
+ *       creates a new map, which shares most of its nodes with the old one. So capturing a snapshot
+ *       copies only this reference, regardless of its size.
  *   <li>A restore replaces the state once the whole snapshot was read. If it fails, the old state
  *       remains.
  *   <li>Other threads may read the state, but it may be stale. For linearizable reads, use {@code
@@ -51,7 +52,7 @@ public class KeyValueStore implements StateMachine {
     }
   }
 
-  private volatile ImmutableTree<String, Versioned> tree = ImmutableTree.empty();
+  private volatile TreePMap<String, Versioned> tree = TreePMap.empty();
 
   /**
    * The sum of the hashes of all entries. Each change updates it, because the store can be large.
@@ -88,7 +89,7 @@ public class KeyValueStore implements StateMachine {
     }
     if (found != null) {
       digest -= hash(change.key(), found);
-      tree = tree.without(change.key());
+      tree = tree.minus(change.key());
     }
     return new KeyValueResult(KeyValueResult.Result.DONE, version);
   }
@@ -96,7 +97,7 @@ public class KeyValueStore implements StateMachine {
   private KeyValueResult write(String key, Versioned before, byte[] value, long index) {
     Versioned after = new Versioned(value, index);
     digest += hash(key, after) - (before == null ? 0 : hash(key, before));
-    tree = tree.with(key, after);
+    tree = tree.plus(key, after);
     return new KeyValueResult(KeyValueResult.Result.DONE, index);
   }
 
@@ -124,7 +125,7 @@ public class KeyValueStore implements StateMachine {
   }
 
   /** Returns the current state, which later commands do not modify. */
-  ImmutableTree<String, Versioned> tree() {
+  TreePMap<String, Versioned> tree() {
     return tree;
   }
 
@@ -152,12 +153,12 @@ public class KeyValueStore implements StateMachine {
 
   @Override
   public SnapshotWriter snapshot() {
-    ImmutableTree<String, Versioned> captured = tree;
+    TreePMap<String, Versioned> captured = tree;
     return out -> {
       DataOutputStream data = new DataOutputStream(out);
       data.writeInt(FORMAT);
       data.writeInt(captured.size());
-      for (Map.Entry<String, Versioned> entry : captured) {
+      for (Map.Entry<String, Versioned> entry : captured.entrySet()) {
         byte[] key = entry.getKey().getBytes(StandardCharsets.UTF_8);
         data.writeShort(key.length);
         data.write(key);
@@ -176,45 +177,45 @@ public class KeyValueStore implements StateMachine {
     check(format == FORMAT, "unsupported format " + format + ", expected " + FORMAT);
     int count = data.readInt();
     check(count >= 0, "invalid number of keys: " + count);
-    ImmutableTree<String, Versioned> restored = ImmutableTree.of(count, new KeyReader(data)::next);
+    TreePMap<String, Versioned> restored = readKeys(data, count);
     check(data.read() < 0, "unexpected data after the last key");
     tree = restored;
     digest = 0;
-    restored.forEach(entry -> digest += hash(entry.getKey(), entry.getValue()));
+    restored.forEach((key, found) -> digest += hash(key, found));
+  }
+
+  /** Reads the keys of a snapshot, and checks their order. */
+  private static TreePMap<String, Versioned> readKeys(DataInputStream data, int count)
+      throws IOException {
+    TreePMap<String, Versioned> keys = TreePMap.empty();
+    String previous = "";
+    for (int i = 0; i < count; i++) {
+      String key = KeyValueCommand.key(ByteBuffer.wrap(readBytes(data, data.readUnsignedShort())));
+      check(key != null && key.compareTo(previous) > 0, "keys are not in ascending order");
+      keys = keys.plus(key, readValue(data));
+      previous = key;
+    }
+    return keys;
+  }
+
+  private static Versioned readValue(DataInputStream data) throws IOException {
+    long version = data.readLong();
+    check(version > KeyValueCommand.ABSENT, "invalid version: " + version);
+    int length = data.readInt();
+    check(
+        length >= 0 && length <= KeyValueCommand.MAX_VALUE, "invalid length of a value: " + length);
+    return new Versioned(readBytes(data, length), version);
+  }
+
+  private static byte[] readBytes(DataInputStream data, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    data.readFully(bytes);
+    return bytes;
   }
 
   private static void check(boolean holds, String problem) throws IOException {
     if (!holds) {
       throw new IOException("invalid snapshot of a key-value store: " + problem);
-    }
-  }
-
-  /** Reads the keys of a snapshot, and checks their order. */
-  private static final class KeyReader {
-    private final DataInputStream data;
-    private String previous = "";
-
-    KeyReader(DataInputStream data) {
-      this.data = data;
-    }
-
-    Map.Entry<String, Versioned> next() throws IOException {
-      String key = KeyValueCommand.key(ByteBuffer.wrap(bytes(data.readUnsignedShort())));
-      check(key != null && key.compareTo(previous) > 0, "keys are not in ascending order");
-      previous = key;
-      long version = data.readLong();
-      check(version > KeyValueCommand.ABSENT, "invalid version: " + version);
-      int length = data.readInt();
-      check(
-          length >= 0 && length <= KeyValueCommand.MAX_VALUE,
-          "invalid length of a value: " + length);
-      return Map.entry(key, new Versioned(bytes(length), version));
-    }
-
-    private byte[] bytes(int length) throws IOException {
-      byte[] bytes = new byte[length];
-      data.readFully(bytes);
-      return bytes;
     }
   }
 }

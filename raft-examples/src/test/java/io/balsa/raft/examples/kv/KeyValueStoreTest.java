@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.UnknownCommandException;
-import io.balsa.raft.coordination.ImmutableTree;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -154,7 +153,7 @@ class KeyValueStoreTest {
     for (int i = 0; i < 50_000; i++) {
       put("k" + i, "v");
     }
-    ImmutableTree<String, KeyValueStore.Versioned> before = store.tree();
+    Map<String, KeyValueStore.Versioned> before = store.tree();
     for (int i = 0; i < 1_000_000; i++) {
       store.snapshot();
     }
@@ -274,6 +273,7 @@ class KeyValueStoreTest {
     Map<String, String> content = new LinkedHashMap<>();
     store
         .tree()
+        .entrySet()
         .forEach(
             n ->
                 content.put(n.getKey(), n.getValue().version() + " " + text(n.getValue().value())));

@@ -2,14 +2,12 @@ package io.balsa.raft.coordination;
 
 import static java.util.Objects.requireNonNull;
 
-import io.balsa.raft.model.Unstable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of keys
  * @param <V> the type of values, which must not change
  */
-@Unstable
-public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable<Map.Entry<K, V>> {
+final class ImmutableTree<K extends Comparable<K>, V> implements Iterable<Map.Entry<K, V>> {
   // The two ratios are proven in Hirai and Yamamoto, "Balancing weight-balanced trees".
-  private static final int MAX_RATIO = 3;
+  static final int MAX_RATIO = 3;
   private static final int ROTATION_RATIO = 2;
 
   private static final ImmutableTree<?, ?> EMPTY = new ImmutableTree<String, Object>(null);
@@ -45,8 +42,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
   private final @Nullable Node<K, V> root;
 
   /** A key with its value and its subtrees; null is the empty tree. */
-  private record Node<K, V>(
-      K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right, int size)
+  record Node<K, V>(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right, int size)
       implements Map.Entry<K, V> {
     Node(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
       this(key, value, left, right, count(left) + 1 + count(right));
@@ -79,8 +75,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @param <V> the type of values
    */
   @FunctionalInterface
-  @Unstable
-  public interface Source<K, V> {
+  interface Source<K, V> {
 
     /**
      * Returns the next entry.
@@ -103,7 +98,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @return the map
    */
   @SuppressWarnings("unchecked") // contains neither keys nor values
-  public static <K extends Comparable<K>, V> ImmutableTree<K, V> empty() {
+  static <K extends Comparable<K>, V> ImmutableTree<K, V> empty() {
     return (ImmutableTree<K, V>) EMPTY;
   }
 
@@ -117,7 +112,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @return the map
    * @throws IOException if {@code source} throws it
    */
-  public static <K extends Comparable<K>, V> ImmutableTree<K, V> of(int count, Source<K, V> source)
+  static <K extends Comparable<K>, V> ImmutableTree<K, V> of(int count, Source<K, V> source)
       throws IOException {
     return new ImmutableTree<>(build(count, source));
   }
@@ -139,7 +134,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    *
    * @return the size
    */
-  public int size() {
+  int size() {
     return count(root);
   }
 
@@ -149,7 +144,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @param key the key
    * @return the value, or null if the map does not contain the key
    */
-  public @Nullable V get(K key) {
+  @Nullable V get(K key) {
     return find(root, key);
   }
 
@@ -165,26 +160,9 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
     return null;
   }
 
-  /**
-   * Returns the entry at a position in the order of the keys.
-   *
-   * @param position 0 to {@code size() - 1}
-   * @return the entry
-   * @throws IndexOutOfBoundsException if there is no such position
-   */
-  public Map.Entry<K, V> at(int position) {
-    Objects.checkIndex(position, size());
-    Node<K, V> node = requireNonNull(root);
-    int left = position;
-    while (left != count(node.left)) {
-      if (left < count(node.left)) {
-        node = requireNonNull(node.left);
-      } else {
-        left -= count(node.left) + 1;
-        node = requireNonNull(node.right);
-      }
-    }
-    return node;
+  /** Returns the entry with the lowest key. The map must not be empty. */
+  Map.Entry<K, V> first() {
+    return iterator().next();
   }
 
   /**
@@ -194,7 +172,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @param value the new value
    * @return a map with the change; this map keeps its content
    */
-  public ImmutableTree<K, V> with(K key, V value) {
+  ImmutableTree<K, V> with(K key, V value) {
     return new ImmutableTree<>(put(root, key, value));
   }
 
@@ -218,7 +196,7 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
    * @param key the key, which may be absent
    * @return a map without the key; this map keeps its content
    */
-  public ImmutableTree<K, V> without(K key) {
+  ImmutableTree<K, V> without(K key) {
     return new ImmutableTree<>(remove(root, key));
   }
 
@@ -320,22 +298,5 @@ public final class ImmutableTree<K extends Comparable<K>, V> implements Iterable
       descend(node.right);
       return node;
     }
-  }
-
-  /** Returns whether keys ascend, sizes are correct and siblings are balanced. For tests. */
-  boolean invariantsHold() {
-    K before = null;
-    for (Map.Entry<K, V> entry : this) {
-      Node<K, V> node = (Node<K, V>) entry;
-      boolean ascends = before == null || before.compareTo(node.key) < 0;
-      boolean counted = node.size == count(node.left) + 1 + count(node.right);
-      long lighter = Math.min(weight(node.left), weight(node.right));
-      long heavier = Math.max(weight(node.left), weight(node.right));
-      if (!ascends || !counted || heavier > MAX_RATIO * lighter) {
-        return false;
-      }
-      before = node.key;
-    }
-    return true;
   }
 }

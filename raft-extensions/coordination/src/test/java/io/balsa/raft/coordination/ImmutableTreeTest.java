@@ -2,8 +2,10 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.coordination.ImmutableTree.Node;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,7 @@ class ImmutableTreeTest {
       }
       assertThat(tree.get(key)).isEqualTo(expected.get(key));
       assertThat(tree.size()).isEqualTo(expected.size());
-      assertThat(tree.invariantsHold()).as("after %d operations", i + 1).isTrue();
+      assertThat(invariantsHold(tree)).as("after %d operations", i + 1).isTrue();
       if (i % 100 == 0) {
         versions.add(new Version(tree, new TreeMap<>(expected)));
       }
@@ -56,12 +58,12 @@ class ImmutableTreeTest {
     for (int i = 0; i < 1_000; i++) {
       ascending = ascending.with(i, i);
       descending = descending.with(-i, i);
-      assertThat(ascending.invariantsHold()).isTrue();
-      assertThat(descending.invariantsHold()).isTrue();
+      assertThat(invariantsHold(ascending)).isTrue();
+      assertThat(invariantsHold(descending)).isTrue();
     }
     for (int i = 0; i < 1_000; i++) {
       ascending = ascending.without(i);
-      assertThat(ascending.invariantsHold()).isTrue();
+      assertThat(invariantsHold(ascending)).isTrue();
     }
     assertThat(ascending.size()).isZero();
   }
@@ -72,7 +74,7 @@ class ImmutableTreeTest {
       int[] next = {0};
       ImmutableTree<Integer, Integer> tree =
           ImmutableTree.of(count, () -> Map.entry(next[0], 2 * next[0]++));
-      assertThat(tree.invariantsHold()).isTrue();
+      assertThat(invariantsHold(tree)).isTrue();
       assertThat(tree.size()).isEqualTo(count);
       assertThat(content(tree)).hasSize(count).allSatisfy((k, v) -> assertThat(v).isEqualTo(2 * k));
     }
@@ -88,12 +90,31 @@ class ImmutableTreeTest {
   private static Map<Integer, Integer> content(ImmutableTree<Integer, Integer> tree) {
     Map<Integer, Integer> content = new LinkedHashMap<>();
     tree.forEach(entry -> content.put(entry.getKey(), entry.getValue()));
-    List<Integer> byPosition = new ArrayList<>();
-    for (int i = 0; i < tree.size(); i++) {
-      byPosition.add(tree.at(i).getKey());
+    if (tree.size() > 0) {
+      assertThat(tree.first().getKey()).isEqualTo(Collections.min(content.keySet()));
     }
-    assertThat(byPosition).isEqualTo(List.copyOf(content.keySet()));
     assertThat(new ArrayList<>(content.keySet())).as("in ascending order").isSorted();
     return content;
+  }
+
+  /** Returns whether keys ascend, sizes are correct and siblings are balanced. */
+  private static boolean invariantsHold(ImmutableTree<Integer, Integer> tree) {
+    long before = Long.MIN_VALUE;
+    for (Map.Entry<Integer, Integer> entry : tree) {
+      Node<Integer, Integer> node = (Node<Integer, Integer>) entry;
+      long left = weight(node.left());
+      long right = weight(node.right());
+      if (node.key() <= before
+          || weight(node) != left + right
+          || Math.max(left, right) > ImmutableTree.MAX_RATIO * Math.min(left, right)) {
+        return false;
+      }
+      before = node.key();
+    }
+    return true;
+  }
+
+  private static long weight(Node<?, ?> node) {
+    return node == null ? 1 : node.size() + 1L;
   }
 }

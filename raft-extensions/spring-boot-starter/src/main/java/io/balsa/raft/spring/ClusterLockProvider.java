@@ -3,7 +3,6 @@ package io.balsa.raft.spring;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
-import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -111,8 +110,7 @@ final class ClusterLockProvider implements ExtensibleLockProvider, SmartLifecycl
     }
     try {
       return grant.limit(task.getLockAtMostFor())
-          ? Optional.of(
-              new TaskLock(task, grant, new TaskInterrupter(grant, false), endOfTask(grant)))
+          ? Optional.of(new TaskLock(task, grant, grant.interruptOnLoss(), endOfTask(grant)))
           : Optional.empty();
     } catch (RuntimeException e) { // for example, the time limit is out of range
       grant.close();

@@ -1,7 +1,6 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Grant;
-import io.balsa.raft.coordination.TaskInterrupter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -12,7 +11,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 /** The lock of a scheduled task that runs in this process. */
 final class TaskLock extends AbstractSimpleLock {
   private final Grant grant;
-  private final TaskInterrupter interrupter;
+  private final Runnable endInterrupts;
   private final Runnable onEnd;
 
   /**
@@ -21,16 +20,16 @@ final class TaskLock extends AbstractSimpleLock {
    */
   private final long startedAt = System.nanoTime();
 
-  TaskLock(LockConfiguration task, Grant grant, TaskInterrupter interrupter, Runnable onEnd) {
+  TaskLock(LockConfiguration task, Grant grant, Runnable endInterrupts, Runnable onEnd) {
     super(task);
     this.grant = grant;
-    this.interrupter = interrupter;
+    this.endInterrupts = endInterrupts;
     this.onEnd = onEnd;
   }
 
   @Override
   protected void doUnlock() {
-    interrupter.end();
+    endInterrupts.run();
     Duration rest = lockConfiguration.getLockAtLeastFor().minusNanos(System.nanoTime() - startedAt);
     grant.closeAt(Instant.now().plus(rest));
     onEnd.run();
@@ -39,7 +38,7 @@ final class TaskLock extends AbstractSimpleLock {
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
     return grant.limit(extended.getLockAtMostFor())
-        ? Optional.of(new TaskLock(extended, grant, interrupter, onEnd))
+        ? Optional.of(new TaskLock(extended, grant, endInterrupts, onEnd))
         : Optional.empty();
   }
 }

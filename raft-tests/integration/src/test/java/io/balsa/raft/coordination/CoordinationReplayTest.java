@@ -56,14 +56,14 @@ class CoordinationReplayTest extends StateMachineContract<CoordinationReplayTest
     private CoordinationCommand withExistingClaim(CoordinationCommand command) {
       for (var lock : state.locks().locks()) {
         String name = lock.getKey();
-        var holder = lock.getValue().holders().at(0);
+        var holder = lock.getValue().holders().first();
         var waiting = lock.getValue().waiting();
         if (command instanceof Release r && r.lock().equals(name)) {
           return new Release(name, holder.getKey(), r.keepMillis(), r.keepUntil(), r.processEnds());
         } else if (command instanceof Revoke r && r.lock().equals(name)) {
           return new Revoke(name, holder.getValue().token());
         } else if (command instanceof Withdraw w && w.lock().equals(name) && waiting.size() > 0) {
-          return new Withdraw(name, waiting.at(0).getKey());
+          return new Withdraw(name, waiting.first().getKey());
         }
       }
       return command;

@@ -199,6 +199,14 @@ public final class LockWorkload
             });
   }
 
+  private static long lastHolder(ClaimQueue queue) {
+    long last = Long.MIN_VALUE;
+    for (var holder : queue.holders()) {
+      last = holder.getKey();
+    }
+    return last;
+  }
+
   /** Returns whether no claim waits for a free lock, or in front of a holder. */
   private static boolean invariantsHold(LockTable table) {
     for (Map.Entry<String, ClaimQueue> lock : table.locks()) {
@@ -206,8 +214,7 @@ public final class LockWorkload
       boolean isInOrder =
           queue.waiting().size() == 0
               || lock.getKey().startsWith(LockTable.ELECTION)
-              || queue.waiting().at(0).getKey()
-                  > queue.holders().at(queue.holders().size() - 1).getKey();
+              || queue.waiting().first().getKey() > lastHolder(queue);
       if (queue.size() == 0 || queue.hasFreePermit() || !isInOrder) {
         return false;
       }

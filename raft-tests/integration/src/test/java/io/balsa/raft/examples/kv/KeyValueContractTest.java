@@ -35,6 +35,7 @@ class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
     List<String> content = new ArrayList<>();
     store
         .tree()
+        .entrySet()
         .forEach(
             node ->
                 content.add(

@@ -100,6 +100,7 @@ class KeyValueSimulationTest {
       List<String> content = new ArrayList<>();
       store
           .tree()
+          .entrySet()
           .forEach(
               n -> content.add(n.getKey() + "@" + n.getValue().version() + text(n.getValue())));
       return content;

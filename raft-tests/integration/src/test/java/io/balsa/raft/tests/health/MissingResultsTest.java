@@ -258,12 +258,12 @@ class MissingResultsTest {
 
   @Test
   void leaderTaskThatIgnoresTheInterruptIsAProblem() {
-    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Thread> begun = new CompletableFuture<>();
     CompletableFuture<Void> released = new CompletableFuture<>();
     LeaderTask task =
         new LeaderTask(
             term -> {
-              begun.complete(null);
+              begun.complete(Thread.currentThread());
               released.join();
             });
     leader.addListener(task);
@@ -279,7 +279,7 @@ class MissingResultsTest {
     } finally {
       released.complete(null);
     }
-    Await.until("the task has ended", () -> !task.isStopping());
+    Await.until("the task has ended", () -> !begun.join().isAlive());
     runFor(100);
     assertThat(leader.status().health().problem()).isEmpty();
   }

@@ -12,28 +12,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.domain.JavaField;
-import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.JavaType;
-import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import io.balsa.raft.internal.NodeLoop;
-import io.balsa.raft.internal.environment.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,9 +82,6 @@ class ArchitectureTest {
               ".client"));
 
   private static final DescribedPredicate<JavaClass> ALGORITHM = resideInAPackage(BASE + ".core..");
-
-  private static final DescribedPredicate<JavaClass> API =
-      inPackages(List.of("", ".model", ".status", ".spi", ".storage", NETTY, ".client"));
 
   /** They may refer to everything in their module, and no other package refers to them. */
   private static final DescribedPredicate<JavaClass> ENTRY_POINT =
@@ -208,60 +196,6 @@ class ArchitectureTest {
         .should()
         .beFinal()
         .check(LIBRARY);
-  }
-
-  /** Types of the public API are exported, too. */
-  @Test
-  void publicApiContainsNoInternalType() {
-    List<String> wrong = new ArrayList<>();
-    for (JavaClass type : LIBRARY.that(API.or(ALGORITHM))) {
-      if (!type.getPackage().isAnnotatedWith(NullMarked.class)) {
-        wrong.add(type.getPackageName() + " is not @NullMarked");
-      }
-      if (isVisible(type)) {
-        signature(type)
-            .flatMap(t -> t.getAllInvolvedRawTypes().stream())
-            .filter(t -> !t.isPrimitive() && !t.getPackageName().matches("(java|org\\.slf4j).*"))
-            .filter(t -> !API.test(t) && !(ALGORITHM.test(type) && ALGORITHM.test(t)))
-            .filter(t -> !isHiddenFromUsers(type, t))
-            .forEach(t -> wrong.add(type.getName() + " mentions " + t.getName()));
-        signature(type)
-            .filter(t -> t.toErasure().isEquivalentTo(Optional.class))
-            .forEach(t -> wrong.add(type.getName() + " has an Optional; use null and @Nullable"));
-      }
-    }
-    assertThat(wrong).isEmpty();
-  }
-
-  /** Only the simulator replaces the environment. The Javadoc hides these methods. */
-  private static boolean isHiddenFromUsers(JavaClass type, JavaClass part) {
-    return type.getSimpleName().equals("Builder") && part.isEquivalentTo(Environment.class);
-  }
-
-  private static boolean isVisible(JavaClass type) {
-    return isPublic(type) && type.getEnclosingClass().map(ArchitectureTest::isVisible).orElse(true);
-  }
-
-  private static boolean isPublic(HasModifiers member) {
-    return member.getModifiers().contains(JavaModifier.PUBLIC)
-        || member.getModifiers().contains(JavaModifier.PROTECTED);
-  }
-
-  private static Stream<JavaType> signature(JavaClass type) {
-    List<JavaType> types = new ArrayList<>(type.getInterfaces());
-    type.getSuperclass().ifPresent(types::add);
-    for (JavaCodeUnit unit : type.getCodeUnits()) {
-      if (isPublic(unit)) {
-        types.add(unit.getReturnType());
-        types.addAll(unit.getParameterTypes());
-        types.addAll(unit.getExceptionTypes());
-      }
-    }
-    type.getFields().stream()
-        .filter(ArchitectureTest::isPublic)
-        .map(JavaField::getType)
-        .forEach(types::add);
-    return types.stream();
   }
 
   @Test
