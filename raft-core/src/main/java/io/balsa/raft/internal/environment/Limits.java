@@ -36,6 +36,9 @@ public record Limits(
   /** The maximum size of a command. Nodes with a heap below 1 GiB accept less. */
   public static final int MAX_COMMAND_BYTES = 64 << 20;
 
+  /** The largest {@code batchBytes}. Nodes with a heap below 64 MiB send less in one message. */
+  public static final int MAX_BATCH_BYTES = 1 << 20;
+
   /**
    * Returns the maximum size of a command on this node. Commands above {@code commandBytes} are
    * stored in parts. All incomplete commands of the cluster together also have at most this size.
@@ -66,7 +69,7 @@ public record Limits(
         Math.min(MAX_COMMAND_BYTES, heapBytes / 16),
         Math.min(8 * MIB, heapBytes / 16),
         Math.min(8 * MIB, heapBytes / 32),
-        Math.min(MIB, heapBytes / 64),
+        Math.min(MAX_BATCH_BYTES, heapBytes / 64),
         64,
         (int) Math.min(4 * MIB, heapBytes / 64),
         256 * MIB,

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
@@ -16,8 +17,12 @@ import java.util.function.Consumer;
  * Everything else runs on the loop's thread.
  */
 final class PeerConnection implements MessageStream.Handler {
-  /** The largest buffer that a connection keeps for the next packets, in each direction. */
-  static final int KEPT_BYTES = 512 << 10;
+  /**
+   * The largest buffer that a connection keeps for the next packets, in each direction. A busy
+   * leader sends little else than full AppendEntries, so the buffer has room for one of those, for
+   * a batch of smaller packets before it, and as much again for headers.
+   */
+  static final int KEPT_BYTES = Limits.MAX_BATCH_BYTES + 2 * MessageStream.BATCH_BYTES;
 
   final MessageStream stream;
   final ProcessId peer;
