@@ -25,8 +25,8 @@ record Options(Map<String, String> values) {
         --groups N          groups with members on each port (default 1). Only the libraries balsa,
                             ratis and sofajraft support more than one. Also measures idle groups
         --processes LIST    1 for all members (default), the number of members, or both. Separate
-                            processes only write, and warm up twice as long. Their CPU time is that
-                            of all members, and the other resources are those of the leader
+                            processes only write, and warm up twice as long. "CPU µs" covers all
+                            members, and the other resources are those of the leader
         --failovers N       leaders to kill in each round (default 0)
         --publish           also updates the tables and the plot of
                             docs/reference/performance.md. Sets --processes to both

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * 0 on systems other than Linux.
  *
  * @param cpuNanos the CPU time of the processes of all members
+ * @param ownCpuNanos the CPU time of this process, which runs the leader and the load generator
  * @param contextSwitches how often a thread of this process has begun to wait
  * @param machineCpuNanos the CPU time of all processes
  * @param diskBytes the bytes written to the disk of this directory, by all processes
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 record Usage(
     long nanos,
     long cpuNanos,
+    long ownCpuNanos,
     long gcNanos,
     long heapBytes,
     long contextSwitches,
@@ -46,7 +48,6 @@ record Usage(
   private static final Map<Path, Long> THREAD_CHANGES = new HashMap<>();
 
   static Usage now() {
-
     long gcMillis =
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .mapToLong(GarbageCollectorMXBean::getCollectionTime)
@@ -55,7 +56,8 @@ record Usage(
     long[] disk = numbers(DISK);
     return new Usage(
         System.nanoTime(),
-        cpuNanosNow(),
+        cpuNanosOf(PARENT.descendants()),
+        cpuNanosOf(Stream.of(ProcessHandle.current())),
         gcMillis * 1_000_000,
         heapBytesNow(),
         threadChangesNow(),
@@ -64,9 +66,8 @@ record Usage(
         at(disk, 15));
   }
 
-  private static long cpuNanosNow() {
-    return PARENT
-        .descendants()
+  private static long cpuNanosOf(Stream<ProcessHandle> processes) {
+    return processes
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toNanos)
         .sum();
@@ -130,6 +131,7 @@ record Usage(
   void addTo(Map<String, Double> values, Usage before, double requests) {
     double cpu = cpuNanos - before.cpuNanos;
     values.put("CPU µs", cpu / 1e3 / requests);
+    values.put("leader's process CPU µs", (ownCpuNanos - before.ownCpuNanos) / 1e3 / requests);
     values.put("context switches", (contextSwitches - before.contextSwitches) / requests);
     values.put("GC µs", (gcNanos - before.gcNanos) / 1e3 / requests);
     values.put("heap B", (heapBytes - before.heapBytes) / requests);
