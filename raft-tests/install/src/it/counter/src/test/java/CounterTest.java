@@ -1,21 +1,26 @@
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.partitioningBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the counter of the README in three processes. */
+/** Runs the counter of the README in three processes, the third on the module path. */
 class CounterTest {
 
   @TempDir private Path directory;
@@ -59,10 +64,25 @@ class CounterTest {
   private Process start(int n) throws IOException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
-    return new ProcessBuilder(
-            java, "-Xlog:disable", "-cp", classPath, "Counter", Integer.toString(n))
+    List<String> command = new ArrayList<>(List.of(java, "-Xlog:disable"));
+    command.addAll(n == 3 ? asModules(classPath) : List.of("-cp", classPath));
+    command.addAll(List.of("Counter", Integer.toString(n)));
+    return new ProcessBuilder(command)
         .directory(directory.toFile())
         .redirectError(Redirect.INHERIT)
         .start();
+  }
+
+  /** Puts the jars on the module path. The counter has no package, so it cannot be a module. */
+  private static List<String> asModules(String classPath) {
+    Map<Boolean, String> byIsJar =
+        Stream.of(classPath.split(File.pathSeparator))
+            .collect(partitioningBy(path -> path.endsWith(".jar"), joining(File.pathSeparator)));
+    return List.of(
+        "--module-path",
+        byIsJar.get(true),
+        "--add-modules=io.balsa.raft.storage,io.balsa.raft.transport.netty",
+        "-cp",
+        byIsJar.get(false));
   }
 }
