@@ -16,6 +16,37 @@ import java.util.Arrays;
  * RecordCodec}, but needs no reflection for commands, queries and their results.
  */
 public final class ClientCodec {
+  // The field numbers of raft.proto: RequestMessage, and ResponseMessage, which has no group
+  private static final int ID = 1;
+  private static final int CONTENT = 2;
+  private static final int CHANNEL = 3;
+  private static final int GROUP = 4;
+
+  // Propose
+  private static final int PROPOSE_SESSION = 1;
+  private static final int PROPOSE_SEQUENCE = 2;
+  private static final int PROPOSE_COMPLETED_BELOW = 3;
+  private static final int PROPOSE_COMMAND = 4;
+  private static final int PROPOSE_OFFSET = 5;
+  private static final int PROPOSE_SIZE = 6;
+
+  // SessionKey
+  private static final int SESSION_ID = 1;
+  private static final int SESSION_SECRET = 2;
+
+  // Read
+  private static final int READ_QUERY = 1;
+  private static final int READ_CONSISTENCY = 2;
+
+  // Executed
+  private static final int EXECUTED_INDEX = 1;
+  private static final int EXECUTED_RESPONSE = 2;
+
+  // Value
+  private static final int VALUE_DATA = 1;
+  private static final int VALUE_INDEX = 2;
+  private static final int VALUE_AGE_MICROS = 3;
+  private static final int VALUE_ENTRIES = 4;
 
   /** Room for the fields around a command, query or result, in bytes. */
   private static final int HEAD_BYTES = 96;
@@ -32,7 +63,7 @@ public final class ClientCodec {
       groupBytes = group.getBytes(StandardCharsets.UTF_8);
     }
     MessageWriter out = writer(message.request(), groupBytes.length);
-    out.data(4, groupBytes);
+    out.data(GROUP, groupBytes);
     return finish(
         out, message.id(), ClientRequest.class, (Record) message.request(), message.channel());
   }
@@ -62,40 +93,40 @@ public final class ClientCodec {
 
   private static ByteBuf finish(
       MessageWriter out, long id, Class<?> type, Record content, long channel) {
-    out.number(3, channel);
+    out.number(CHANNEL, channel);
     int end = out.size();
     RecordCodec.writeChoice(out, type, content, ClientCodec::write);
-    out.head(2, end);
-    out.number(1, id);
+    out.head(CONTENT, end);
+    out.number(ID, id);
     out.fixed32(out.size());
     return Unpooled.wrappedBuffer(out.written());
   }
 
   private static void write(MessageWriter out, Record content) {
     if (content instanceof ClientRequest.Propose p) {
-      out.number(6, p.size());
-      out.number(5, p.offset());
-      out.data(4, p.command());
-      out.number(3, p.completedBelow());
-      out.number(2, p.sequence());
+      out.number(PROPOSE_SIZE, p.size());
+      out.number(PROPOSE_OFFSET, p.offset());
+      out.data(PROPOSE_COMMAND, p.command());
+      out.number(PROPOSE_COMPLETED_BELOW, p.completedBelow());
+      out.number(PROPOSE_SEQUENCE, p.sequence());
       int end = out.size();
-      out.number(2, p.session().secret());
-      out.number(1, p.session().id());
-      out.head(1, end);
+      out.number(SESSION_SECRET, p.session().secret());
+      out.number(SESSION_ID, p.session().id());
+      out.head(PROPOSE_SESSION, end);
     } else if (content instanceof ClientRequest.Read read) {
       int end = out.size();
       RecordCodec.writeChoice(
           out, ClientRequest.Consistency.class, (Record) read.consistency(), RecordCodec::write);
-      out.head(2, end);
-      out.data(1, read.query());
+      out.head(READ_CONSISTENCY, end);
+      out.data(READ_QUERY, read.query());
     } else if (content instanceof ClientResponse.Executed executed) {
-      out.data(2, executed.response());
-      out.number(1, executed.index());
+      out.data(EXECUTED_RESPONSE, executed.response());
+      out.number(EXECUTED_INDEX, executed.index());
     } else if (content instanceof ClientResponse.Value value) {
-      out.number(4, value.entries());
-      out.number(3, value.ageMicros());
-      out.number(2, value.index());
-      out.data(1, value.value());
+      out.number(VALUE_ENTRIES, value.entries());
+      out.number(VALUE_AGE_MICROS, value.ageMicros());
+      out.number(VALUE_INDEX, value.index());
+      out.data(VALUE_DATA, value.value());
     } else {
       RecordCodec.write(out, content);
     }
@@ -107,44 +138,55 @@ public final class ClientCodec {
   }
 
   private ClientMessage.Request readRequest(CodedInputStream in) throws IOException {
-    Fields f = new Fields().read(in, 4, 2, ClientRequest.class);
+    Fields f = new Fields().read(in, GROUP, CONTENT, ClientRequest.class);
     if (!Arrays.equals(f.data, groupBytes)) {
       group = RecordCodec.text(f.data);
       groupBytes = f.data;
     }
-    return new ClientMessage.Request(f.numbers[1], (ClientRequest) f.nested, f.numbers[3], group);
+    return new ClientMessage.Request(
+        f.numbers[ID], (ClientRequest) f.nested, f.numbers[CHANNEL], group);
   }
 
   /** Reads a response without its length field. */
   public static ClientMessage.Response decodeResponse(ByteBuf bytes) throws MalformedDataException {
-    Fields f = RecordCodec.decode(bytes, in -> new Fields().read(in, 0, 2, ClientResponse.class));
-    return new ClientMessage.Response(f.numbers[1], (ClientResponse) f.nested, f.numbers[3]);
+    Fields f =
+        RecordCodec.decode(
+            bytes, in -> new Fields().read(in, Fields.NONE, CONTENT, ClientResponse.class));
+    return new ClientMessage.Response(f.numbers[ID], (ClientResponse) f.nested, f.numbers[CHANNEL]);
   }
 
   static Object read(Class<?> type, CodedInputStream in) throws IOException {
     if (type.isInterface()) {
       return RecordCodec.readChoice(type, in, ClientCodec::read);
     } else if (type == ClientRequest.Propose.class) {
-      Fields f = new Fields().read(in, 4, 1, SessionKey.class);
-      long[] n = f.numbers;
+      Fields f = new Fields().read(in, PROPOSE_COMMAND, PROPOSE_SESSION, SessionKey.class);
+      long offset = f.numbers[PROPOSE_OFFSET];
+      long size = f.numbers[PROPOSE_SIZE];
       MalformedDataException.require(
-          (n[5] | n[6]) >>> Integer.SIZE == 0, "a number exceeds 32 bits");
+          (offset | size) >>> Integer.SIZE == 0, "a number exceeds 32 bits");
       return new ClientRequest.Propose(
-          (SessionKey) f.nested, n[2], n[3], f.data, (int) n[5], (int) n[6]);
+          (SessionKey) f.nested,
+          f.numbers[PROPOSE_SEQUENCE],
+          f.numbers[PROPOSE_COMPLETED_BELOW],
+          f.data,
+          (int) offset,
+          (int) size);
     } else if (type == SessionKey.class) {
-      long[] n = new Fields().read(in, 0).numbers;
-      return new SessionKey(n[1], n[2]);
+      long[] numbers = new Fields().read(in, Fields.NONE).numbers;
+      return new SessionKey(numbers[SESSION_ID], numbers[SESSION_SECRET]);
     } else if (type == ClientRequest.Read.class) {
-      Fields f = new Fields().read(in, 1, 2, ClientRequest.Consistency.class);
+      Fields f =
+          new Fields().read(in, READ_QUERY, READ_CONSISTENCY, ClientRequest.Consistency.class);
       return new ClientRequest.Read(f.data, (ClientRequest.Consistency) f.nested);
     } else if (type == ClientRequest.Latest.class && in.isAtEnd()) {
       return new ClientRequest.Latest();
     } else if (type == ClientResponse.Executed.class) {
-      Fields f = new Fields().read(in, 2);
-      return new ClientResponse.Executed(f.numbers[1], f.data);
+      Fields f = new Fields().read(in, EXECUTED_RESPONSE);
+      return new ClientResponse.Executed(f.numbers[EXECUTED_INDEX], f.data);
     } else if (type == ClientResponse.Value.class) {
-      Fields f = new Fields().read(in, 1);
-      return new ClientResponse.Value(f.data, f.numbers[2], f.numbers[3], f.numbers[4]);
+      Fields f = new Fields().read(in, VALUE_DATA);
+      return new ClientResponse.Value(
+          f.data, f.numbers[VALUE_INDEX], f.numbers[VALUE_AGE_MICROS], f.numbers[VALUE_ENTRIES]);
     }
     return RecordCodec.read(type, in);
   }

@@ -6,17 +6,20 @@ import java.util.Arrays;
 
 /** Reads a frequent message without reflection: some numbers, an array, and a nested message. */
 final class Fields {
+  /** The field number of an array or a nested message that the message does not have. */
+  static final int NONE = 0;
+
   private static final byte[] EMPTY = {};
 
-  /** The numbers of the latest message, by their fields. */
+  /** The numbers of the latest message, by their field numbers. */
   final long[] numbers = new long[7];
 
   byte[] data;
   Object nested;
 
-  /** Reads the rest of a message without a nested one. The field number 0 stands for none. */
+  /** Reads the rest of a message without a nested one. */
   Fields read(CodedInputStream in, int dataField) throws IOException {
-    return read(in, dataField, 0, null);
+    return read(in, dataField, NONE, null);
   }
 
   /** Reads the rest of a message, and its nested message with the {@link ClientCodec}. */

@@ -17,12 +17,6 @@ public final class OutboundPacket {
   /** The size of the length field before a packet, in bytes. */
   public static final int LENGTH_BYTES = 4;
 
-  /** The field of a PeerMessage with a message of the algorithm. */
-  static final int MESSAGE = 2;
-
-  /** The field of a PeerMessage with any other packet. */
-  static final int PACKET = 3;
-
   /** The maximum size of all fields around the items. */
   private static final int MAX_HEAD = 96;
 
@@ -137,32 +131,32 @@ public final class OutboundPacket {
     int end = out.size();
     if (packet instanceof Packet.Raft raft) {
       RecordCodec.writeChoice(out, Message.class, (Record) raft.message(), OutboundPacket::write);
-      out.head(MESSAGE, end);
+      out.head(PeerFields.MESSAGE, end);
     } else {
       RecordCodec.writeChoice(out, Packet.class, (Record) packet, OutboundPacket::write);
-      out.head(PACKET, end);
+      out.head(PeerFields.PACKET, end);
     }
-    out.number(1, channel);
+    out.number(PeerFields.CHANNEL, channel);
     out.fixed32(out.size() - end);
   }
 
   private static void write(MessageWriter out, Record content) {
     if (content instanceof Message.AppendEntries m) {
-      out.number(7, m.lease() ? 1 : 0);
-      writeItems(out, 6, m.entries());
-      out.number(5, m.commitIndex());
-      out.number(4, m.previous().index());
-      out.number(3, m.previous().term());
-      out.number(2, m.round());
-      out.number(1, m.term());
+      out.number(PeerFields.LEASE, m.lease() ? 1 : 0);
+      writeItems(out, PeerFields.ENTRIES, m.entries());
+      out.number(PeerFields.COMMIT_INDEX, m.commitIndex());
+      out.number(PeerFields.PREVIOUS_INDEX, m.previous().index());
+      out.number(PeerFields.PREVIOUS_TERM, m.previous().term());
+      out.number(PeerFields.ROUND, m.round());
+      out.number(PeerFields.TERM, m.term());
     } else if (content instanceof Message.AppendEntriesAccepted m) {
-      out.number(3, m.matchIndex());
-      out.number(2, m.round());
-      out.number(1, m.term());
+      out.number(PeerFields.MATCH_INDEX, m.matchIndex());
+      out.number(PeerFields.ROUND, m.round());
+      out.number(PeerFields.TERM, m.term());
     } else if (content instanceof Packet.Proposals p) {
-      writeItems(out, 1, p.proposals());
+      writeItems(out, PeerFields.ITEMS, p.proposals());
     } else if (content instanceof Packet.Outcomes o) {
-      writeItems(out, 1, o.outcomes());
+      writeItems(out, PeerFields.ITEMS, o.outcomes());
     } else {
       RecordCodec.write(out, content);
     }
@@ -178,20 +172,20 @@ public final class OutboundPacket {
 
   private static void writeItem(MessageWriter out, Object item) {
     if (item instanceof Entry e) {
-      out.number(4, e.time());
-      out.data(3, e.data());
-      out.number(2, e.type().code());
-      out.number(1, e.term());
+      out.number(PeerFields.ENTRY_TIME, e.time());
+      out.data(PeerFields.ENTRY_DATA, e.data());
+      out.number(PeerFields.ENTRY_TYPE, e.type().code());
+      out.number(PeerFields.ENTRY_TERM, e.term());
     } else if (item instanceof Packet.Proposal p) {
-      out.data(3, p.command());
-      out.number(2, p.type().code());
-      out.number(1, p.id());
+      out.data(PeerFields.PROPOSAL_COMMAND, p.command());
+      out.number(PeerFields.PROPOSAL_TYPE, p.type().code());
+      out.number(PeerFields.PROPOSAL_ID, p.id());
     } else {
       Packet.Outcome o = (Packet.Outcome) item;
-      out.data(4, o.response());
-      out.number(3, o.index());
-      out.number(2, o.failure() == null ? 0 : o.failure().ordinal() + 1);
-      out.number(1, o.id());
+      out.data(PeerFields.OUTCOME_RESPONSE, o.response());
+      out.number(PeerFields.OUTCOME_INDEX, o.index());
+      out.number(PeerFields.OUTCOME_FAILURE, o.failure() == null ? 0 : o.failure().ordinal() + 1);
+      out.number(PeerFields.OUTCOME_ID, o.id());
     }
   }
 }

@@ -59,14 +59,14 @@ public final class PacketDecoder {
     boolean isEmpty = true;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (tag) {
-        case (1 << 3) | MessageWriter.VARINT -> channel = in.readRawVarint64();
-        case (OutboundPacket.MESSAGE << 3) | MessageWriter.LENGTH_DELIMITED -> {
+        case (PeerFields.CHANNEL << 3) | MessageWriter.VARINT -> channel = in.readRawVarint64();
+        case (PeerFields.MESSAGE << 3) | MessageWriter.LENGTH_DELIMITED -> {
           require(packet == null, "two packets in one message");
           Message message = choice(Message.class);
           packet = message == null ? null : new Packet.Raft(message);
           isEmpty = false;
         }
-        case (OutboundPacket.PACKET << 3) | MessageWriter.LENGTH_DELIMITED -> {
+        case (PeerFields.PACKET << 3) | MessageWriter.LENGTH_DELIMITED -> {
           require(packet == null, "two packets in one message");
           packet = choice(Packet.class);
           isEmpty = false;
@@ -92,40 +92,53 @@ public final class PacketDecoder {
     if (type == Message.AppendEntries.class) {
       return appendEntries();
     } else if (type == Message.AppendEntriesAccepted.class) {
-      long[] numbers = item.read(in, 0).numbers;
-      return new Message.AppendEntriesAccepted(numbers[1], numbers[2], numbers[3]);
+      long[] numbers = item.read(in, Fields.NONE).numbers;
+      return new Message.AppendEntriesAccepted(
+          numbers[PeerFields.TERM], numbers[PeerFields.ROUND], numbers[PeerFields.MATCH_INDEX]);
     } else if (type == Packet.Proposals.class) {
-      return new Packet.Proposals(items(3, PacketDecoder::proposal));
+      return new Packet.Proposals(items(PeerFields.PROPOSAL_COMMAND, PacketDecoder::proposal));
     } else if (type == Packet.Outcomes.class) {
-      return new Packet.Outcomes(items(4, PacketDecoder::outcome));
+      return new Packet.Outcomes(items(PeerFields.OUTCOME_RESPONSE, PacketDecoder::outcome));
     }
     require(type != Packet.Raft.class, "a packet uses the reserved field 1");
     return RecordCodec.read(type, in);
   }
 
   private Message appendEntries() throws IOException {
-    long[] n = new long[5];
+    long term = 0;
+    long round = 0;
+    long previousTerm = 0;
+    long previousIndex = 0;
+    long commitIndex = 0;
     boolean lease = false;
     List<Entry> entries = List.of();
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      switch (tag) {
-        case 1 << 3, 2 << 3, 3 << 3, 4 << 3, 5 << 3 -> {
-          require(entries.isEmpty(), "the previous position comes after the entries");
-          n[(tag >>> 3) - 1] = in.readRawVarint64();
-        }
-        case (6 << 3) | MessageWriter.LENGTH_DELIMITED -> {
+      switch (tag) { // the field number, and 3 bits for the wire type, which is 0 for a number
+        case PeerFields.TERM << 3 -> term = numberBefore(entries);
+        case PeerFields.ROUND << 3 -> round = numberBefore(entries);
+        case PeerFields.PREVIOUS_TERM << 3 -> previousTerm = numberBefore(entries);
+        case PeerFields.PREVIOUS_INDEX << 3 -> previousIndex = numberBefore(entries);
+        case PeerFields.COMMIT_INDEX << 3 -> commitIndex = numberBefore(entries);
+        case (PeerFields.ENTRIES << 3) | MessageWriter.LENGTH_DELIMITED -> {
           if (entries.isEmpty()) {
             entries = new ArrayList<>(capacity());
           }
           require(entries.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " entries");
-          entries.add(entry(n[3] + entries.size() + 1));
+          entries.add(entry(previousIndex + entries.size() + 1));
         }
-        case 7 << 3 -> lease = in.readRawVarint64() != 0;
+        case PeerFields.LEASE << 3 -> lease = in.readRawVarint64() != 0;
         default -> RecordCodec.skip(in, tag);
       }
     }
-    LogPosition previous = n[2] == 0 && n[3] == 0 ? LogPosition.ZERO : new LogPosition(n[2], n[3]);
-    return new Message.AppendEntries(n[0], n[1], previous, n[4], entries, lease);
+    boolean isZero = previousTerm == 0 && previousIndex == 0;
+    LogPosition previous = isZero ? LogPosition.ZERO : new LogPosition(previousTerm, previousIndex);
+    return new Message.AppendEntries(term, round, previous, commitIndex, entries, lease);
+  }
+
+  /** Reads a number that must precede the entries, which are numbered while they are read. */
+  private long numberBefore(List<Entry> entries) throws IOException {
+    require(entries.isEmpty(), "the previous position comes after the entries");
+    return in.readRawVarint64();
   }
 
   /** Returns the initial capacity of a list. It is limited by the bytes that are left. */
@@ -134,9 +147,11 @@ public final class PacketDecoder {
   }
 
   private Entry entry(long index) throws IOException {
-    long[] numbers = readItem(3).numbers;
-    require(numbers[4] >= 0, "log time exceeds 2^63-1");
-    return new Entry(numbers[1], index, entryType(numbers[2]), numbers[4], item.data);
+    long[] numbers = readItem(PeerFields.ENTRY_DATA).numbers;
+    require(numbers[PeerFields.ENTRY_TIME] >= 0, "log time exceeds 2^63-1");
+    EntryType type = entryType(numbers[PeerFields.ENTRY_TYPE]);
+    return new Entry(
+        numbers[PeerFields.ENTRY_TERM], index, type, numbers[PeerFields.ENTRY_TIME], item.data);
   }
 
   private Fields readItem(int dataField) throws IOException {
@@ -160,7 +175,7 @@ public final class PacketDecoder {
   private <T> List<T> items(int dataField, Function<Fields, T> create) throws IOException {
     List<T> items = new ArrayList<>(capacity());
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      if (tag == ((1 << 3) | MessageWriter.LENGTH_DELIMITED)) {
+      if (tag == ((PeerFields.ITEMS << 3) | MessageWriter.LENGTH_DELIMITED)) {
         require(items.size() < MAX_ITEMS, "more than " + MAX_ITEMS + " proposals or outcomes");
         items.add(create.apply(readItem(dataField)));
       } else {
@@ -171,16 +186,17 @@ public final class PacketDecoder {
   }
 
   private static Packet.Proposal proposal(Fields item) {
-    EntryType type = entryType(item.numbers[2]);
+    EntryType type = entryType(item.numbers[PeerFields.PROPOSAL_TYPE]);
     if (type != EntryType.COMMAND && type != EntryType.SESSION) {
       throw new IllegalArgumentException("invalid type of a proposal: " + type);
     }
-    return new Packet.Proposal(item.numbers[1], type, item.data);
+    return new Packet.Proposal(item.numbers[PeerFields.PROPOSAL_ID], type, item.data);
   }
 
   private static Packet.Outcome outcome(Fields item) {
-    return new Packet.Outcome(
-        item.numbers[1], failure(item.numbers[2]), item.numbers[3], item.data);
+    long id = item.numbers[PeerFields.OUTCOME_ID];
+    Failure failure = failure(item.numbers[PeerFields.OUTCOME_FAILURE]);
+    return new Packet.Outcome(id, failure, item.numbers[PeerFields.OUTCOME_INDEX], item.data);
   }
 
   /** Returns UNKNOWN for the failures of later releases, and null without a failure. */

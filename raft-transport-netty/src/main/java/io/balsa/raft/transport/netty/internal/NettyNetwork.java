@@ -4,7 +4,6 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.codec.HostPort;
-import io.balsa.raft.transport.netty.codec.Wire;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -103,7 +102,7 @@ public final class NettyNetwork implements Network {
   }
 
   private IOException bindFailure(Throwable cause) {
-    String message = Wire.describe(cause);
+    String message = ConnectionErrors.describe(cause);
     if (cause instanceof BindException && message.contains("in use")) {
       return new IOException(
           "port %d on %s is already in use by another process: %s"
@@ -145,7 +144,7 @@ public final class NettyNetwork implements Network {
         (found, failure) -> {
           timer.cancel(false);
           if (failure != null) {
-            fail(connection, Wire.describe(failure));
+            fail(connection, ConnectionErrors.describe(failure));
           } else if (!connection.isClosed && reactor.isRunning()) {
             dial(connection, target, new ArrayList<>(List.of(found)), new TreeSet<>());
           }
@@ -175,7 +174,7 @@ public final class NettyNetwork implements Network {
         () -> {
           if (!attempt.isSuccess()) {
             endIfFatal(attempt.cause());
-            String reason = Wire.describe(attempt.cause());
+            String reason = ConnectionErrors.describe(attempt.cause());
             String found = chosen.getHostAddress(); // it may be outdated
             boolean isKnown = found.equals(target.host()) || reason.contains(found);
             reasons.add(isKnown ? reason : reason + " at " + found);
@@ -200,7 +199,8 @@ public final class NettyNetwork implements Network {
       SocketChannel.open().close();
     } catch (IOException e) {
       reactor.problems.report(
-          Condition.CONNECTIONS, "this node cannot open connections to peers: " + Wire.describe(e));
+          Condition.CONNECTIONS,
+          "this node cannot open connections to peers: " + ConnectionErrors.describe(e));
     }
   }
 

@@ -42,7 +42,7 @@ record KeyMaterial(OwnKey own, X509TrustManager trust, Set<X509Certificate> auth
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "cannot use the key in %s with the authorities in %s: %s"
-              .formatted(keySource(tls), trustSource(tls), Wire.describe(e)),
+              .formatted(keySource(tls), trustSource(tls), Wire.rootMessage(e)),
           e);
     }
   }

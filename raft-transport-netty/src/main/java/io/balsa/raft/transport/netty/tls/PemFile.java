@@ -43,7 +43,7 @@ public record PemFile(String role, Path path, String text) {
       throw new IOException(
           "no permission to read " + role + " " + path + ". Check its owner and its mode", e);
     } catch (IOException e) {
-      throw new IOException("cannot read " + role + " " + path + ": " + Wire.describe(e), e);
+      throw new IOException("cannot read " + role + " " + path + ": " + Wire.rootMessage(e), e);
     }
   }
 

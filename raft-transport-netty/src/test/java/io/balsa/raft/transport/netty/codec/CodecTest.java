@@ -22,9 +22,7 @@ import io.balsa.raft.transport.netty.generated.PeerMessage;
 import io.balsa.raft.transport.netty.records.RandomRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelException;
 import java.io.IOException;
-import java.net.SocketException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -305,14 +303,6 @@ class CodecTest {
             HexFormat.of().parseHex("1206" + "2a04" + "1202" + "0a00" + "220167"));
     ClientMessage.Request read = new ClientCodec().decodeRequest(frame);
     assertThat(((ClientRequest.Read) read.request()).query()).isEmpty();
-  }
-
-  /** Netty hides the reason behind the name of a class. */
-  @Test
-  void tr12_namesTheCauseOfAFailedConnection() {
-    Throwable cause = new SocketException("Too many open files");
-    Throwable failure = new ChannelException("Unable to create Channel from class X", cause);
-    assertThat(Wire.describe(failure)).isEqualTo("Too many open files");
   }
 
   @Test

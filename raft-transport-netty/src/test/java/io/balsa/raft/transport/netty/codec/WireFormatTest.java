@@ -49,9 +49,8 @@ class WireFormatTest {
     compare(ClientMessage.Request.class, RequestMessage.getDescriptor());
     compare(ClientMessage.Response.class, ResponseMessage.getDescriptor());
     compare(
-        io.balsa.raft.core.Message.class,
-        field(PeerMessage.getDescriptor(), OutboundPacket.MESSAGE));
-    compare(Packet.class, field(PeerMessage.getDescriptor(), OutboundPacket.PACKET));
+        io.balsa.raft.core.Message.class, field(PeerMessage.getDescriptor(), PeerFields.MESSAGE));
+    compare(Packet.class, field(PeerMessage.getDescriptor(), PeerFields.PACKET));
     compare(Packet.Proposals.class, Proposals.getDescriptor());
     compare(Packet.Outcomes.class, Outcomes.getDescriptor());
   }
