@@ -164,7 +164,7 @@ final class Candidate extends RoleState {
   }
 
   @Override
-  boolean invariantsHold() {
-    return pre || raft.self().equals(raft.votedFor());
+  void checkInvariants() {
+    assert pre || raft.self().equals(raft.votedFor()) : "candidate voted for " + raft.votedFor();
   }
 }

@@ -87,13 +87,10 @@ final class ConfigurationHistory {
     return items.stream().skip(positionAt(commitIndex)).map(Item::configuration);
   }
 
-  boolean invariantsHold() {
+  void checkInvariants() {
     for (int i = 1; i < items.size(); i++) {
-      if (items.get(i).index <= items.get(i - 1).index) {
-        return false;
-      }
+      assert items.get(i).index > items.get(i - 1).index : "unordered configurations: " + items;
     }
-    return true;
   }
 
   void add(long index, Configuration configuration) {

@@ -301,8 +301,9 @@ final class EffectsBuilder {
     return extended;
   }
 
-  boolean invariantsHold() {
-    return persistedToken <= issuedToken
-        && (heldBack.isEmpty() || heldBack.peekFirst().token > persistedToken);
+  void checkInvariants() {
+    assert persistedToken <= issuedToken : "persisted save " + persistedToken + " was never issued";
+    assert heldBack.isEmpty() || heldBack.peekFirst().token > persistedToken
+        : "a message still waits for the persisted save " + heldBack.peekFirst().token;
   }
 }

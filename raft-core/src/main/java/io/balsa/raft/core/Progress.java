@@ -289,7 +289,8 @@ final class Progress {
     return true;
   }
 
-  boolean invariantsHold(long lastIndex) {
-    return matchIndex < nextIndex && nextIndex <= lastIndex + 1;
+  void checkInvariants(long lastIndex) {
+    assert matchIndex < nextIndex : "match index " + matchIndex + " >= next index " + nextIndex;
+    assert nextIndex <= lastIndex + 1 : "next index " + nextIndex + " skips " + (lastIndex + 1);
   }
 }

@@ -188,7 +188,10 @@ final class RaftLog {
     return sizes;
   }
 
-  boolean invariantsHold() {
-    return start.index() <= commitIndex && commitIndex <= lastIndex && persistedIndex <= lastIndex;
+  void checkInvariants() {
+    assert start.index() <= commitIndex : "commit index " + commitIndex + " is before " + start;
+    assert commitIndex <= lastIndex : "commit index " + commitIndex + " is beyond " + lastIndex;
+    assert persistedIndex <= lastIndex
+        : "persisted index " + persistedIndex + " is beyond " + lastIndex;
   }
 }

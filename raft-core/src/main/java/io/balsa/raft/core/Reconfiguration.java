@@ -404,10 +404,12 @@ final class Reconfiguration {
     }
   }
 
-  boolean invariantsHold() {
-    return committedIndex <= raft.configurations.currentIndex()
-        && (newVoters.isEmpty() || raft.configuration().isPrepared())
-        && (failure == null || !isIdle())
-        && (request == null || !isIdle());
+  void checkInvariants() {
+    assert committedIndex <= raft.configurations.currentIndex()
+        : "lost the committed configuration at " + committedIndex;
+    assert newVoters.isEmpty() || raft.configuration().isPrepared()
+        : "new voters " + newVoters.keySet() + " without a prepared configuration";
+    assert failure == null || !isIdle() : "a finished change still has the failure: " + failure;
+    assert request == null || !isIdle() : "a finished change still has the request " + request;
   }
 }

@@ -135,7 +135,5 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
   /** Called when the role ends. Pending requests of this role fail or are undecided. */
   void onEnd() {}
 
-  boolean invariantsHold() {
-    return true;
-  }
+  void checkInvariants() {}
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import static io.balsa.raft.core.Cluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
@@ -131,7 +132,7 @@ class MessageValidatorTest {
         for (Message m : all) {
           Raft raft = inRole(role).raft("n1");
           raft.step(new Event.Received(id("n2"), m));
-          assertThat(raft.invariantsHold()).as("%s as %s", m, role).isTrue();
+          assertThatCode(raft::checkInvariants).as("%s as %s", m, role).doesNotThrowAnyException();
           assertThat(raft.commitIndex()).isGreaterThanOrEqualTo(1);
           if (role == Role.STOPPED) {
             assertThat(raft.role()).isEqualTo(role);
@@ -166,7 +167,9 @@ class MessageValidatorTest {
       for (Event event : events) {
         Raft raft = inRole(role).raft("n1");
         raft.step(event);
-        assertThat(raft.invariantsHold()).as("%s as %s", event, role).isTrue();
+        assertThatCode(raft::checkInvariants)
+            .as("%s as %s", event, role)
+            .doesNotThrowAnyException();
         raft.takeEffects();
       }
     }
@@ -193,7 +196,7 @@ class MessageValidatorTest {
           if (effects.save() != null && random.nextBoolean()) {
             raft.step(new Event.Persisted(effects.save().token()));
           }
-          assertThat(raft.invariantsHold()).isTrue();
+          raft.checkInvariants();
           assertThat(raft.term()).isBetween(term, 1L << 20);
           assertThat(raft.commitIndex()).isBetween(1L, raft.last().index());
           term = raft.term();

@@ -249,7 +249,7 @@ final class Moves {
       raft.step(event);
       Effects effects = node.takeEffects();
       check(effects.failure() == null, "failed: " + effects.failure());
-      check(raft.invariantsHold(), "its invariants do not hold");
+      raft.checkInvariants();
       check(raft.term() >= term, "its term fell from " + term);
       check(raft.commitIndex() >= commitIndex, "its commit index fell from " + commitIndex);
       check(

@@ -171,7 +171,7 @@ class ProgressTest {
           case 4 -> p.lost();
           default -> p.acked(index, 0);
         }
-        assertThat(p.invariantsHold(last)).as("seed %s", seed).isTrue();
+        assertThat(p.nextIndex()).as("seed %s", seed).isBetween(p.matchIndex() + 1, last + 1);
         assertThat(p.matchIndex()).isGreaterThanOrEqualTo(match);
         match = p.matchIndex();
       }

@@ -81,7 +81,7 @@ final class Safety {
   /** After a step, or a batch of them. */
   void check(TestNode node, Effects effects, boolean oneStep) {
     Raft raft = node.raft();
-    assertThat(raft.invariantsHold()).isTrue();
+    raft.checkInvariants();
     checkHardState(node);
     if (effects.save() != null) {
       checkEntries(node, effects.save().entries());
