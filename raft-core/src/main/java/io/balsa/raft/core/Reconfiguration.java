@@ -15,29 +15,39 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration changes of a leader (sections 4.2 and 4.3).
+ * The configuration changes of a leader (sections 4.2 and 4.3). A change is a sequence of
+ * configurations in the log, and the leader appends each only when the previous one is committed:
+ *
+ * <pre>
+ *            ┌──── no catch-up is needed ─────┐
+ *            │                                ▼
+ *  simple (C_old) ──► prepared ──caught up──► joint (C_old,new) ──► simple (C_new)
+ *            ▲           │
+ *            └── abort ──┘
+ * </pre>
+ *
+ * <p>A joint configuration cannot be taken back, and stops the cluster if the new voters have no
+ * quorum. So a change begins with a prepared configuration if it adds voters, or if its quorum is
+ * not known to be up to date. In that step, the new members get entries, but only the old voters
+ * count. New voters catch up in rounds (section 4.2.1), each of which covers the entries committed
+ * at its start, and the change proceeds after a round that is short enough. If all voters have
+ * incarnations, a new voter needs one, too, because it could otherwise vote with an empty log after
+ * the loss of its disk. If a new voter cannot catch up, its incarnation stays unknown, or the new
+ * quorum does not respond, the leader aborts: it appends {@code C_old} again, and the change fails.
+ *
+ * <p>The last configuration of the log determines the next step, so a new leader completes the
+ * change that its predecessor started. There is one change at a time, and none before an entry of
+ * this term is committed. Each request gets one result: when a simple configuration is committed
+ * again, or when this node stops leading before that.
+ *
+ * <p>The leader also begins changes without a request:
  *
  * <ul>
- *   <li>There is one change at a time, and none before an entry of this term is committed.
- *   <li>A change with new voters takes three steps: a prepared configuration, a joint one and
- *       {@code C_new}. So does a change whose quorum is not known to be up to date. Other changes
- *       start with the joint one. Each step waits until the previous one is committed.
- *   <li>The last configuration of the log determines the next step. So a new leader completes the
- *       change that its predecessor started.
- *   <li>New voters count only after they have caught up, in rounds (section 4.2.1). Each round
- *       covers the entries committed at its start. The change proceeds after a round that is short
- *       enough.
- *   <li>If all voters have incarnations, a new voter needs one, too. Otherwise, it could vote with
- *       an empty log after the loss of its disk.
- *   <li>If a new voter cannot catch up, or its incarnation stays unknown, the leader appends C
- *       again and the change fails.
- *   <li>Each request gets one result: when {@code C_new} or C is committed, or when this node stops
- *       leading before.
  *   <li>A member with a new incarnation has lost its disk. It becomes a learner under that
  *       incarnation, and a voter again once it has caught up. The configuration marks it as
  *       rejoining, so every leader can continue.
- *   <li>The creator of a group makes its founding members voters, once they have joined. It makes
- *       no other change before.
+ *   <li>The creator of a group makes its founding members voters, once they have joined. It accepts
+ *       no request before.
  * </ul>
  */
 final class Reconfiguration {
