@@ -101,7 +101,7 @@
                   <goal>compile</goal>
                 </goals>
                 <configuration>
-                  <mainClass>io.balsa.raft.page.Script</mainClass>
+                  <mainClass>io.balsa.raft.examples.lecture.Script</mainClass>
                   <targetDirectory>${project.build.directory}/js</targetDirectory>
                   <targetFileName>core.js</targetFileName>
                   <minifying>true</minifying>
@@ -120,7 +120,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <commandlineArgs>-classpath %classpath io.balsa.raft.page.build.BuiltPage</commandlineArgs>
+                  <commandlineArgs>-classpath %classpath io.balsa.raft.examples.lecture.build.BuiltPage</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -192,7 +192,8 @@ class DocumentationTest {
    */
   private static boolean isNamedByPage(String id) {
     return id.matches("[0-9.]+")
-        || files("/raft/page/.*\\.java").anyMatch(f -> f.getValue().contains('"' + id + '"'));
+        || files("/raft/examples/lecture/.*\\.java")
+            .anyMatch(f -> f.getValue().contains('"' + id + '"'));
   }
 
   private static List<String> anchors(Path page) {

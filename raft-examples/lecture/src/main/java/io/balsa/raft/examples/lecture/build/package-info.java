@@ -1,0 +1,2 @@
+/** Builds the page from its parts. */
+package io.balsa.raft.examples.lecture.build;

@@ -1,2 +1,0 @@
-/** Builds the page from its parts. */
-package io.balsa.raft.page.build;

@@ -1,5 +1,0 @@
-/**
- * The page "See consensus". {@link io.balsa.raft.page.Page} is the only class that the script of
- * the page calls.
- */
-package io.balsa.raft.page;

@@ -1,5 +1,0 @@
-/**
- * The nodes of {@link io.balsa.raft.core.Raft}, the production algorithm, as a protocol of the
- * page.
- */
-package io.balsa.raft.page.raft;
