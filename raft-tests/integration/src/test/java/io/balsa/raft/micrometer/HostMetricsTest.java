@@ -7,6 +7,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.internal.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -49,13 +50,13 @@ class HostMetricsTest {
   }
 
   private static void propose(RaftNode<?> node) throws Exception {
-    node.proposeAtMostOnce(new byte[] {1}).get(2, TimeUnit.MINUTES);
+    Await.result(node.proposeAtMostOnce(new byte[] {1}));
   }
 
   @Test
   void countsGroupsByState() throws Exception {
-    startGroup("a", "h1=memory:1").ready().get(2, TimeUnit.MINUTES);
-    startGroup("b", "h1=memory:1").ready().get(2, TimeUnit.MINUTES);
+    Await.result(startGroup("a", "h1=memory:1").ready());
+    Await.result(startGroup("b", "h1=memory:1").ready());
     startGroup("without-majority", "h1=memory:1", "h2=memory:2", "h3=memory:3");
     assertThat(groups("groups")).isEqualTo(3);
     assertThat(registry.get("balsa.host.state").tag("state", "WAITING").gauge().value()).isOne();

@@ -51,7 +51,7 @@ class RaftMetricsTest {
   void start() throws Exception {
     node = startAlone();
     new RaftMetrics(node, Tags.of("group", "orders")).bindTo(registry);
-    node.ready().get(2, TimeUnit.MINUTES);
+    Await.result(node.ready());
   }
 
   private static Storage storage() throws IOException {
@@ -76,7 +76,7 @@ class RaftMetricsTest {
   }
 
   private void propose() throws Exception {
-    node.proposeAtMostOnce(new byte[] {1}).get(2, TimeUnit.MINUTES);
+    Await.result(node.proposeAtMostOnce(new byte[] {1}));
   }
 
   private double gauge(String name) {
@@ -128,7 +128,7 @@ class RaftMetricsTest {
     assertThat(health("state", "OK")).isZero();
     try (RaftNode<Echo> next = startAlone()) {
       new RaftMetrics(next, Tags.of("group", "orders")).bindTo(registry);
-      next.ready().get(2, TimeUnit.MINUTES);
+      Await.result(next.ready());
       assertThat(health("state", "OK")).isEqualTo(1);
       assertThat(registry.get("balsa.raft.commit.time").functionTimer().count()).isZero();
     }
@@ -136,7 +136,7 @@ class RaftMetricsTest {
 
   @Test
   void publishesEachKindOfRead() throws Exception {
-    node.leaseRead(machine -> 1).get(2, TimeUnit.MINUTES);
+    Await.result(node.leaseRead(machine -> 1));
     assertThat(reads("leaseRead")).isEqualTo(1);
     assertThat(reads("read")).isZero();
   }
@@ -176,7 +176,7 @@ class RaftMetricsTest {
           () -> lag(ofLeader, follower) != null && lag(ofLeader, follower).value() == 0);
       assertThat(ofLeader.get("balsa.raft.send.queue").tag("peer", follower).gauge().value())
           .isZero();
-      leader.changeConfiguration(c -> c.without(follower)).get(2, TimeUnit.MINUTES);
+      Await.result(leader.changeConfiguration(c -> c.without(follower)));
       Await.until("the gauge is removed", () -> lag(ofLeader, follower) == null);
     }
   }

@@ -13,6 +13,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,7 +135,7 @@ class WatchedNodesTest {
       leader();
       network.heal();
       for (CompletableFuture<?> response : responses) {
-        executed += response.handle((a, e) -> e == null ? 1 : 0).get(2, TimeUnit.MINUTES);
+        executed += Await.result(response.handle((a, e) -> e == null ? 1 : 0));
       }
     }
     assertThat(violation()).isNull();

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingStream;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +34,7 @@ class FlightRecorderTest {
       recording.onEvent("io.balsa.raft.status.NodeMetrics", metrics::add);
       recording.startAsync();
       RaftNode<?> node = cluster.start("n1");
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      Await.result(node.propose(TestCluster.bytes(1)));
       Await.until(
           "a metrics event with the command",
           () -> metrics.stream().anyMatch(e -> e.getLong("commands") == 1));

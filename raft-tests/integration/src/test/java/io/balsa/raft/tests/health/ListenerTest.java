@@ -97,7 +97,7 @@ class ListenerTest {
       assertThat(ofFollower.terms).isEmpty();
       assertThat(ofFollower.leader).isEqualTo(leader.status().id());
       String removed = cluster.followers().get(1);
-      leader.changeConfiguration(c -> c.without(removed)).get(2, TimeUnit.MINUTES);
+      Await.result(leader.changeConfiguration(c -> c.without(removed)));
       for (Recorder each : List.of(ofLeader, ofFollower)) {
         Await.until(
             "the listener knows the new members",
@@ -113,7 +113,7 @@ class ListenerTest {
       RaftNode<?> node = cluster.node(cluster.leader());
       Recorder recorder = listenTo(node);
       recorder.awaitGained();
-      node.transferLeadership().get(2, TimeUnit.MINUTES);
+      Await.result(node.transferLeadership());
       recorder.awaitLost();
       Await.until(
           "the listener knows the next leader",
@@ -240,7 +240,7 @@ class ListenerTest {
       Await.until(
           "the status names the thread",
           () -> node.status().health().problem().contains("callbacks-"));
-      node.transferLeadership().get(2, TimeUnit.MINUTES);
+      Await.result(node.transferLeadership());
       other.awaitLost();
       assertThat(slow.terms).isEmpty();
       released.countDown();

@@ -13,7 +13,6 @@ import io.balsa.raft.tests.support.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -148,11 +147,11 @@ class NodeEventsTest {
       RaftNode<?> leader = cluster.node(cluster.leader());
       RaftNode<?> follower = cluster.node(cluster.followers().get(0));
       for (int i = 0; i < 10; i++) {
-        leader.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+        Await.result(leader.proposeAtMostOnce(TestCluster.bytes(1)));
       }
-      follower.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
-      follower.read(machine -> 1).get(2, TimeUnit.MINUTES);
-      follower.snapshot().get(2, TimeUnit.MINUTES);
+      Await.result(follower.proposeAtMostOnce(TestCluster.bytes(1)));
+      Await.result(follower.read(machine -> 1));
+      Await.result(follower.snapshot());
 
       NodeMetrics ofLeader = leader.metrics();
       assertThat(ofLeader.commit().count()).isEqualTo(10);

@@ -3,8 +3,8 @@ package io.balsa.raft.tests.health;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
-import java.util.concurrent.TimeUnit;
 
 /** A process whose runtime may lack the module {@code jdk.jfr}. Executes a command. */
 final class NodeWithoutFlightRecorder {
@@ -20,7 +20,7 @@ final class NodeWithoutFlightRecorder {
             .storage(TestStorage.inMemory())
             .transport(new MemoryNetwork().transport())
             .start()) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      Await.result(node.propose(TestCluster.bytes(1)));
     }
   }
 }

@@ -15,13 +15,13 @@ import io.balsa.raft.Transport;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.tests.support.TurnCluster;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,7 +235,7 @@ class BootstrapPermissionTest {
             .storage(FileHostStorage.open(TestStorage.newDisk().resolve("h1")))
             .transport(reachableTransport())
             .start()) {
-      host.createGroup("orders", List.of(member("h1"))).ready().get(2, TimeUnit.MINUTES);
+      Await.result(host.createGroup("orders", List.of(member("h1"))).ready());
     }
   }
 }

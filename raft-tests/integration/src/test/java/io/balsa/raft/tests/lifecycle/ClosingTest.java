@@ -108,7 +108,7 @@ class ClosingTest {
     CountDownLatch hangs = stall(disk, responses);
     CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
     await(hangs);
-    CompletableFuture.runAsync(node::close).get(2, TimeUnit.MINUTES);
+    Await.result(CompletableFuture.runAsync(node::close));
     Await.until("the command has ended", proposal::isDone);
     started(node(TestStorage.inMemory(), network.transport())).close();
     assertThat(starts(place)).isFalse();
@@ -154,7 +154,7 @@ class ClosingTest {
 
   private static RaftNode<?> created(RaftHost<Counter> host, String group) throws Exception {
     RaftNode<?> node = host.createGroup(group, "n1=memory:1");
-    node.ready().get(2, TimeUnit.MINUTES);
+    Await.result(node.ready());
     return node;
   }
 
@@ -196,8 +196,7 @@ class ClosingTest {
     CompletableFuture<Long> snapshot = node.snapshot();
     await(writing);
     node.close();
-    assertThatThrownBy(() -> snapshot.get(2, TimeUnit.MINUTES))
-        .hasCauseInstanceOf(ClosedException.class);
+    assertThatThrownBy(() -> Await.result(snapshot)).hasCauseInstanceOf(ClosedException.class);
   }
 
   @Test
@@ -285,8 +284,8 @@ class ClosingTest {
                     return null;
                   }
                 });
-    CompletableFuture.runAsync(node::close).get(2, TimeUnit.MINUTES);
-    failed.get(2, TimeUnit.MINUTES);
+    Await.result(CompletableFuture.runAsync(node::close));
+    Await.result(failed);
     go.countDown();
     other.join();
   }

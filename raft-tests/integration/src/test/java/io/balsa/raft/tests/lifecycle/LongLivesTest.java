@@ -35,7 +35,7 @@ class LongLivesTest {
   private final Path dir = TestStorage.newDisk();
 
   private static long snapshot(RaftNode<?> node) throws Exception {
-    return node.snapshot().get(2, TimeUnit.MINUTES);
+    return Await.result(node.snapshot());
   }
 
   private static boolean isVoter(RaftNode<?> at, String id) {
@@ -142,7 +142,7 @@ class LongLivesTest {
       cluster.add("n1", 1);
       CompletableFuture<Long> second = node.snapshot();
       slow.released.countDown();
-      assertThat(second.get(2, TimeUnit.MINUTES)).isGreaterThan(first.get(2, TimeUnit.MINUTES));
+      assertThat(Await.result(second)).isGreaterThan(Await.result(first));
     }
   }
 
@@ -166,7 +166,7 @@ class LongLivesTest {
       Await.until(
           "n3 has failed", () -> broken.status().health().state() == NodeStatus.State.FAILED);
       assertThat(broken.status().health().problem()).contains("not readable here");
-      assertThatThrownBy(() -> broken.read(machine -> 1).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(broken.read(machine -> 1)))
           .hasCauseInstanceOf(ClosedException.class);
       assertThat(cluster.add("n1", 1)).isEqualTo(2);
     }
@@ -226,10 +226,8 @@ class LongLivesTest {
       cluster.add("n1", 1);
       RaftNode<?> fresh = cluster.join("n4");
       assertThat(fresh.status().health().state()).isEqualTo(NodeStatus.State.WAITING);
-      cluster
-          .node("n2")
-          .changeConfiguration(c -> c.withVoter("n4=memory:4").without("n3"))
-          .get(2, TimeUnit.MINUTES);
+      Await.result(
+          cluster.node("n2").changeConfiguration(c -> c.withVoter("n4=memory:4").without("n3")));
       awaitValue(cluster, "n4", 1);
       Await.until("n2 reports it", () -> isVoter(cluster.node("n2"), "n4"));
       assertThat(isVoter(cluster.node("n2"), "n3")).isFalse();
@@ -245,10 +243,8 @@ class LongLivesTest {
       cluster.leader();
       assertThatThrownBy(
               () ->
-                  cluster
-                      .node("n1")
-                      .changeConfiguration(c -> c.withVoter("n9=memory:9"))
-                      .get(2, TimeUnit.MINUTES))
+                  Await.result(
+                      cluster.node("n1").changeConfiguration(c -> c.withVoter("n9=memory:9"))))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("n9 made no progress");
@@ -264,7 +260,7 @@ class LongLivesTest {
       String leader = cluster.leader();
       cluster.add("n1", 1);
       String next = cluster.followers().get(0);
-      cluster.node(next).transferLeadership(next).get(2, TimeUnit.MINUTES);
+      Await.result(cluster.node(next).transferLeadership(next));
       Await.until(next + " leads", () -> cluster.node(next).status().role() == Role.LEADER);
       assertThat(cluster.add(leader, 1)).isEqualTo(2);
     }

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -57,8 +56,8 @@ class RuntimeTest {
       cluster.start("n2");
       assertThat(first).isNotDone();
       CompletableFuture<Void> last = cluster.start("n3").ready();
-      first.get(2, TimeUnit.MINUTES);
-      last.get(2, TimeUnit.MINUTES);
+      Await.result(first);
+      Await.result(last);
       assertThat(cluster.add("n1", 1)).isEqualTo(1);
     }
   }
@@ -69,8 +68,7 @@ class RuntimeTest {
     try (cluster) {
       CompletableFuture<Void> ready = cluster.start("n1").ready();
       cluster.stop("n1");
-      assertThatThrownBy(() -> ready.get(2, TimeUnit.MINUTES))
-          .hasCauseInstanceOf(ClosedException.class);
+      assertThatThrownBy(() -> Await.result(ready)).hasCauseInstanceOf(ClosedException.class);
     }
   }
 
@@ -164,7 +162,7 @@ class RuntimeTest {
       cluster.add(leader, 1);
       cluster.followers().forEach(f -> cluster.network.cut(leader, f));
       CompletableFuture<byte[]> lost = cluster.node(leader).propose(TestCluster.bytes(1));
-      assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(lost))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(OutcomeUnknownException.class);
     }
@@ -182,8 +180,7 @@ class RuntimeTest {
       assertThat(cluster.add(next, 1)).isEqualTo(2);
       assertThat(read).isNotDone();
       cluster.network.heal();
-      assertThat(read.get(2, TimeUnit.MINUTES))
-          .isEqualTo(2); // the new leader must confirm the read again
+      assertThat(Await.result(read)).isEqualTo(2); // the new leader must confirm the read again
     }
   }
 
@@ -194,11 +191,11 @@ class RuntimeTest {
       RaftNode<Counter> alone = cluster.start("n1");
       CompletableFuture<Long> read = alone.read(Counter::value);
       CompletableFuture<byte[]> proposal = alone.propose(TestCluster.bytes(1));
-      assertThatThrownBy(() -> read.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(read))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("found no leader")
           .hasMessageContaining("[n2, n3]");
-      assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(proposal))
           .hasCauseInstanceOf(NotExecutedException.class);
     }
   }
@@ -211,7 +208,7 @@ class RuntimeTest {
       cluster.start("n2");
       cluster.start("n3", new ThrowingCounter(13));
       if (cluster.leader().equals("n3")) {
-        cluster.node("n3").transferLeadership().get(2, TimeUnit.MINUTES);
+        Await.result(cluster.node("n3").transferLeadership());
         cluster.leaderAmong("n1", "n2");
       }
       cluster.add("n1", 1);
@@ -222,10 +219,10 @@ class RuntimeTest {
       assertThat(broken.status().health().problem())
           .contains("threw an exception at index")
           .contains("thirteen");
-      assertThatThrownBy(() -> broken.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(broken.propose(TestCluster.bytes(1))))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("thirteen");
-      assertThatThrownBy(() -> broken.read(machine -> 1).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(broken.read(machine -> 1)))
           .hasCauseInstanceOf(ClosedException.class);
       assertThat(cluster.add("n1", 1)).isEqualTo(15);
       assertThat(cluster.add("n2", 1)).isEqualTo(16);
@@ -254,7 +251,7 @@ class RuntimeTest {
     try (cluster) {
       RaftNode<?> node = cluster.start("n1", new ThrowingCounter(13));
       cluster.add("n1", 1);
-      assertThatThrownBy(() -> node.propose(TestCluster.bytes(13)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(node.propose(TestCluster.bytes(13))))
           .hasCauseInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("threw an exception at index");
     }
@@ -276,7 +273,7 @@ class RuntimeTest {
       assertThat(cluster.node(leader).status().term()).isEqualTo(term);
       assertThat(blocked).isNotDone();
       go.countDown();
-      assertThat(TestCluster.number(blocked.get(2, TimeUnit.MINUTES))).isEqualTo(1);
+      assertThat(TestCluster.number(Await.result(blocked))).isEqualTo(1);
     }
   }
 
@@ -312,16 +309,16 @@ class RuntimeTest {
         futures.add(future);
       }
       for (CompletableFuture<byte[]> future : futures) {
-        future.get(2, TimeUnit.MINUTES);
+        Await.result(future);
       }
       assertThat(cluster.add("n1", 1)).isEqualTo(51);
       assertThatThrownBy(
               () ->
-                  node.read(
+                  Await.result(
+                      node.read(
                           machine -> {
                             throw new IllegalStateException("a query of the user");
-                          })
-                      .get(2, TimeUnit.MINUTES))
+                          })))
           .hasCauseInstanceOf(IllegalStateException.class);
       assertThat(cluster.read("n2")).isEqualTo(51);
     }
@@ -356,12 +353,12 @@ class RuntimeTest {
       RaftNode<?> node = cluster.node("n1");
       CompletableFuture<Void> closed =
           node.propose(TestCluster.bytes(1)).thenRun(node::close).thenRun(node::close);
-      closed.get(2, TimeUnit.MINUTES);
+      Await.result(closed);
       assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.CLOSED);
-      assertThatThrownBy(() -> node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(node.propose(TestCluster.bytes(1))))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("n1 is closed");
-      assertThatThrownBy(() -> node.read(machine -> 1).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(node.read(machine -> 1)))
           .hasCauseInstanceOf(ClosedException.class);
     }
   }
@@ -406,7 +403,7 @@ class RuntimeTest {
         assertThat((long) accepted * large.length).isLessThan(Runtime.getRuntime().maxMemory() / 4);
       }
       CompletableFuture<byte[]> refused = last;
-      assertThatThrownBy(() -> refused.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(refused))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("overloaded");
     }
@@ -428,7 +425,7 @@ class RuntimeTest {
         last = alone.read(machine -> 1);
       }
       CompletableFuture<Integer> refused = last;
-      assertThatThrownBy(() -> refused.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(refused))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("overloaded");
       Await.until(
@@ -443,7 +440,7 @@ class RuntimeTest {
       byte[] command = TestCluster.bytes(1);
       CompletableFuture<byte[]> future = cluster.node(leader).propose(command);
       command[0] = 77;
-      assertThat(TestCluster.number(future.get(2, TimeUnit.MINUTES))).isEqualTo(1);
+      assertThat(TestCluster.number(Await.result(future))).isEqualTo(1);
       for (String id : List.of("n1", "n2", "n3")) {
         assertThat(cluster.read(id)).isEqualTo(1);
       }
@@ -485,7 +482,7 @@ class RuntimeTest {
       assertThatIllegalStateException()
           .isThrownBy(builder::start)
           .withMessageContaining("has already been started");
-      assertThat(node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
+      assertThat(Await.result(node.propose(TestCluster.bytes(1)))).isNotNull();
     }
   }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.FastEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,11 +59,11 @@ class ContextClassLoaderTest {
   @Test
   void decoratedStateMachineHasItsOwnLoader() throws Exception {
     try (RaftNode<?> node = startWithLocks()) {
-      node.propose(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
-      node.snapshot().get(2, TimeUnit.MINUTES);
+      Await.result(node.propose(TestCluster.bytes(1)));
+      Await.result(node.snapshot());
     }
     try (RaftNode<?> node = startWithLocks()) {
-      node.ready().get(2, TimeUnit.MINUTES);
+      Await.result(node.ready());
     }
     assertThat(loaders)
         .extractingByKeys("checkKnown", "apply", "snapshot", "writeTo", "restore")
@@ -75,7 +75,7 @@ class ContextClassLoaderTest {
     CompletableFuture<Long> ran = new CompletableFuture<>();
     try (RaftNode<?> node = startWithLocks()) {
       node.addListener(new LeaderTask(ofApplication(LeaderTask.Task.class, ran::complete)));
-      ran.get(2, TimeUnit.MINUTES);
+      Await.result(ran);
     }
     assertThat(loaders).containsEntry("run", application);
   }

@@ -10,11 +10,11 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster.Counter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A module replicates its state beside the state machine of the service. */
@@ -68,7 +68,7 @@ class DecoratedStateMachineTest {
   }
 
   private static byte[] propose(RaftNode<Counter> node, byte[] command) throws Exception {
-    return node.propose(command).get(2, TimeUnit.MINUTES);
+    return Await.result(node.propose(command));
   }
 
   /** The node would apply all commands again to a state that contains them. */
@@ -99,8 +99,8 @@ class DecoratedStateMachineTest {
     try (RaftNode<Counter> node = start(new Module())) {
       assertThat(propose(node, bytes(5))).isEqualTo(bytes(5));
       assertThat(propose(node, new byte[0])).hasSize(1);
-      assertThat(node.read(Counter::value).get(2, TimeUnit.MINUTES)).isEqualTo(5);
-      node.snapshot().get(2, TimeUnit.MINUTES);
+      assertThat(Await.result(node.read(Counter::value))).isEqualTo(5);
+      Await.result(node.snapshot());
     }
     try (RaftNode<Counter> node = start(new Module())) {
       assertThat(propose(node, new byte[0])).hasSize(2);

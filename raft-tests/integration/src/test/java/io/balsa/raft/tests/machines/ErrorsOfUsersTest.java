@@ -93,7 +93,7 @@ class ErrorsOfUsersTest {
   private static void awaitFailure(RaftNode<?> node, String problem) {
     Await.until("it fails", () -> node.status().health().state() == NodeStatus.State.FAILED);
     assertThat(node.status().health().problem()).contains(problem);
-    assertThatThrownBy(() -> node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+    assertThatThrownBy(() -> Await.result(node.proposeAtMostOnce(TestCluster.bytes(1))))
         .hasCauseInstanceOf(ClosedException.class);
   }
 
@@ -101,7 +101,7 @@ class ErrorsOfUsersTest {
   @Test
   void serviceCanHoldTheMonitorOfItsSession() throws Exception {
     try (RaftNode<?> node = alone(new Counter());
-        Session session = node.openSession(Duration.ofMinutes(1)).get(2, TimeUnit.MINUTES)) {
+        Session session = Await.result(node.openSession(Duration.ofMinutes(1)))) {
       synchronized (session) {
         assertThat(session.propose(TestCluster.bytes(1))).succeedsWithin(Duration.ofMinutes(1));
       }
@@ -200,8 +200,7 @@ class ErrorsOfUsersTest {
       awaitFailure(node, "test");
       assertThat(lost).isNotDone();
     }
-    assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
-        .hasCauseInstanceOf(ClosedException.class);
+    assertThatThrownBy(() -> Await.result(lost)).hasCauseInstanceOf(ClosedException.class);
   }
 
   /** The other nodes elect a new leader meanwhile. */
@@ -284,7 +283,7 @@ class ErrorsOfUsersTest {
       throws Exception {
     breaking.go.countDown();
     for (CompletableFuture<?> future : all) {
-      future.handle((value, failure) -> 0).get(2, TimeUnit.MINUTES);
+      Await.result(future.handle((value, failure) -> 0));
     }
     Await.until("all bytes are released", () -> node.status().pendingRequestBytes() == 0);
   }
@@ -312,10 +311,9 @@ class ErrorsOfUsersTest {
       CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       CompletableFuture<Integer> read = node.read(machine -> 1);
       awaitFailure(node, "threw an exception at index");
-      assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(proposal))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
-      read.handle((value, failure) -> 0)
-          .get(2, TimeUnit.MINUTES); // the command may have been applied in time
+      Await.result(read.handle((value, failure) -> 0)); // the command may have been applied in time
     }
   }
 
@@ -327,8 +325,8 @@ class ErrorsOfUsersTest {
               machine -> {
                 throw checked();
               });
-      assertThatThrownBy(() -> read.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(IOException.class);
-      assertThat(node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES)).isNotNull();
+      assertThatThrownBy(() -> Await.result(read)).hasCauseInstanceOf(IOException.class);
+      assertThat(Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)))).isNotNull();
       Await.until("all bytes are released", () -> node.status().pendingRequestBytes() == 0);
     }
   }
@@ -350,9 +348,8 @@ class ErrorsOfUsersTest {
         };
     try (RaftNode<?> node = alone(counter)) {
       for (int i = 0; i < 2; i++) {
-        node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
-        assertThatThrownBy(() -> node.snapshot().get(2, TimeUnit.MINUTES))
-            .hasStackTraceContaining("checked");
+        Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)));
+        assertThatThrownBy(() -> Await.result(node.snapshot())).hasStackTraceContaining("checked");
         late.set(true);
       }
       assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);
@@ -362,8 +359,8 @@ class ErrorsOfUsersTest {
   @Test
   void rt01_checkedExceptionOfRestoreFailsNode() throws Exception {
     try (RaftNode<?> node = alone(new Counter())) {
-      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
-      node.snapshot().get(2, TimeUnit.MINUTES);
+      Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)));
+      Await.result(node.snapshot());
     }
     Counter counter =
         new Counter() {
@@ -404,8 +401,8 @@ class ErrorsOfUsersTest {
 
   private void writeSnapshot() throws Exception {
     try (RaftNode<?> node = alone(new Careless())) {
-      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
-      node.snapshot().get(2, TimeUnit.MINUTES);
+      Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)));
+      Await.result(node.snapshot());
     }
   }
 
@@ -469,7 +466,7 @@ class ErrorsOfUsersTest {
           }
         };
     try (RaftNode<?> node = alone(counter)) {
-      node.ready().get(2, TimeUnit.MINUTES);
+      Await.result(node.ready());
     }
     assertThat(counts).isCompletedWithValue(List.of(3 << 16, 3 << 16, 0, -1));
   }
@@ -479,7 +476,7 @@ class ErrorsOfUsersTest {
     Careless endless = new Careless();
     endless.blocks = Long.MAX_VALUE;
     try (RaftNode<?> node = alone(endless)) {
-      node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES);
+      Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)));
       node.snapshot();
       endless.writing.await();
     }
@@ -501,7 +498,7 @@ class ErrorsOfUsersTest {
       armed.set(true);
       CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       awaitFailure(node, "checked");
-      assertThatThrownBy(() -> proposal.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(proposal))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
     }
   }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A new command that is proposed too early stops old replicas, and never makes states differ. */
@@ -46,7 +45,7 @@ class RollingUpgradeTest {
   }
 
   private static long propose(RaftNode<?> node, byte[] command) throws Exception {
-    return TestCluster.number(node.proposeAtMostOnce(command).get(2, TimeUnit.MINUTES));
+    return TestCluster.number(Await.result(node.proposeAtMostOnce(command)));
   }
 
   @Test
@@ -57,11 +56,11 @@ class RollingUpgradeTest {
       }
       propose(cluster.node(cluster.leader()), TestCluster.bytes(5));
       if (cluster.leader().equals("n3")) {
-        cluster.node("n3").transferLeadership("n1").get(2, TimeUnit.MINUTES);
+        Await.result(cluster.node("n3").transferLeadership("n1"));
       }
       cluster.stop("n3");
       RaftNode<?> upgraded = cluster.start("n3", new VersionedCounter(2));
-      upgraded.ready().get(2, TimeUnit.MINUTES);
+      Await.result(upgraded.ready());
       assertThatThrownBy(() -> propose(upgraded, DOUBLE))
           .as("the leader is an old node, which cannot tell the result")
           .hasCauseInstanceOf(OutcomeUnknownException.class);
@@ -70,9 +69,9 @@ class RollingUpgradeTest {
         Await.until(
             id + " reports it", () -> old.status().health().state() == NodeStatus.State.OUTDATED);
         assertThat(old.status().health().problem()).contains("type 2");
-        assertThatThrownBy(() -> old.read(machine -> 1).get(2, TimeUnit.MINUTES))
+        assertThatThrownBy(() -> Await.result(old.read(machine -> 1)))
             .hasCauseInstanceOf(NotExecutedException.class);
-        assertThatThrownBy(() -> old.snapshot().get(2, TimeUnit.MINUTES))
+        assertThatThrownBy(() -> Await.result(old.snapshot()))
             .hasCauseInstanceOf(NotExecutedException.class);
       }
       Await.until(
@@ -84,7 +83,7 @@ class RollingUpgradeTest {
         cluster.stop(id);
         VersionedCounter counter = new VersionedCounter(2);
         RaftNode<TestCluster.Counter> node = cluster.start(id, counter);
-        assertThat(node.read(TestCluster.Counter::value).get(2, TimeUnit.MINUTES)).isEqualTo(11);
+        assertThat(Await.result(node.read(TestCluster.Counter::value))).isEqualTo(11);
         assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);
       }
     }
@@ -92,7 +91,7 @@ class RollingUpgradeTest {
 
   private static void upgrade(TestCluster cluster, String id, int version) throws Exception {
     cluster.stop(id);
-    cluster.start(id, new VersionedCounter(version), version).ready().get(2, TimeUnit.MINUTES);
+    Await.result(cluster.start(id, new VersionedCounter(version), version).ready());
   }
 
   private static void awaitVersion(TestCluster cluster, int version, String... ids) {
@@ -129,7 +128,7 @@ class RollingUpgradeTest {
       Await.until(
           "n2 needs a newer version",
           () -> downgraded.status().health().state() == NodeStatus.State.OUTDATED);
-      assertThatThrownBy(() -> downgraded.read(machine -> 1).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(downgraded.read(machine -> 1)))
           .hasCauseInstanceOf(NotExecutedException.class);
       assertThat(failureOf(downgraded.ready())).contains("version");
       Await.until(
@@ -139,14 +138,15 @@ class RollingUpgradeTest {
           "there is no way back",
           () -> failureOf(cluster.node("n1").activateVersion(1)).contains("active already"));
       upgrade(cluster, "n2", 2);
-      assertThat(cluster.node("n2").read(machine -> 1).get(2, TimeUnit.MINUTES)).isEqualTo(1);
+      int read = Await.result(cluster.node("n2").read(machine -> 1));
+      assertThat(read).isEqualTo(1);
     }
   }
 
   @Test
   void newClusterUsesItsVersionOnceItIsReady() throws Exception {
     try (TestCluster cluster = cluster(dir, 7)) {
-      cluster.node("n2").ready().get(2, TimeUnit.MINUTES);
+      Await.result(cluster.node("n2").ready());
       awaitVersion(cluster, 7, "n1", "n2", "n3");
     }
   }
@@ -189,7 +189,7 @@ class RollingUpgradeTest {
           "version 1 stays while n3 is missing",
           () -> failureOf(cluster.node("n1").activateVersion(1)).isEmpty());
       Await.until("it is held again", () -> failureOf(cluster.node("n1").holdVersion()).isEmpty());
-      cluster.node("n1").changeConfiguration(c -> c.without("n3")).get(2, TimeUnit.MINUTES);
+      Await.result(cluster.node("n1").changeConfiguration(c -> c.without("n3")));
       Await.until("it activates", () -> failureOf(cluster.node("n1").activateVersion(2)).isEmpty());
       awaitVersion(cluster, 2, "n1", "n2");
     }

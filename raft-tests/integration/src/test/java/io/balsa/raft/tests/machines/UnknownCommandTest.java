@@ -22,6 +22,7 @@ import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.jackson.JsonCodec;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.tests.support.TurnCluster;
 import io.balsa.raft.transport.netty.NettyTransport;
@@ -33,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -271,13 +271,13 @@ class UnknownCommandTest {
                 .transport(transport)
                 .start();
         RaftClient client = RaftClient.builder(transport.address()).insecure().open()) {
-      node.ready().get(2, TimeUnit.MINUTES);
+      Await.result(node.ready());
       CompletableFuture<String> unknown = New.CODEC.send(new New.Erase(1), client::propose);
       CompletableFuture<String> known = New.CODEC.send(paint(1), client::propose);
-      assertThat(known.get(2, TimeUnit.MINUTES)).isEqualTo("painted");
+      assertThat(Await.result(known)).isEqualTo("painted");
       assertRefused(
           () -> {
-            throw unknown.handle((result, failure) -> failure).get(2, TimeUnit.MINUTES);
+            throw Await.result(unknown.handle((result, failure) -> failure));
           },
           "Erase");
     }

@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,7 @@ class UserCodeTest {
   private final Path dir = TestStorage.newDisk();
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(2, TimeUnit.MINUTES);
+    return Await.result(future);
   }
 
   /**

@@ -8,11 +8,11 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.FastEnvironment;
 import io.balsa.raft.tests.support.WithLimits;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +53,7 @@ class FailedSnapshotTest {
             .start()) {
       long start = FastEnvironment.INSTANCE.nanoTime();
       for (int i = 0; i < 500; i++) {
-        node.propose(new byte[DUE_BYTES / 10]).get(2, TimeUnit.MINUTES);
+        Await.result(node.propose(new byte[DUE_BYTES / 10]));
       }
       long pauses = (FastEnvironment.INSTANCE.nanoTime() - start) / PAUSE.toNanos();
       assertThat(captures.get()).isPositive().isLessThanOrEqualTo((int) pauses + 1);

@@ -23,7 +23,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -162,7 +161,7 @@ class FailingDiskTest {
         "the idle leader reports it", () -> problem(old).toLowerCase().contains("read-only"));
     CompletableFuture<byte[]> pending = cluster.node(old).propose(TestCluster.bytes(1));
     CompletableFuture<Throwable> outcome = pending.handle((result, failure) -> failure);
-    Throwable failure = outcome.get(2, TimeUnit.MINUTES);
+    Throwable failure = Await.result(outcome);
     assertThat(failure == null || failure instanceof RaftException).isTrue();
     awaitHealth(old, NodeStatus.State.STORAGE_FAILED);
     assertThat(problem(old)).contains("Read-only file system");
@@ -207,7 +206,7 @@ class FailingDiskTest {
     command[7] = 1;
     while (node.status().health().state() == NodeStatus.State.OK) {
       try {
-        node.propose(command).get(2, TimeUnit.MINUTES);
+        Await.result(node.propose(command));
         acknowledged++;
       } catch (ExecutionException e) {
         assertThat(e).hasCauseInstanceOf(RaftException.class);
@@ -231,8 +230,7 @@ class FailingDiskTest {
       }
     }
     CompletableFuture<byte[]> stuck = cluster.node(leader).propose(bigCommand());
-    assertThatThrownBy(() -> stuck.get(2, TimeUnit.MINUTES))
-        .hasCauseInstanceOf(RaftException.class);
+    assertThatThrownBy(() -> Await.result(stuck)).hasCauseInstanceOf(RaftException.class);
 
     disks.values().forEach(SimulatedDisk::heal);
     full.forEach(id -> awaitHealth(id, NodeStatus.State.OK));
@@ -303,7 +301,7 @@ class FailingDiskTest {
             }
           });
       CompletableFuture<byte[]> lost = node.propose(bigCommand());
-      assertThatThrownBy(() -> lost.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(lost))
           .hasCauseInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("the storage failed");
       disk.heal();

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,20 +75,20 @@ class LostMajorityTest {
   }
 
   private long add(String id, long number) throws Exception {
-    return number(nodes.get(id).propose(bytes(number)).get(2, TimeUnit.MINUTES));
+    return number(Await.result(nodes.get(id).propose(bytes(number))));
   }
 
   private long read(String id) throws Exception {
-    return nodes.get(id).read(Counter::value).get(2, TimeUnit.MINUTES);
+    return Await.result(nodes.get(id).read(Counter::value));
   }
 
   private void let(String id, String member) throws Exception {
-    nodes.get(id).changeConfiguration(c -> c.withVoter(member)).get(2, TimeUnit.MINUTES);
+    Await.result(nodes.get(id).changeConfiguration(c -> c.withVoter(member)));
   }
 
   private void awaitLeader(String id) throws Exception {
     Await.until(id + " leads", () -> nodes.get(id).status().role() == Role.LEADER);
-    nodes.get(id).ready().get(2, TimeUnit.MINUTES); // it has committed an entry of its term
+    Await.result(nodes.get(id).ready()); // it has committed an entry of its term
   }
 
   /** All nodes have all acknowledged commands. Then only n1 and an older copy of n2 are left. */
@@ -101,7 +100,7 @@ class LostMajorityTest {
       add("n1", 1);
     }
     if (snapshot) {
-      nodes.get("n1").snapshot().get(2, TimeUnit.MINUTES);
+      Await.result(nodes.get("n1").snapshot());
     }
     add("n1", 1000);
     Await.until("n2 has all", () -> counters.get("n2").seen() == COMMANDS + 1000);
@@ -215,12 +214,12 @@ class LostMajorityTest {
     Files.move(dir.resolve("kept"), dir.resolve("n2"));
     startMember("n2");
     List<Throwable> failures = new ArrayList<>();
-    nodes
-        .get("n1")
-        .changeConfiguration(c -> c.withVoter("n2=memory:2"))
-        .whenComplete((done, failure) -> failures.add(failure))
-        .handle((done, failure) -> done)
-        .get(2, TimeUnit.MINUTES);
+    Await.result(
+        nodes
+            .get("n1")
+            .changeConfiguration(c -> c.withVoter("n2=memory:2"))
+            .whenComplete((done, failure) -> failures.add(failure))
+            .handle((done, failure) -> done));
     assertThat(failures.get(0)).hasMessageContaining("n2");
     assertThat(nodes.get("n1").status().configuration().isVoter(new NodeId("n2"))).isFalse();
     assertThat(add("n1", 1)).isEqualTo(COMMANDS + 1001);

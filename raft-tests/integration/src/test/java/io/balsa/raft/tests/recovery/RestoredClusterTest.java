@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A backup of a running cluster becomes a new cluster. */
@@ -73,7 +72,7 @@ class RestoredClusterTest {
   }
 
   private static Backup backUp(RaftNode<?> node, OpenStorage storage, Path file) throws Exception {
-    node.snapshot().get(2, TimeUnit.MINUTES);
+    Await.result(node.snapshot());
     SnapshotStore snapshots = storage.log.snapshots();
     SnapshotMetadata latest = snapshots.latest();
     byte[] bytes = snapshots.read(latest.id(), 0, Integer.MAX_VALUE);
@@ -108,10 +107,10 @@ class RestoredClusterTest {
       assertThat(restored.node("n1").status().term()).isGreaterThan(oldTerm + 1_000);
       for (String id : List.of("n2", "n3")) {
         restored.start(id);
-        restored
-            .node("n1")
-            .changeConfiguration(c -> c.withVoter(id + "=memory:" + id.substring(1)))
-            .get(2, TimeUnit.MINUTES);
+        Await.result(
+            restored
+                .node("n1")
+                .changeConfiguration(c -> c.withVoter(id + "=memory:" + id.substring(1))));
       }
       restored.stop("n1");
       assertThat(restored.add("n3", 1)).isEqualTo(102);
@@ -142,9 +141,9 @@ class RestoredClusterTest {
     group.replaceMembers("memory:1", cluster, "recovered");
 
     try (TestCluster recovered = new TestCluster(dir.resolve("new"), 2)) {
-      recovered.start("n1").ready().get(2, TimeUnit.MINUTES);
+      Await.result(recovered.start("n1").ready());
       recovered.start("n2");
-      recovered.node("n1").changeConfiguration(c -> c.withVoter(n2)).get(2, TimeUnit.MINUTES);
+      Await.result(recovered.node("n1").changeConfiguration(c -> c.withVoter(n2)));
       assertThat(recovered.read("n2")).isEqualTo(7);
       assertThat(recovered.node("n2").status().configuration().clusterId()).isEqualTo(cluster);
     }
@@ -157,8 +156,8 @@ class RestoredClusterTest {
     try (TestCluster old = new TestCluster(dir.resolve("old"), 1)) {
       OpenStorage storage = new OpenStorage(dir.resolve("old/n1"));
       old.start("n1", new Witness(), storage);
-      Session session = old.node("n1").openSession(Duration.ofSeconds(1)).get(2, TimeUnit.MINUTES);
-      session.propose(bytes(7)).get(2, TimeUnit.MINUTES);
+      Session session = Await.result(old.node("n1").openSession(Duration.ofSeconds(1)));
+      Await.result(session.propose(bytes(7)));
       backup = backUp(old.node("n1"), storage, dir.resolve("backup"));
     }
     backup.restore(dir.resolve("new/n1"), Member.parse("n1=memory:1"));

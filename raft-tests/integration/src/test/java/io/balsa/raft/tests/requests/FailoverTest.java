@@ -16,7 +16,6 @@ import io.balsa.raft.tests.support.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Callers get their results soon after a change of the leader or of the members. */
@@ -34,7 +33,7 @@ class FailoverTest {
       }
       CompletableFuture<byte[]> response =
           follower.withTimeout(Duration.ofHours(1)).proposeAtMostOnce(TestCluster.bytes(1));
-      assertThatThrownBy(() -> response.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(response))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
       assertThat(follower.status().leader()).isNotEqualTo(new NodeId(leader));
     }
@@ -45,16 +44,15 @@ class FailoverTest {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       String leader = cluster.leader();
       String removed = cluster.followers().get(0);
-      cluster.node(leader).changeConfiguration(c -> c.without(removed)).get(2, TimeUnit.MINUTES);
+      Await.result(cluster.node(leader).changeConfiguration(c -> c.without(removed)));
       RaftNode<?> node = cluster.node(removed);
       Await.until(
           "the node knows", () -> node.status().health().state() == NodeStatus.State.REMOVED);
       Await.until("it has no leader", () -> node.status().leader() == null);
-      assertThatThrownBy(
-              () -> node.proposeAtMostOnce(TestCluster.bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(node.proposeAtMostOnce(TestCluster.bytes(1))))
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("removed");
-      assertThatThrownBy(() -> node.read(machine -> 1).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(node.read(machine -> 1)))
           .hasCauseInstanceOf(NotExecutedException.class);
     }
   }
@@ -79,7 +77,7 @@ class FailoverTest {
         };
     try (TestCluster cluster = new TestCluster(dir, 1)) {
       RaftNode<?> node = cluster.start("n1", counter);
-      byte[] response = node.proposeAtMostOnce(new byte[0]).get(2, TimeUnit.MINUTES);
+      byte[] response = Await.result(node.proposeAtMostOnce(new byte[0]));
       assertThat(TestCluster.number(response)).isEqualTo(7);
       cluster.stop("n1");
       RaftNode<TestCluster.Counter> again =
@@ -91,7 +89,7 @@ class FailoverTest {
                   return super.apply(context, command.length == 0 ? TestCluster.bytes(7) : command);
                 }
               });
-      assertThat(again.read(TestCluster.Counter::value).get(2, TimeUnit.MINUTES)).isEqualTo(7);
+      assertThat(Await.result(again.read(TestCluster.Counter::value))).isEqualTo(7);
     }
   }
 }

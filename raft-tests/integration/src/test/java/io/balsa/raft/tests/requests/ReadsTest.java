@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Every kind of read, with real threads. */
@@ -30,7 +29,7 @@ class ReadsTest {
   private final Path dir = TestStorage.newDisk();
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
-    return future.get(2, TimeUnit.MINUTES);
+    return Await.result(future);
   }
 
   private static long leaseRead(TestCluster cluster, String id) throws Exception {

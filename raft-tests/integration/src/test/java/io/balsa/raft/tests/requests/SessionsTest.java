@@ -29,7 +29,7 @@ class SessionsTest {
   private final Path dir = TestStorage.newDisk();
 
   private static Session open(RaftNode<?> node) throws Exception {
-    return node.openSession(MINUTE).get(2, TimeUnit.MINUTES);
+    return Await.result(node.openSession(MINUTE));
   }
 
   private static List<CompletableFuture<byte[]>> addOne(Session session, int times) {
@@ -47,7 +47,7 @@ class SessionsTest {
 
   private static void await(List<CompletableFuture<byte[]>> responses) throws Exception {
     for (CompletableFuture<byte[]> response : responses) {
-      response.get(2, TimeUnit.MINUTES);
+      Await.result(response);
     }
   }
 
@@ -98,7 +98,7 @@ class SessionsTest {
       Session session = open(cluster.node("n1"));
       await(addOne(session, 10));
       for (String id : List.of("n1", "n2", "n3")) {
-        cluster.node(id).snapshot().get(2, TimeUnit.MINUTES);
+        Await.result(cluster.node(id).snapshot());
       }
       for (String id :
           List.of("n2", "n3")) { // the followers know the session only from their snapshots
@@ -123,9 +123,9 @@ class SessionsTest {
     try (TestCluster cluster = new TestCluster(dir, 1)) {
       Session session = open(cluster.start("n1", broken));
       CompletableFuture<byte[]> response = session.propose(bytes(1));
-      assertThatThrownBy(() -> response.get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(response))
           .hasCauseInstanceOf(OutcomeUnknownException.class);
-      assertThatThrownBy(() -> session.propose(bytes(1)).get(2, TimeUnit.MINUTES))
+      assertThatThrownBy(() -> Await.result(session.propose(bytes(1))))
           .hasCauseInstanceOf(ClosedException.class)
           .hasMessageContaining("has failed");
     }

@@ -15,6 +15,7 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.TestCluster.Counter;
 import java.io.IOException;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -85,7 +85,7 @@ class FaultyPeerTest {
         };
     try (RaftNode<Counter> node = start("n1", own);
         RaftNode<Counter> peer = start("n2", other)) {
-      Consumer<Packet> sender = way.get(2, TimeUnit.MINUTES);
+      Consumer<Packet> sender = Await.result(way);
       assertThat(peer.status().live().ok()).isTrue();
       for (int i = 0; i < 2000; i++) {
         Packet packet = (Packet) value(Packet.class);

@@ -11,6 +11,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileStorage;
+import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,7 @@ class LargePacketsTest {
   }
 
   private static byte[] response(CompletableFuture<byte[]> future) throws Exception {
-    return future.get(2, TimeUnit.MINUTES);
+    return Await.result(future);
   }
 
   /** The first node waits very long before it campaigns, so another one leads. */
