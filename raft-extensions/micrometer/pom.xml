@@ -15,7 +15,6 @@
   <name>Balsa metrics for Micrometer</name>
   <description>Publishes the metrics of a Balsa node in a registry of Micrometer.</description>
 
-  <!-- The tests are in raft-testkit, whose tests use all modules. -->
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
@@ -29,6 +28,22 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -30,7 +30,7 @@ class LargePacketsTest {
   private static final int MIB = 1 << 20;
 
   /** A command of four bytes is a number n, and its response has n bytes. */
-  private static final class Echo implements StateMachine {
+  private static final class SizedResponses implements StateMachine {
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
       return command.length == Integer.BYTES
@@ -68,7 +68,7 @@ class LargePacketsTest {
   private RaftNode<?> start(Duration electionTimeout) throws Exception {
     int i = nodes.size();
     RaftNode<?> node =
-        RaftNode.builder("n" + i, new Echo())
+        RaftNode.builder("n" + i, new SizedResponses())
             .members(members)
             .storage(FileStorage.open(dir.resolve("n" + i)))
             .transport(transports.get(i))

@@ -2,10 +2,7 @@ package io.balsa.raft.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.Storage;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
@@ -18,7 +15,6 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -28,21 +24,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RaftMetricsTest {
-  static final class Echo implements StateMachine {
-    @Override
-    public byte[] apply(CommandContext context, byte[] command) {
-      return command;
-    }
-
-    @Override
-    public SnapshotWriter snapshot() {
-      return out -> {};
-    }
-
-    @Override
-    public void restore(InputStream snapshot) {}
-  }
-
   private final MockClock clock = new MockClock();
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
   private RaftNode<Echo> node;

@@ -23,7 +23,7 @@ class HostMetricsTest {
   @BeforeEach
   void start() throws IOException {
     host =
-        RaftHost.builder("h1", group -> new RaftMetricsTest.Echo())
+        RaftHost.builder("h1", group -> new Echo())
             .storage(
                 FileHostStorage.open(
                     new SimulatedDisk(new SplittableRandom(1)).root().resolve("data")))

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The alert rules and the dashboard use the names that Prometheus scrapes. */
 class MonitoringFilesTest {
-  private static final Path FILES = Path.of("../../raft-extensions/micrometer/monitoring");
+  private static final Path FILES = Path.of("monitoring");
   private static final Pattern METRIC = Pattern.compile("balsa_\\w+");
 
   @Test
@@ -43,7 +43,7 @@ class MonitoringFilesTest {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Path directory = new SimulatedDisk(new SplittableRandom(1)).root().resolve("data");
     try (RaftHost<?> host =
-        RaftHost.builder("h1", group -> new RaftMetricsTest.Echo())
+        RaftHost.builder("h1", group -> new Echo())
             .storage(FileHostStorage.open(directory))
             .transport(new MemoryNetwork().transport())
             .start()) {
