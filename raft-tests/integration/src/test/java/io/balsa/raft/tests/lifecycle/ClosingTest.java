@@ -25,12 +25,13 @@ import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,20 +79,26 @@ class ClosingTest {
     return hangs;
   }
 
-  /** Stopping such a thread takes longer than the limit. */
-  private static Environment notWaitingFor(String... roles) {
-    return ForwardingEnvironment.withRunners((name, real) -> notWaitedFor(name, real, roles));
+  /** Starts a node that gives up on its thread with this role, as if it were late to stop. */
+  private static RaftNode<?> startedNotWaitingFor(String role, RaftNode.Builder<?> builder)
+      throws IOException {
+    List<String> threads = new CopyOnWriteArrayList<>();
+    Environment environment =
+        ForwardingEnvironment.withRunners(
+            (name, real) -> {
+              threads.add(name);
+              return name.endsWith(role) ? notWaitedFor(real) : real;
+            });
+    RaftNode<?> node = started(builder.environment(environment));
+    assertThat(threads).anyMatch(name -> name.endsWith(role));
+    return node;
   }
 
-  private static Runner notWaitedFor(String name, Runner real, String... roles) {
+  private static Runner notWaitedFor(Runner real) {
     return new ForwardingRunner(real) {
       @Override
       public void stop() {
-        if (Stream.of(roles).anyMatch(name::endsWith)) {
-          new Thread(super::stop).start();
-        } else {
-          super.stop();
-        }
+        new Thread(super::stop).start();
       }
     };
   }
@@ -102,8 +109,7 @@ class ClosingTest {
     Path place = disk.root().resolve("n1");
     MemoryNetwork network = new MemoryNetwork();
     RaftNode<?> node =
-        started(
-            node(FileStorage.open(place), network.transport()).environment(notWaitingFor("-log")));
+        startedNotWaitingFor("-log", node(FileStorage.open(place), network.transport()));
     CountDownLatch responses = new CountDownLatch(1);
     CountDownLatch hangs = stall(disk, responses);
     CompletableFuture<byte[]> proposal = node.propose(TestCluster.bytes(1));
@@ -261,9 +267,8 @@ class ClosingTest {
           }
         };
     RaftNode<?> node =
-        node(blocked, TestStorage.inMemory(), new MemoryNetwork().transport())
-            .environment(notWaitingFor("-apply", "-rest"))
-            .start();
+        startedNotWaitingFor(
+            "-apply", node(blocked, TestStorage.inMemory(), new MemoryNetwork().transport()));
     Object service = new Object();
     Thread other =
         new Thread(
