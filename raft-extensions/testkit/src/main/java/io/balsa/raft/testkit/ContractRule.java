@@ -12,7 +12,7 @@ enum ContractRule {
   SNAPSHOT(
       "snapshot() must capture a copy of the whole state, and restore() must replace the whole state"),
   RESTORED_DIGEST(
-      "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore(), and let snapshot() capture a copy of the whole state"),
+      "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore() or read it there if the database stores it, and let snapshot() capture a copy of the whole state"),
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   REJECTION("a rejected command must change nothing"),
   POISON("a state machine must execute each command, or reject it before any change"),
@@ -38,6 +38,8 @@ enum ContractRule {
       "a snapshot must keep the state of its moment: let snapshot() capture files or a read transaction that no later call changes, and never read the live database in the writer"),
   SNAPSHOT_ACROSS_RESTORE(
       "after a restore(), an earlier snapshot's writer must write its own state or throw an IOException: give each snapshot its own files, and never read the live database in the writer"),
+  RESTORE_WITH_OPEN_SNAPSHOT(
+      "restore() must replace the whole state even while a snapshot is open: close the connections of open snapshots before you replace the database's files"),
   OLD_COMMANDS(
       "a release must execute old commands as before: keep stored names (of a field or enum constant with @JsonProperty), and put new checks and results behind context.version()"),
   OLD_DIGESTS(

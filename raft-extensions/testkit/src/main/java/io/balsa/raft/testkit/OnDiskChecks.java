@@ -7,6 +7,7 @@ import static io.balsa.raft.testkit.ContractRule.DURABLE_INDEX;
 import static io.balsa.raft.testkit.ContractRule.FROZEN_SNAPSHOT;
 import static io.balsa.raft.testkit.ContractRule.POISON;
 import static io.balsa.raft.testkit.ContractRule.REPORTED_INDEX;
+import static io.balsa.raft.testkit.ContractRule.RESTORE_WITH_OPEN_SNAPSHOT;
 import static io.balsa.raft.testkit.ContractRule.SNAPSHOT_ACROSS_RESTORE;
 
 import io.balsa.raft.StateMachine;
@@ -178,10 +179,13 @@ final class OnDiskChecks<M extends StateMachine> {
 
   private void checkSnapshotAcrossRestore(List<Entry> before, List<Entry> log) throws IOException {
     try (var scope = new StateMachineScope<>(contract)) {
-      Snapshot later = scope.replica(log).capture().write();
+      ContractReplica<M> leader = scope.replica(log);
+      Snapshot later = leader.capture().write();
       ContractReplica<M> source = scope.replica(before);
       Capture capture = source.capture();
-      SNAPSHOT_ACROSS_RESTORE.call(() -> source.restore(later), "restore() before the writer");
+      RESTORE_WITH_OPEN_SNAPSHOT.call(() -> source.restore(later), "restore() before the writer");
+      contract.assertSameState(
+          RESTORE_WITH_OPEN_SNAPSHOT, "after restore()", leader.machine, source.machine);
       Snapshot snapshot =
           SNAPSHOT_ACROSS_RESTORE.call(() -> writeOrAbandon(capture), "the writer after restore()");
       if (snapshot != null) {

@@ -10,6 +10,7 @@ import static io.balsa.raft.testkit.ContractRule.FROZEN_SNAPSHOT;
 import static io.balsa.raft.testkit.ContractRule.REOPENED_DIGEST;
 import static io.balsa.raft.testkit.ContractRule.REOPENED_STATE;
 import static io.balsa.raft.testkit.ContractRule.REPORTED_INDEX;
+import static io.balsa.raft.testkit.ContractRule.RESTORE_WITH_OPEN_SNAPSHOT;
 import static io.balsa.raft.testkit.ContractRule.SNAPSHOT_ACROSS_RESTORE;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -529,6 +530,34 @@ class OnDiskContractTest {
               public byte[] query(byte[] query) {
                 checkpoint();
                 return image();
+              }
+            });
+  }
+
+  /** Like SQLite, whose old write-ahead log covers the new file while a connection is open. */
+  @Test
+  void detectsARestoreThatAnOpenSnapshotDefeats() {
+    assertBreaks(
+        RESTORE_WITH_OPEN_SNAPSHOT,
+        directory ->
+            new FileStore(directory) {
+              private boolean hasOpenSnapshot;
+
+              @Override
+              public SnapshotWriter snapshot() {
+                SnapshotWriter writer = super.snapshot();
+                hasOpenSnapshot = true;
+                return out -> {
+                  hasOpenSnapshot = false;
+                  writer.writeTo(out);
+                };
+              }
+
+              @Override
+              public void restore(InputStream snapshot) throws IOException {
+                if (!hasOpenSnapshot) {
+                  super.restore(snapshot);
+                }
               }
             });
   }
