@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The file with the departures of the groups that have left a host. {@code
+ * The file in which a host remembers the groups that were deleted or have moved away. {@code
  * docs/internals/formats.md} specifies its bytes. Not thread-safe.
  *
  * <ul>

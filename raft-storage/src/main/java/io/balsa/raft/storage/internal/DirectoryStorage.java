@@ -7,8 +7,8 @@ import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.support.Interrupts;
 import io.balsa.raft.spi.LogStorage;
+import io.balsa.raft.storage.wal.AbstractLogStore;
 import io.balsa.raft.storage.wal.DataDirectory;
-import io.balsa.raft.storage.wal.GroupStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -22,30 +22,30 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryStorage implements NodeStorage {
   private final DataDirectory directory;
 
-  /** The storage of the application for the log; null for the bundled log. */
-  private final @Nullable LogStorage records;
+  /** The application's storage for the log; null for Balsa's own log. */
+  private final @Nullable LogStorage logStorage;
 
-  /** The name of the group, null if the directory has no other groups. */
+  /** The name of the group; null for a standalone node. */
   private final @Nullable String group;
 
-  /** The directory with its groups; null before the first call of {@link #open} if alone. */
+  /** The directory with its groups; for a standalone node, null until the first {@link #open}. */
   private @Nullable SharedDirectoryStorage host;
 
-  private @Nullable GroupStore store;
+  private @Nullable AbstractLogStore store;
   private boolean closed;
 
   /** Creates the storage of a standalone node. Changes no file. */
-  public DirectoryStorage(Path directory, @Nullable LogStorage records) throws IOException {
-    this(new DataDirectory(directory), records, null, null);
+  public DirectoryStorage(Path directory, @Nullable LogStorage logStorage) throws IOException {
+    this(new DataDirectory(directory), logStorage, null, null);
   }
 
   /** Creates the storage for one group of a host, or for a directory without other groups. */
   DirectoryStorage(
       DataDirectory directory,
-      @Nullable LogStorage records,
+      @Nullable LogStorage logStorage,
       @Nullable SharedDirectoryStorage host,
       @Nullable String group) {
-    this.records = records;
+    this.logStorage = logStorage;
     this.directory = directory;
     this.host = host;
     this.group = group;
@@ -65,7 +65,7 @@ public final class DirectoryStorage implements NodeStorage {
       throw new StorageException(directory.path() + ": the storage is closed");
     }
     if (host == null) {
-      host = new SharedDirectoryStorage(directory, records, environment, true);
+      host = new SharedDirectoryStorage(directory, logStorage, environment, true);
     }
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
     try {

@@ -17,11 +17,11 @@ import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.snapshot.FileSnapshots;
 import io.balsa.raft.storage.snapshot.SnapshotReader;
+import io.balsa.raft.storage.wal.AbstractLogStore;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupIndex;
-import io.balsa.raft.storage.wal.GroupLog;
-import io.balsa.raft.storage.wal.GroupLogs;
-import io.balsa.raft.storage.wal.GroupStore;
+import io.balsa.raft.storage.wal.GroupLogState;
+import io.balsa.raft.storage.wal.GroupTable;
 import io.balsa.raft.storage.wal.LogReader;
 import io.balsa.raft.storage.wal.Owner;
 import java.io.IOException;
@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class InspectedGroup {
   private final DataDirectory directory;
   private final Owner owner;
-  private final GroupLogs logs;
-  private final GroupLog log;
+  private final GroupTable logs;
+  private final GroupLogState log;
   private @Nullable FileSnapshots snapshots;
   private RecoveredLog recovered;
   private @Nullable Configuration configuration;
@@ -60,7 +60,7 @@ public final class InspectedGroup {
     void visit(Entry entry, long segment, long offset);
   }
 
-  InspectedGroup(DataDirectory directory, Owner owner, GroupLogs logs, GroupLog log) {
+  InspectedGroup(DataDirectory directory, Owner owner, GroupTable logs, GroupLogState log) {
     this.directory = directory;
     this.owner = owner;
     this.logs = logs;
@@ -145,7 +145,7 @@ public final class InspectedGroup {
    * @return the file, null if the state has not diverged
    */
   public @Nullable Path divergence() {
-    Path marker = directory.group(log.number()).resolve(GroupStore.DIVERGED);
+    Path marker = directory.group(log.number()).resolve(AbstractLogStore.DIVERGED);
     return Files.exists(marker) ? marker : null;
   }
 

@@ -4,8 +4,8 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.file.NewerFormatException;
 import io.balsa.raft.storage.wal.DataDirectory;
-import io.balsa.raft.storage.wal.GroupLog;
-import io.balsa.raft.storage.wal.GroupLogs;
+import io.balsa.raft.storage.wal.GroupLogState;
+import io.balsa.raft.storage.wal.GroupTable;
 import io.balsa.raft.storage.wal.LogRecovery;
 import io.balsa.raft.storage.wal.Owner;
 import java.io.Closeable;
@@ -68,7 +68,7 @@ public final class Inspection implements Closeable {
   }
 
   private void read() throws IOException {
-    GroupLogs logs = new GroupLogs();
+    GroupTable logs = new GroupTable();
     try {
       owner = directory.owner();
       List<Long> numbers = directory.segments();
@@ -79,7 +79,7 @@ public final class Inspection implements Closeable {
       try {
         recovery.recover(numbers);
       } finally {
-        for (GroupLog log : logs.all()) {
+        for (GroupLogState log : logs.all()) {
           groups.add(new InspectedGroup(directory, owner, logs, log));
         }
       }

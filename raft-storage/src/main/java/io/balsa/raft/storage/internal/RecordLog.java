@@ -10,8 +10,8 @@ import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.spi.LogStorage.Key;
 import io.balsa.raft.storage.internal.RecordFormat.Group;
 import io.balsa.raft.storage.internal.RecordFormat.Root;
+import io.balsa.raft.storage.wal.AbstractLogStore;
 import io.balsa.raft.storage.wal.DataDirectory;
-import io.balsa.raft.storage.wal.GroupStore;
 import io.balsa.raft.storage.wal.HostLog;
 import io.balsa.raft.storage.wal.Owner;
 import java.io.Closeable;
@@ -150,7 +150,7 @@ final class RecordLog implements HostLog {
   }
 
   @Override
-  public GroupStore open(String name, Identity node, Closeable onClose) throws IOException {
+  public AbstractLogStore open(String name, Identity node, Closeable onClose) throws IOException {
     int number = numbers.containsKey(name) ? numberOf(name) : create(name, node);
     sync(); // also the changes that an earlier store of this group has left
     numbers.put(name, number);

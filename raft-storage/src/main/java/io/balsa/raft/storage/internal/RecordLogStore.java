@@ -10,9 +10,9 @@ import io.balsa.raft.internal.store.StorageUsage;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.spi.LogStorage.Key;
+import io.balsa.raft.storage.wal.AbstractLogStore;
 import io.balsa.raft.storage.wal.DataDirectory;
 import io.balsa.raft.storage.wal.GroupLogValidator;
-import io.balsa.raft.storage.wal.GroupStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The log of one group in a {@link RecordLog}. Thread-safe. */
-final class RecordLogStore extends GroupStore {
+final class RecordLogStore extends AbstractLogStore {
   private final RecordLog log;
   private final Path directory;
   private final int number;
@@ -44,7 +44,7 @@ final class RecordLogStore extends GroupStore {
     this.directory = directory.path();
     this.number = number;
     SnapshotMetadata snapshot = snapshots.latest();
-    String fault = head().fault(snapshot);
+    String fault = head().whyUnusable(snapshot);
     if (fault != null) {
       String files = directory.snapshots(number).toString();
       throw new CorruptDataException(files, 0, snapshotIndex() + 1, fault);

@@ -12,8 +12,8 @@ import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.LogStorage;
 import io.balsa.raft.storage.file.DirectoryLock;
 import io.balsa.raft.storage.snapshot.FileSnapshots;
+import io.balsa.raft.storage.wal.AbstractLogStore;
 import io.balsa.raft.storage.wal.DataDirectory;
-import io.balsa.raft.storage.wal.GroupStore;
 import io.balsa.raft.storage.wal.HostLog;
 import io.balsa.raft.storage.wal.Owner;
 import io.balsa.raft.storage.wal.SharedLog;
@@ -37,25 +37,28 @@ public final class SharedDirectoryStorage implements SharedStorage {
   private final DataDirectory directory;
   private final Environment environment;
 
-  /** The storage of the application for the log; null for the bundled log. */
-  private final @Nullable LogStorage records;
+  /** The application's storage for the log; null if the log is a {@link SharedLog}. */
+  private final @Nullable LogStorage logStorage;
 
-  /** Whether the directory is refused as a whole if its only group is corrupt. */
-  private final boolean isOfNode;
+  /**
+   * Whether the directory belongs to a standalone node. It is then refused as a whole if its only
+   * group is corrupt.
+   */
+  private final boolean isStandalone;
 
   /** The names of the groups whose stores are open. A store closes without the monitor. */
   private final Set<String> open = ConcurrentHashMap.newKeySet();
 
-  /** The latest failure of a group to open the log again; null after a success. */
+  /** Why the latest attempt of a group to open the log has failed; null after a success. */
   private @Nullable StorageException failure;
 
-  /** The groups that know this failure. */
-  private final Set<String> informed = new HashSet<>();
+  /** The groups to which {@link #failure} has been thrown. Their next call is a new attempt. */
+  private final Set<String> notified = new HashSet<>();
 
   private @Nullable DirectoryLock lock;
   private @Nullable HostLog log;
 
-  /** The departures of the groups that have left; null before {@link #claim}. */
+  /** The records of the groups that were deleted or have moved away; null before {@link #claim}. */
   private @Nullable DepartureFile departures;
 
   @SuppressWarnings("NullAway.Init") // set before the log opens
@@ -65,13 +68,13 @@ public final class SharedDirectoryStorage implements SharedStorage {
 
   public SharedDirectoryStorage(
       DataDirectory directory,
-      @Nullable LogStorage records,
+      @Nullable LogStorage logStorage,
       Environment environment,
-      boolean isOfNode) {
-    this.records = records;
+      boolean isStandalone) {
+    this.logStorage = logStorage;
     this.directory = directory;
     this.environment = environment;
-    this.isOfNode = isOfNode;
+    this.isStandalone = isStandalone;
   }
 
   /** Returns the storage of a host with the bundled log. Changes no file. */
@@ -84,7 +87,7 @@ public final class SharedDirectoryStorage implements SharedStorage {
   public synchronized void claim(NodeId host) throws IOException {
     boolean interrupted = Thread.interrupted(); // it would close the log of all groups
     try {
-      log(host, false);
+      usableLog(host, false);
       DepartureFile found = new DepartureFile(directory.departures());
       found.repair();
       departures = found;
@@ -121,7 +124,7 @@ public final class SharedDirectoryStorage implements SharedStorage {
   public NodeStorage group(String name) throws IOException {
     checkName(name);
     checkOpen();
-    return new DirectoryStorage(directory, records, this, name);
+    return new DirectoryStorage(directory, logStorage, this, name);
   }
 
   public static void checkName(String group) {
@@ -147,8 +150,8 @@ public final class SharedDirectoryStorage implements SharedStorage {
    */
   @Override
   public Set<String> groups() throws IOException {
-    HostLog present = log(null, false);
-    return present == null ? Set.of() : present.names();
+    HostLog current = usableLog(null, false);
+    return current == null ? Set.of() : current.names();
   }
 
   @Override
@@ -179,7 +182,7 @@ public final class SharedDirectoryStorage implements SharedStorage {
       checkIsClosed(name);
       int known = log == null || !log.hasFailed() ? 0 : log.numberOf(name);
       if (known > 0) {
-        // A full disk lets the log open again only then.
+        // Frees space first: on a full disk, the log could not reopen to record the deletion.
         directory.truncateSnapshots(known);
       }
       int deleted = deleteInLog(name);
@@ -194,10 +197,10 @@ public final class SharedDirectoryStorage implements SharedStorage {
   /** Deletes the records of a group. Returns its number, 0 if there is no such group. */
   public synchronized int deleteInLog(String name) throws IOException {
     checkIsClosed(name);
-    HostLog present = log(null, false);
-    int number = present == null ? 0 : present.numberOf(name);
+    HostLog current = usableLog(null, false);
+    int number = current == null ? 0 : current.numberOf(name);
     if (number > 0) {
-      Objects.requireNonNull(present).delete(name);
+      Objects.requireNonNull(current).delete(name);
     }
     return number;
   }
@@ -215,13 +218,13 @@ public final class SharedDirectoryStorage implements SharedStorage {
   /**
    * Opens the log of a group.
    *
-   * @param again whether the same node has opened the log before
+   * @param isReopen whether the same node has opened the log before
    */
-  GroupStore open(String name, Identity node, boolean again) throws IOException {
+  AbstractLogStore open(String name, Identity node, boolean isReopen) throws IOException {
     beginUse(name);
     try {
-      HostLog shared = log(name, node, again);
-      if (again && shared.numberOf(name) == 0) {
+      HostLog shared = usableLog(name, node, isReopen);
+      if (isReopen && shared.numberOf(name) == 0) {
         // A new log with the old identity could vote again in the same term.
         throw new StorageException(
             ("%s: group %s has lost its data. If its other members have a majority, run"
@@ -243,23 +246,26 @@ public final class SharedDirectoryStorage implements SharedStorage {
   }
 
   /**
-   * Returns a log that accepts writes. All groups of a host try to open it again after a failure of
-   * the disk. An attempt reads the whole log, so its failure counts for each of them.
+   * Returns a log that accepts writes. After a disk failure, all groups of a host try to reopen it.
+   * An attempt reads the whole log, so a failed attempt is reported once to each group before the
+   * next one is made.
    */
-  private synchronized HostLog log(String group, Identity node, boolean again) throws IOException {
-    if (again && failure != null && informed.add(group)) {
+  private synchronized HostLog usableLog(String group, Identity node, boolean isReopen)
+      throws IOException {
+    if (isReopen && failure != null && notified.add(group)) {
       throw new StorageException(Objects.requireNonNull(failure.getMessage()), failure);
     }
     failure = null;
-    informed.clear();
+    notified.clear();
     try {
-      // The cause of its failure may concern the whole directory, and no other group is disturbed.
-      return Objects.requireNonNull(log(node.nodeId(), again && open.size() == 1));
+      // If this is the only open group, recover the whole log again: the group's failure may
+      // concern the whole directory, and no other group is disturbed.
+      return Objects.requireNonNull(usableLog(node.nodeId(), isReopen && open.size() == 1));
     } catch (CorruptDataException e) {
       throw e;
     } catch (StorageException e) {
       failure = e;
-      informed.add(group);
+      notified.add(group);
       throw e;
     }
   }
@@ -271,7 +277,7 @@ public final class SharedDirectoryStorage implements SharedStorage {
    * @param reread whether to read and check all data again, also if the log works
    * @return null if no node is given and the directory has no data
    */
-  private synchronized @Nullable HostLog log(@Nullable NodeId node, boolean reread)
+  private synchronized @Nullable HostLog usableLog(@Nullable NodeId node, boolean reread)
       throws IOException {
     checkOpen();
     try {
@@ -280,8 +286,8 @@ public final class SharedDirectoryStorage implements SharedStorage {
       }
       if (log == null) {
         lock = directory.lock();
-        directory
-            .checkFileSystem(); // not before, because it hangs while the disk of the owner does
+        // After locking, because this call hangs as long as the disk of the lock's owner does.
+        directory.checkFileSystem();
         Owner found = directory.owner();
         owner = found == null ? Owner.create(node, environment.random()) : found;
       }
@@ -308,9 +314,9 @@ public final class SharedDirectoryStorage implements SharedStorage {
   }
 
   private HostLog openLog(boolean first) throws IOException {
-    return records == null
-        ? SharedLog.open(directory, owner, environment, first, isOfNode)
-        : RecordLog.open(records, directory, owner, environment);
+    return logStorage == null
+        ? SharedLog.open(directory, owner, environment, first, isStandalone)
+        : RecordLog.open(logStorage, directory, owner, environment);
   }
 
   private void unlock() throws IOException {

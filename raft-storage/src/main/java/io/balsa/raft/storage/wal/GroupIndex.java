@@ -8,8 +8,8 @@ import java.util.List;
  * Maps the entries of one group to places in the log. Not thread-safe.
  *
  * <ul>
- *   <li>A run has consecutive entries of one term, in one part of a segment. Records of other
- *       groups can be between them. Runs are ascending by index.
+ *   <li>The index is a list of <i>runs</i>. A run has consecutive entries of one term, in one part
+ *       of a segment. Records of other groups can be between them. Runs are ascending by index.
  *   <li>The part has at most {@link #SPAN} bytes, except for a single larger record. So a run needs
  *       some 60 bytes of memory for 16 KiB of log, or for one record if other groups write much
  *       more.
@@ -24,8 +24,8 @@ public final class GroupIndex {
   private final List<Run> runs = new ArrayList<>();
   private long bytes;
 
-  /** Whether the last run still has all entries of its records. */
-  private boolean whole;
+  /** Whether the last run still has all entries of its records, so that it can be extended. */
+  private boolean canExtend;
 
   /** The lowest number of a segment that has an entry, {@link #UNKNOWN} after a removal. */
   private long oldest = UNKNOWN;
@@ -74,24 +74,24 @@ public final class GroupIndex {
   /** Adds entries after the last one. */
   void append(Run run) {
     int last = runs.size() - 1;
-    if (whole && last >= 0 && runs.get(last).isContinuedBy(run)) {
+    if (canExtend && last >= 0 && runs.get(last).isContinuedBy(run)) {
       runs.set(last, runs.get(last).with(run));
       bytes += run.bytes();
     } else {
       insert(runs.size(), run);
     }
-    whole = true;
+    canExtend = true;
   }
 
   /** Begins a new run with the next entry, because corrupt bytes precede it. */
   void endRun() {
-    whole = false;
+    canExtend = false;
   }
 
   /** Moves entries to a record that has copies of them. Later entries stay. */
   void move(Run copy) {
     int at = cut(copy.first(), copy.last());
-    whole &= at < runs.size();
+    canExtend &= at < runs.size();
     insert(at, copy);
   }
 
@@ -129,7 +129,7 @@ public final class GroupIndex {
     split(last + 1);
     int from = countBefore(first);
     int to = countBefore(last + 1);
-    whole &= from == to || to < runs.size();
+    canExtend &= from == to || to < runs.size();
     remove(from, to);
     return from;
   }

@@ -18,7 +18,7 @@ import java.util.UUID;
  * <p>Each record has the number of the previous record of its group. After corruption, this number
  * shows which groups have lost a record.
  *
- * @param group the number of the group, 0 for a list
+ * @param group the number of the group, 0 for a manifest
  * @param type one of the constants
  * @param data the data, from position 0 to the limit
  */
@@ -38,12 +38,12 @@ record GroupRecord(int group, int type, ByteBuffer data) {
   /** The group was deleted. */
   static final int DELETED = 5;
 
-  /** All groups, each with the number of its latest record. */
-  static final int LIST = 6;
+  /** A list of all groups, each with the number of its latest record. */
+  static final int MANIFEST = 6;
 
-  static final int HIGHEST_TYPE = LIST;
+  static final int HIGHEST_TYPE = MANIFEST;
 
-  /** In a list, this number means that corruption has destroyed a record of the group. */
+  /** In a manifest, this number means that corruption has destroyed a record of the group. */
   static final long LOST = 0;
 
   /** The entries of a record have at most this many bytes, except for a single larger entry. */
@@ -62,7 +62,7 @@ record GroupRecord(int group, int type, ByteBuffer data) {
 
   private static final int ENTRY_HEADER = Byte.BYTES + Integer.BYTES + Long.BYTES;
   private static final int STATE_FIELDS = 7 * Long.BYTES + 2 * Short.BYTES;
-  private static final int LIST_HEADER = Integer.BYTES + Long.BYTES;
+  private static final int MANIFEST_HEADER = Integer.BYTES + Long.BYTES;
   private static final int ELEMENT_FIELDS = Integer.BYTES + Long.BYTES + Short.BYTES;
 
   /** Provides a buffer for the data of a record, which fills the buffer. */
@@ -78,7 +78,7 @@ record GroupRecord(int group, int type, ByteBuffer data) {
   record State(
       String name, UUID incarnation, LogPosition start, long commitIndex, HardState hardState) {}
 
-  /** An element of a {@link #LIST}. */
+  /** An element of a {@link #MANIFEST}. */
   record Element(int group, long lastRecord, String name) {}
 
   /** Creates a record with consecutive entries of one term. */
@@ -124,24 +124,24 @@ record GroupRecord(int group, int type, ByteBuffer data) {
   }
 
   /**
-   * Creates a list of all groups.
+   * Creates a manifest.
    *
    * @param highest the highest number that a group has had so far
    * @param firstSegment the number of the first segment that a group needs
    */
-  static GroupRecord ofList(
-      Buffers buffers, int highest, long firstSegment, Collection<GroupLog> groups)
+  static GroupRecord ofManifest(
+      Buffers buffers, int highest, long firstSegment, Collection<GroupLogState> groups)
       throws IOException {
-    int size = LIST_HEADER;
-    for (GroupLog group : groups) {
+    int size = MANIFEST_HEADER;
+    for (GroupLogState group : groups) {
       size += ELEMENT_FIELDS + group.name().getBytes(StandardCharsets.UTF_8).length;
     }
     ByteBuffer out = buffers.allocate(size).putInt(highest).putLong(firstSegment);
-    for (GroupLog group : groups) {
-      out.putInt(group.number()).putLong(group.isDamaged() ? LOST : group.lastRecord());
+    for (GroupLogState group : groups) {
+      out.putInt(group.number()).putLong(group.isCorrupt() ? LOST : group.lastRecord());
       put(out, group.name().getBytes(StandardCharsets.UTF_8));
     }
-    return new GroupRecord(0, LIST, out.flip());
+    return new GroupRecord(0, MANIFEST, out.flip());
   }
 
   private static void put(ByteBuffer out, byte[] text) {
@@ -164,7 +164,7 @@ record GroupRecord(int group, int type, ByteBuffer data) {
     return data.getLong(COMMIT_INDEX);
   }
 
-  /** Returns the run of the entries. */
+  /** Returns the entries of this record as an element of the {@link GroupIndex}. */
   GroupIndex.Run run(RecordLocation location) {
     return GroupIndex.Run.of(data.getLong(FIRST), data.getInt(COUNT), data.getLong(TERM), location);
   }
@@ -181,19 +181,19 @@ record GroupRecord(int group, int type, ByteBuffer data) {
     return new State(name, incarnation, start, commitIndex, hardState);
   }
 
-  /** Returns the highest number of a group when the list was written. */
+  /** Returns the highest number of a group when the manifest was written. */
   int highestGroup() {
     return data.getInt(0);
   }
 
-  /** Returns the number of the first segment that a group needed when the list was written. */
+  /** Returns the number of the first segment that a group needed when the manifest was written. */
   long firstSegment() {
     return data.getLong(Integer.BYTES);
   }
 
-  List<Element> list() {
+  List<Element> elements() {
     List<Element> list = new ArrayList<>();
-    ByteBuffer in = data.duplicate().position(LIST_HEADER);
+    ByteBuffer in = data.duplicate().position(MANIFEST_HEADER);
     while (in.hasRemaining()) {
       list.add(
           new Element(in.getInt(), in.getLong(), new String(text(in), StandardCharsets.UTF_8)));

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * The logs of all groups in a data directory: the bundled {@link SharedLog}, or a {@code RecordLog}
- * in the storage of the application. Thread-safe.
+ * The logs of all groups in a data directory: Balsa's own {@link SharedLog}, or a {@code RecordLog}
+ * on the application's {@code LogStorage}. Thread-safe.
  */
 public interface HostLog extends Closeable {
   /** Returns a sorted view of the names of all groups. */
@@ -22,7 +22,7 @@ public interface HostLog extends Closeable {
    *
    * @param onClose is called when the store is closed
    */
-  GroupStore open(String group, Identity node, Closeable onClose) throws IOException;
+  AbstractLogStore open(String group, Identity node, Closeable onClose) throws IOException;
 
   /** Deletes the log of an existing group, durably. */
   void delete(String group) throws IOException;

@@ -4,7 +4,9 @@ import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.SnapshotMetadata;
 
-/** The ends of the log of a group, and the rules by which it continues a snapshot. */
+/**
+ * The bounds and the hard state of a group's log, and the rules for whether they fit a snapshot.
+ */
 public interface LogExtent {
   HardState hardState();
 
@@ -28,7 +30,7 @@ public interface LogExtent {
    * @param snapshot the latest snapshot; null if there is none
    * @return why the log cannot be used, null if it can
    */
-  default String fault(SnapshotMetadata snapshot) {
+  default String whyUnusable(SnapshotMetadata snapshot) {
     long covered = snapshot == null ? 0 : snapshot.index();
     if (start().index() > covered) {
       return "no snapshot covers the removed entries up to " + start().index();

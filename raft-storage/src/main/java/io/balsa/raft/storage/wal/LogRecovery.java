@@ -5,7 +5,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.storage.file.FileIo;
 import io.balsa.raft.storage.file.NewerFormatException;
-import io.balsa.raft.storage.wal.GroupLogs.Corruption;
+import io.balsa.raft.storage.wal.GroupTable.Corruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +15,9 @@ import java.util.List;
 /**
  * Reads the segments in order, passes each record to the groups, and finds the end of the log.
  *
+ * <p>It relies on two kinds of records: a <i>mark</i> says how far its segment was synced, and a
+ * <i>seal</i> ends a segment that has a successor.
+ *
  * <ul>
  *   <li>Only the last segment can have unsynced writes. Invalid bytes in an earlier segment are
  *       corruption. The one exception is the seal of a segment with a successor, which a crash can
@@ -22,7 +25,7 @@ import java.util.List;
  *   <li>In the last segment, invalid bytes at {@code p} are the incomplete last write, unless a
  *       later mark proves that the segment was synced beyond {@code p}. Then they are corruption.
  *   <li>After corruption, the log continues with the next valid record. The numbers of the records
- *       show which ones are missing, and {@link GroupLogs} finds out whose they were.
+ *       show which ones are missing, and {@link GroupTable} finds out whose they were.
  *   <li>Only {@link #repair} changes files. Afterwards the recovered log is durable, also if a
  *       write or fsync of the previous process failed.
  * </ul>
@@ -38,26 +41,28 @@ public final class LogRecovery {
 
   private final Path directory;
   private final Owner owner;
-  private final GroupLogs groups;
+  private final GroupTable groups;
 
   /** The number of the first segment of the log. */
   private long first;
 
   private long lastRecord;
 
-  /** The checksum of the last record in the present segment that is not a mark, 0 if none. */
+  /** The checksum of the last record in the current segment that is not a mark, 0 if none. */
   private int chain;
 
-  /** The end of the last valid record in the present segment. */
+  /** The end of the last valid record in the current segment. */
   private long end;
 
-  /** The offset from which on the present segment has no corrupt record. */
+  /** The offset from which on the current segment has no corrupt record. */
   private long validFrom;
 
   private boolean sealed;
 
-  /** Whether the header after the last valid record continues the log, and is that of a list. */
-  private boolean isCorruptList;
+  /**
+   * Whether the header after the last valid record continues the log, and is that of a manifest.
+   */
+  private boolean isCorruptManifest;
 
   /** Writes the seal of the last segment but one, if it is missing. */
   private SharedLog.Write seal = () -> {};
@@ -65,7 +70,7 @@ public final class LogRecovery {
   /** The place for the next mark: at the last valid record if that is a mark, else after it. */
   private long markAt;
 
-  public LogRecovery(Path directory, Owner owner, GroupLogs groups) {
+  public LogRecovery(Path directory, Owner owner, GroupTable groups) {
     this.directory = directory;
     this.owner = owner;
     this.groups = groups;
@@ -88,11 +93,11 @@ public final class LogRecovery {
     if (sealed) {
       throw corrupt(last + 1, 0, "the segment is missing, but the log continued in it");
     }
-    Corruption total = groups.totalLoss(first);
-    if (total != null) {
-      throw corrupt(total.segment(), total.offset(), total.detail());
+    Corruption fatal = groups.fatalCorruption(first);
+    if (fatal != null) {
+      throw corrupt(fatal.segment(), fatal.offset(), fatal.detail());
     }
-    groups.finish();
+    groups.endRecovery();
     return new RecoveredEnd(
         first, last, header(last).size(), markAt, lastRecord, chain, groups.highest());
   }
@@ -121,7 +126,7 @@ public final class LogRecovery {
     } else if (header.lastRecord() < lastRecord || header.number() == first) {
       throw corrupt(header.number(), 0, "the segment does not continue the previous one");
     } else if (header.lastRecord() > lastRecord || header.previous() != chain) {
-      found(new Corruption(header.number() - 1, end, "checksum mismatch in a record"));
+      report(new Corruption(header.number() - 1, end, "checksum mismatch in a record"));
       skip(Math.min(lastRecord + 1, header.lastRecord()), header.lastRecord());
     } else if (!sealed) {
       seal = missingSeal(header.number() - 1);
@@ -144,12 +149,12 @@ public final class LogRecovery {
   private ByteBuffer mark(int type, long number, long synced) {
     RecordBuffer records = new RecordBuffer();
     records.begin(owner.seed(number), chain);
-    records.confirm(groups.highest());
+    records.noteGroup(groups.highest());
     records.mark(type, lastRecord, synced);
     return records.take();
   }
 
-  private void found(Corruption next) {
+  private void report(Corruption next) {
     LOG.error("{} is corrupt at offset {}: {}", file(next.segment()), next.offset(), next.detail());
     groups.report(next);
   }
@@ -180,13 +185,13 @@ public final class LogRecovery {
     long upTo = header.number() - (header.isMark() ? 0 : 1);
     long from = upTo == lastRecord && header.previous() != chain ? lastRecord : lastRecord + 1;
     if (from <= upTo) {
-      found(new Corruption(next.number(), end, "checksum mismatch in a synced record"));
+      report(new Corruption(next.number(), end, "checksum mismatch in a synced record"));
     } else {
       LOG.warn("{}: ignored a corrupt mark at offset {}", next.file(), end);
     }
     skip(from, upTo);
-    if (isCorruptList && from == upTo) {
-      groups.skipList();
+    if (isCorruptManifest && from == upTo) {
+      groups.skipManifest();
     }
     chain = header.previous();
   }
@@ -195,15 +200,15 @@ public final class LogRecovery {
   private void readRecords(SegmentReader reader, long from) throws IOException {
     validFrom = from;
     sealed = false;
-    isCorruptList = false;
+    isCorruptManifest = false;
     markAt = from;
     reader.goTo(from, reader.fileSize());
     while (!sealed && reader.next() && reader.header().previous() == chain) {
       byte[] data = new byte[reader.header().length()];
       if (!reader.verify(data)) {
         RecordHeader header = reader.header();
-        isCorruptList =
-            header.type() == GroupRecord.LIST
+        isCorruptManifest =
+            header.type() == GroupRecord.MANIFEST
                 && header.group() == 0
                 && header.number() == lastRecord + 1;
         break;
@@ -222,7 +227,7 @@ public final class LogRecovery {
       if (synced < 0 || synced > reader.offset()) {
         throw corrupt(reader.number(), reader.offset(), "a mark contradicts the records before it");
       }
-      groups.confirm(header.group());
+      groups.noteGroup(header.group());
       sealed = type == WalFormat.SEAL;
       markAt = reader.offset();
     } else {
@@ -256,7 +261,10 @@ public final class LogRecovery {
     seal.run(); // not before the name of the last segment is durable
   }
 
-  /** Unsynced records can disappear from the memory of the operating system at any time. */
+  /**
+   * Checks the copy, because unsynced records can disappear from the memory of the operating system
+   * at any time.
+   */
   private void verify(Path copy, RecoveredEnd recovered) throws IOException {
     long number = recovered.segment();
     try (SegmentReader reader = new SegmentReader(copy, number, owner.seed(number))) {

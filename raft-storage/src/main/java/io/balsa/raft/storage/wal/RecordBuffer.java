@@ -36,7 +36,7 @@ public final class RecordBuffer {
   }
 
   /** Continues after records of groups with numbers up to the given one. */
-  void confirm(int group) {
+  void noteGroup(int group) {
     highestGroup = Math.max(highestGroup, group);
   }
 
@@ -67,7 +67,7 @@ public final class RecordBuffer {
    * @param record has its data in the result of the latest call of {@link #allocate}
    */
   int add(GroupRecord record, long number) {
-    confirm(record.group());
+    noteGroup(record.group());
     return add(record.group(), record.type(), number, record.data().limit());
   }
 

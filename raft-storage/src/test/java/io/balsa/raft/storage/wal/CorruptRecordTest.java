@@ -106,7 +106,7 @@ class CorruptRecordTest {
         }
       }
       assertThat(directory.resolve(FIRST)).doesNotExist();
-      assertThat(busy.usage().segments()).isLessThanOrEqualTo(SegmentCleaner.SMALL);
+      assertThat(busy.usage().segments()).isLessThanOrEqualTo(SegmentCleaner.SLACK);
       assertThat(List.of(quiet, corrupt, busy))
           .filteredOn(LogStore::hasFailed)
           .containsOnly(corrupt);
@@ -137,7 +137,7 @@ class CorruptRecordTest {
       for (int term = 1; term <= 150; term++) {
         log.saveHardState(new HardState(term, null));
       }
-      ((GroupLogStore) log).log.maintain();
+      ((WalLogStore) log).log.maintain();
       assertThat(log.hasFailed()).isTrue();
     }
     assertThat(directory.resolve(FIRST)).exists();

@@ -85,7 +85,7 @@ class FailureTest {
     assertThat(catchThrowable(() -> log.append(entries(6, 6, 1), 0))).hasCause(first);
     assertThat(catchThrowable(() -> log.saveHardState(HardState.INITIAL))).hasCause(first);
     assertThat(catchThrowable(() -> log.read(1, 1, 1))).hasCause(first);
-    ((GroupLogStore) log).log.maintain();
+    ((WalLogStore) log).log.maintain();
     log.close();
     LogStore again = fixture.open();
     assertThat(fixture.all()).startsWith(entries(1, 3, 1).toArray(Entry[]::new));
@@ -99,18 +99,18 @@ class FailureTest {
     log.append(entries(1, 3, 1), 3);
     log.sync();
     int before = DirectoryImage.of(fixture.directory).endOfContent("wal/" + WalFormat.fileName(1));
-    ((GroupLogStore) log).log.maintain();
-    ((GroupLogStore) log).log.maintain();
+    ((WalLogStore) log).log.maintain();
+    ((WalLogStore) log).log.maintain();
     int after = DirectoryImage.of(fixture.directory).endOfContent("wal/" + WalFormat.fileName(1));
     assertThat(after).isEqualTo(before + WalFormat.MARK_RECORD);
     log.append(entries(4, 4, 1), 0);
     log.sync();
     Thread.currentThread().interrupt();
-    ((GroupLogStore) log).log.maintain();
+    ((WalLogStore) log).log.maintain();
     assertThat(Thread.interrupted()).isTrue();
     assertThatThrownBy(log::sync).hasCauseInstanceOf(ClosedByInterruptException.class);
     log.close();
-    ((GroupLogStore) log).log.maintain();
+    ((WalLogStore) log).log.maintain();
     fixture.open();
     assertThat(fixture.all()).isEqualTo(entries(1, 4, 1));
   }
@@ -204,7 +204,7 @@ class FailureTest {
 
   private static void checkFiles(LogStore log) {
     for (int i = 0; i < 100; i++) {
-      ((GroupLogStore) log).log.maintain();
+      ((WalLogStore) log).log.maintain();
     }
   }
 

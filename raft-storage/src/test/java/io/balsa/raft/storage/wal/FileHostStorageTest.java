@@ -252,7 +252,7 @@ class FileHostStorageTest {
       write(host, "orders", 3);
       write(host, "orders", proof.equals("next record") ? 1 : 0);
       for (int round = 0; round < (proof.equals("pause") ? 22 : 1); round++) {
-        ((GroupLogStore) log).log.maintain();
+        ((WalLogStore) log).log.maintain();
       }
       image = DirectoryImage.of(directory);
     }
@@ -265,7 +265,7 @@ class FileHostStorageTest {
   }
 
   @Test
-  void st02_aCorruptListAtTheEndAffectsNoGroup() throws IOException {
+  void st02_aCorruptManifestAtTheEndAffectsNoGroup() throws IOException {
     DirectoryImage image = logOfThreeGroups();
     String last = "wal/" + WalFormat.fileName(lastSegment(parent.resolve("h1")));
     int inList = image.endOfContent(last) - WalFormat.MARK_RECORD - 16;
@@ -416,10 +416,11 @@ class FileHostStorageTest {
   }
 
   /**
-   * Each segment begins with a record and a list, which shows whether an earlier one is missing.
+   * Each segment begins with a record and a manifest, which shows whether an earlier one is
+   * missing.
    */
   @Test
-  void st02_findsAMissingSegmentAlsoIfTheLatestListIsCorrupt() throws IOException {
+  void st02_findsAMissingSegmentAlsoIfTheLatestManifestIsCorrupt() throws IOException {
     logOfThreeGroups();
     Path directory = parent.resolve("h1");
     String last;
@@ -439,13 +440,13 @@ class FileHostStorageTest {
     }
     DirectoryImage image = DirectoryImage.of(directory);
     ByteBuffer segment = ByteBuffer.wrap(image.files().get(last));
-    int list =
+    int manifest =
         WalFormat.SEGMENT_HEADER
             + WalFormat.recordSize(segment.getInt(WalFormat.SEGMENT_HEADER + WalFormat.LENGTH));
-    assertThat(segment.getInt(list + WalFormat.TYPE)).isEqualTo(GroupRecord.LIST);
+    assertThat(segment.getInt(manifest + WalFormat.TYPE)).isEqualTo(GroupRecord.MANIFEST);
     refusesAllGroups(
         image
-            .withFlippedBit(last, list + WalFormat.RECORD_HEADER, new Random(1))
+            .withFlippedBit(last, manifest + WalFormat.RECORD_HEADER, new Random(1))
             .without("wal/" + WalFormat.fileName(1)));
   }
 
@@ -486,7 +487,7 @@ class FileHostStorageTest {
     RecordBuffer records = new RecordBuffer();
     int previous = ByteBuffer.wrap(content).getInt(end + WalFormat.PREVIOUS);
     records.begin(StorageFixture.OWNER.seed(1), previous);
-    records.confirm(2);
+    records.noteGroup(2);
     long lastRecord = ByteBuffer.wrap(content).getLong(end + WalFormat.NUMBER);
     records.mark(WalFormat.MARK, lastRecord, end);
     records.take().get(content, end + WalFormat.MARK_RECORD, WalFormat.MARK_RECORD);
@@ -513,7 +514,7 @@ class FileHostStorageTest {
     DirectoryImage image;
     try (SharedStorage host = open();
         NodeStorage idle = host.group("idle")) {
-      idle.open("idle", StorageFixture.IDENTITY, QUIET); // the log stays open, and has no list
+      idle.open("idle", StorageFixture.IDENTITY, QUIET); // the log stays open, and has no manifest
       write(host, "orders", 5);
       begin = DirectoryImage.of(directory).endOfContent(segment);
       write(host, "young", 3);

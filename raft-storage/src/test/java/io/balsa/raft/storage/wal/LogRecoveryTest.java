@@ -138,7 +138,7 @@ class LogRecoveryTest {
 
   @Test
   void st02_reportsACorruptLastBatch() throws IOException {
-    referenceLog().layOut(fixture.directory); // its last record is a list
+    referenceLog().layOut(fixture.directory); // its last record is a manifest
     fixture.open().append(entries(61, 61, 3), 45);
     fixture.close();
     DirectoryImage image = DirectoryImage.of(fixture.directory);

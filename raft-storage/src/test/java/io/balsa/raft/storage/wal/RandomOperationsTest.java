@@ -59,7 +59,7 @@ class RandomOperationsTest {
     } else if (choice < 7) {
       log.sync();
     } else if (choice == 7) {
-      ((GroupLogStore) log).log.maintain();
+      ((WalLogStore) log).log.maintain();
       checkSomeRange(log);
     } else if (choice == 8) {
       saveHardState(log);

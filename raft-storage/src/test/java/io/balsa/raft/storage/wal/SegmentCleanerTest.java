@@ -45,7 +45,7 @@ class SegmentCleanerTest {
     write(period, bytes);
 
     long needed = 1 + Entry.size(quietEntries) / SEGMENT;
-    assertThat(mostSegments).isLessThan(SegmentCleaner.SMALL + 3 * (int) needed + 3);
+    assertThat(mostSegments).isLessThan(SegmentCleaner.SLACK + 3 * (int) needed + 3);
     assertThat(lastSegment()).as("with the copies").isLessThan(3 * ROUNDS);
   }
 
@@ -64,9 +64,9 @@ class SegmentCleanerTest {
       }
 
       host.delete("large");
-      ((GroupLogStore) busy).log.maintain();
+      ((WalLogStore) busy).log.maintain();
 
-      assertThat(new DataDirectory(directory).segments()).hasSizeLessThan(2 * SegmentCleaner.SMALL);
+      assertThat(new DataDirectory(directory).segments()).hasSizeLessThan(2 * SegmentCleaner.SLACK);
     }
   }
 

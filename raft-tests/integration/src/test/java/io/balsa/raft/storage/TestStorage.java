@@ -8,7 +8,7 @@ import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.NodeStorage;
 import io.balsa.raft.internal.store.SharedStorage;
 import io.balsa.raft.storage.internal.SharedDirectoryStorage;
-import io.balsa.raft.storage.wal.GroupLogStore;
+import io.balsa.raft.storage.wal.WalLogStore;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.WithLimits;
@@ -120,13 +120,13 @@ public final class TestStorage {
 
   /** Returns whether a group of a host can write while this thread syncs the log of the host. */
   public static boolean acceptsWritesDuringSync(LogStore store) {
-    GroupLogStore group = (GroupLogStore) store;
+    WalLogStore group = (WalLogStore) store;
     return !group.isClosed() && group.log.syncs().acceptsWrites();
   }
 
   /** Runs the background work of a store. */
   public static void maintain(LogStore store) {
-    ((GroupLogStore) store).log.maintain();
+    ((WalLogStore) store).log.maintain();
   }
 
   /** Runs its task only when the test does. */

@@ -155,7 +155,7 @@ class SharedLogTest {
     }
   }
 
-  /** The list of the groups at the begin of that segment names the first segment of the log. */
+  /** The manifest at the start of that segment names the first segment of the log. */
   @Test
   void opensAfterAGroupHasBegunASegmentDuringTheRemovalOfOthers() throws Exception {
     List<Entry> large = List.of(new Entry(2, 41, EntryType.COMMAND, new byte[1900]));

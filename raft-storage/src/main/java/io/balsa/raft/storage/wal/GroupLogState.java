@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The log, the term and the vote of one group, as its records describe them. Not thread-safe.
+ * The in-memory state of one group's log: the index of its entries, its term and its vote, as its
+ * records describe them. Not thread-safe.
  *
  * <ul>
  *   <li>The writer and the recovery pass each record to {@link #accept}. So both have the same
@@ -23,27 +24,30 @@ import java.util.UUID;
  *   <li>A missing record does no harm if later records have the state and all entries of the log.
  * </ul>
  */
-public final class GroupLog implements LogExtent {
+public final class GroupLogState implements LogExtent {
   private final int number;
   private final GroupIndex index = new GroupIndex();
   private final TreeMap<Long, Entry> configurations = new TreeMap<>();
 
-  /** The name; null while recovery has found no state record and no list. */
+  /** The name; null while recovery has found no state record and no manifest. */
   private String name;
 
   /** The last state record; null while recovery has found none. */
   private GroupRecord.State state;
 
+  /** The number of the segment that has {@link #state}. */
   private long stateSegment;
 
   /** The position before the first entry. */
   private LogPosition start = LogPosition.ZERO;
 
   private long commitIndex;
+
+  /** The number of the last record of this group. */
   private long lastRecord;
 
-  /** The first index that corruption affects, 0 if the group is not damaged. */
-  private long damagedFrom;
+  /** The first index that corruption affects, 0 if the group is not corrupt. */
+  private long corruptFrom;
 
   /** The first index that a missing record can affect, 0 if no record is missing. */
   private long missingFrom;
@@ -54,10 +58,13 @@ public final class GroupLog implements LogExtent {
   /** The index from which on all entries were written after the latest missing record. */
   private long intactFrom;
 
-  /** The corruption that was found while the log was open, or null. Any thread may read it. */
+  /**
+   * The corruption that was found while the log was open, and not by recovery, or null. Any thread
+   * may read it.
+   */
   private volatile CorruptDataException corruption;
 
-  GroupLog(int number) {
+  GroupLogState(int number) {
     this.number = number;
   }
 
@@ -68,7 +75,7 @@ public final class GroupLog implements LogExtent {
         GroupIndex.Run run = record.run(location);
         boolean isTermKnown = state != null && !lacksState;
         if (run.first() <= commitIndex || (isTermKnown && run.term() > hardState().term())) {
-          markDamaged();
+          markCorrupt();
         }
         intactFrom = Math.min(intactFrom, run.first());
         if (run.first() <= last().index()) {
@@ -82,7 +89,7 @@ public final class GroupLog implements LogExtent {
         index.move(record.run(location));
         addConfigurations(record);
       }
-      default -> save(location, record);
+      default -> acceptState(location, record);
     }
     lastRecord = location.number();
   }
@@ -94,9 +101,9 @@ public final class GroupLog implements LogExtent {
     }
   }
 
-  private void save(RecordLocation location, GroupRecord record) {
+  private void acceptState(RecordLocation location, GroupRecord record) {
     if (record.state().hardState().term() < hardState().term()) {
-      markDamaged();
+      markCorrupt();
     }
     state = record.state();
     name = state.name();
@@ -144,54 +151,57 @@ public final class GroupLog implements LogExtent {
     intactFrom = Long.MAX_VALUE;
   }
 
-  /** Marks for good that the entries, the term or the vote of the group can be wrong. */
-  void markDamaged() {
-    if (damagedFrom == 0) {
-      damagedFrom = last().index() + 1;
+  /** Marks the group as corrupt, permanently: its entries, its term or its vote can be wrong. */
+  void markCorrupt() {
+    if (corruptFrom == 0) {
+      corruptFrom = last().index() + 1;
     }
   }
 
-  /** Marks the damage of a group that may be open. */
-  void markCorrupt(CorruptDataException found) {
-    markDamaged();
+  /** Marks the group as corrupt while it may be open, so that its store fails from now on. */
+  void fail(CorruptDataException found) {
+    markCorrupt();
     corruption = found;
   }
 
-  boolean isDamaged() {
-    return damagedFrom > 0;
+  boolean isCorrupt() {
+    return corruptFrom > 0;
   }
 
-  /** Returns whether {@link #checkNotCorrupt} fails. Thread-safe. */
-  boolean isCorrupt() {
+  /** Returns whether {@link #checkNotFailed} fails. Thread-safe. */
+  boolean hasFailed() {
     return corruption != null;
   }
 
   /** Throws the corruption that was found while the log was open. Thread-safe. */
-  void checkNotCorrupt() throws CorruptDataException {
+  void checkNotFailed() throws CorruptDataException {
     if (corruption != null) {
       throw corruption;
     }
   }
 
-  /** Marks the damage if the log lacks an entry from its start on, or may need a missing record. */
-  void checkIsComplete() {
+  /**
+   * Marks the group as corrupt if the log lacks an entry from its start on, or may need a missing
+   * record.
+   */
+  void markIfIncomplete() {
     if (lacksState || intactFrom > start.index() + 1) {
-      markDamagedFrom(missingFrom);
+      markCorruptFrom(missingFrom);
     }
     long gap = index.firstGap(start.index());
     if (state == null || gap <= last().index()) {
-      markDamagedFrom(gap);
+      markCorruptFrom(gap);
     }
   }
 
-  private void markDamagedFrom(long first) {
-    damagedFrom = damagedFrom == 0 ? first : Math.min(damagedFrom, first);
+  private void markCorruptFrom(long first) {
+    corruptFrom = corruptFrom == 0 ? first : Math.min(corruptFrom, first);
   }
 
   /** Returns the first index that a problem with the log or the latest snapshot affects. */
   long firstAffectedIndex(SnapshotMetadata snapshot) {
     long covered = snapshot == null ? 0 : snapshot.index();
-    return isDamaged() ? damagedFrom : covered + (start.index() > covered ? 1 : 0);
+    return isCorrupt() ? corruptFrom : covered + (start.index() > covered ? 1 : 0);
   }
 
   @Override
@@ -199,12 +209,15 @@ public final class GroupLog implements LogExtent {
     return snapshot == null || toRecoveredLog().contains(snapshot.last());
   }
 
-  /** Returns whether no record up to a segment is needed. */
+  /** Returns whether this group needs no record in the given segment or an earlier one. */
   boolean isIndependentOf(long segment) {
-    return isDamaged() || (stateSegment > segment && index.oldestSegment() > segment);
+    return isCorrupt() || (stateSegment > segment && index.oldestSegment() > segment);
   }
 
-  /** Returns the log as the next start finds it, which continues it after the latest snapshot. */
+  /**
+   * Returns the log as the node finds it at its next start: empty after the latest snapshot, if it
+   * lacks the last entry of that snapshot.
+   */
   public RecoveredLog toRecoveredLog(SnapshotMetadata snapshot) {
     if (!reaches(snapshot)) {
       LogPosition covered = snapshot.last();
@@ -233,7 +246,7 @@ public final class GroupLog implements LogExtent {
     return name;
   }
 
-  /** Sets the name that a list has. */
+  /** Sets the name from a manifest. */
   void setName(String newName) {
     name = newName;
   }

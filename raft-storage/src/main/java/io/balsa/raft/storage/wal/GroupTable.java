@@ -13,46 +13,50 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * All groups in a log. Not thread-safe.
+ * The {@link GroupLogState} of each group in a {@link SharedLog}, by number and by name. During
+ * recovery, it also works out which groups have lost a record to corruption. Not thread-safe.
  *
  * <ul>
  *   <li>The writer and the recovery pass each record to {@link #accept}.
  *   <li>After corruption, the numbers of the missing records are known. A group has lost one if its
- *       next record, or the next list of all groups, refers to it. The group is damaged then,
- *       unless later records make the lost one obsolete.
- *   <li>If neither follows, the group may have lost its last record. It counts as damaged, too,
+ *       next record, or the next {@linkplain GroupRecord#MANIFEST manifest}, refers to it. The
+ *       group is corrupt then, unless later records make the lost one obsolete.
+ *   <li>If neither follows, the group may have lost its last record. It counts as corrupt, too,
  *       unless all missing records are known to belong to other groups.
  *   <li>If the creation of a group is missing, the log is refused: the group would begin again
  *       without its vote and its entries.
  *   <li>The number of a deleted group is never used again, because its files or records may remain.
  * </ul>
  */
-public final class GroupLogs {
-  private static final String DAMAGED = "a record of the group is corrupt or missing";
+public final class GroupTable {
+  private static final String CORRUPT_RECORD = "a record of the group is corrupt or missing";
 
-  private final Map<Integer, GroupLog> groups = new TreeMap<>();
-  private final Map<String, GroupLog> names = new ConcurrentSkipListMap<>();
+  private final Map<Integer, GroupLogState> groups = new TreeMap<>();
+  private final Map<String, GroupLogState> names = new ConcurrentSkipListMap<>();
 
   /** The highest number that a group has ever had. */
   private int highest;
 
-  /** No group up to this number is missing. Lower than {@link #highest} only after corruption. */
-  private int known;
+  /**
+   * All groups up to this number are accounted for. Lower than {@link #highest} only after
+   * corruption.
+   */
+  private int knownUpTo;
 
-  /** The number of the last record before the log. */
-  private long removed;
+  /** The number of the last record in the segments that were removed. */
+  private long removedUpTo;
 
-  /** The number of the first segment that the log needs, according to the latest list. */
+  /** The number of the first segment that the log needs, according to the latest manifest. */
   private long firstSegment = 1;
 
-  /** The number of the last missing record, 0 if a list has followed. */
-  private long lost;
+  /** The number of the last missing record, 0 if a manifest has followed. */
+  private long lastMissing;
 
-  /** The number of the first missing record since the latest list. */
-  private long firstLost = Long.MAX_VALUE;
+  /** The number of the first missing record since the latest manifest. */
+  private long firstMissing = Long.MAX_VALUE;
 
-  /** How many missing records since the latest list no later record refers to. */
-  private long unclaimed;
+  /** How many of the missing records since the latest manifest are of an unknown group. */
+  private long unattributed;
 
   /** The first corruption that has destroyed records; null if there is none. */
   private Corruption corruption;
@@ -68,23 +72,23 @@ public final class GroupLogs {
 
   /** Begins after records that were removed because no group needed them. */
   void beginAfter(long lastRemoved) {
-    removed = lastRemoved;
+    removedUpTo = lastRemoved;
   }
 
   void accept(RecordLocation location, GroupRecord record) {
-    confirm(record.group());
-    if (record.group() == known + 1 && !GroupRecord.hasEntries(record.type())) {
-      known++;
+    noteGroup(record.group());
+    if (record.group() == knownUpTo + 1 && !GroupRecord.hasEntries(record.type())) {
+      knownUpTo++;
     }
     switch (record.type()) {
-      case GroupRecord.LIST -> compare(record);
+      case GroupRecord.MANIFEST -> acceptManifest(record);
       case GroupRecord.DELETED -> remove(groups.get(record.group()));
       default -> {
-        GroupLog group = groups.computeIfAbsent(record.group(), GroupLog::new);
-        boolean valid = !group.isDamaged();
-        boolean hasLostRecord = checkLast(group, record.previous());
+        GroupLogState group = groups.computeIfAbsent(record.group(), GroupLogState::new);
+        boolean wasIntact = !group.isCorrupt();
+        boolean hasLostRecord = detectLoss(group, record.previous());
         group.accept(location, record);
-        if (valid && (hasLostRecord || group.isDamaged())) {
+        if (wasIntact && (hasLostRecord || group.isCorrupt())) {
           report(
               new Corruption(
                   location.segment(),
@@ -99,23 +103,27 @@ public final class GroupLogs {
   }
 
   /** Notes that a group with this number has existed. */
-  void confirm(int group) {
+  void noteGroup(int group) {
     highest = Math.max(highest, group);
   }
 
-  /** Notes and returns whether a group has lost its last record. */
-  private boolean checkLast(GroupLog group, long expected) {
-    boolean isLost = expected > removed && expected != group.lastRecord();
+  /**
+   * Returns whether a group has lost its last record, and notes the loss.
+   *
+   * @param expected the number of that record, according to the group's next record or a manifest
+   */
+  private boolean detectLoss(GroupLogState group, long expected) {
+    boolean isLost = expected > removedUpTo && expected != group.lastRecord();
     if (isLost) {
       group.markMissing();
       boolean isMissing =
-          expected > group.lastRecord() && expected >= firstLost && expected <= lost;
-      unclaimed -= isMissing ? 1 : 0;
+          expected > group.lastRecord() && expected >= firstMissing && expected <= lastMissing;
+      unattributed -= isMissing ? 1 : 0;
     }
     return isLost;
   }
 
-  private void remove(GroupLog group) {
+  private void remove(GroupLogState group) {
     if (group != null) {
       groups.remove(group.number());
       if (group.name() != null) {
@@ -124,30 +132,31 @@ public final class GroupLogs {
     }
   }
 
-  private void compare(GroupRecord list) {
-    confirm(list.highestGroup());
-    known = highest;
-    firstSegment = list.firstSegment();
-    List<GroupRecord.Element> elements = list.list();
+  /** Makes the table match a manifest, and notes the groups that have lost a record. */
+  private void acceptManifest(GroupRecord manifest) {
+    noteGroup(manifest.highestGroup());
+    knownUpTo = highest;
+    firstSegment = manifest.firstSegment();
+    List<GroupRecord.Element> elements = manifest.elements();
     Set<Integer> numbers =
         elements.stream().map(GroupRecord.Element::group).collect(Collectors.toSet());
-    for (GroupLog group : List.copyOf(groups.values())) {
+    for (GroupLogState group : List.copyOf(groups.values())) {
       if (!numbers.contains(group.number())) {
         remove(group);
       }
     }
     for (GroupRecord.Element element : elements) {
-      GroupLog group = groups.computeIfAbsent(element.group(), GroupLog::new);
+      GroupLogState group = groups.computeIfAbsent(element.group(), GroupLogState::new);
       group.setName(element.name());
       names.put(element.name(), group);
       if (element.lastRecord() == GroupRecord.LOST) {
-        group.markDamaged();
+        group.markCorrupt();
       }
-      checkLast(group, element.lastRecord());
+      detectLoss(group, element.lastRecord());
     }
-    lost = 0;
-    firstLost = Long.MAX_VALUE;
-    unclaimed = 0;
+    lastMissing = 0;
+    firstMissing = Long.MAX_VALUE;
+    unattributed = 0;
   }
 
   /**
@@ -159,18 +168,18 @@ public final class GroupLogs {
   void skip(long from, long upTo) {
     groups.values().forEach(group -> group.index().endRun());
     if (from <= upTo) {
-      lost = upTo;
-      firstLost = Math.min(firstLost, from);
-      unclaimed += upTo - from + 1;
+      lastMissing = upTo;
+      firstMissing = Math.min(firstMissing, from);
+      unattributed += upTo - from + 1;
       groups.values().stream()
           .filter(group -> group.lastRecord() >= from)
-          .forEach(GroupLog::markDamaged);
+          .forEach(GroupLogState::markCorrupt);
     }
   }
 
-  /** Notes that one of the missing records was a list, which belongs to no group. */
-  void skipList() {
-    unclaimed--;
+  /** Notes that one of the missing records was a manifest, which belongs to no group. */
+  void skipManifest() {
+    unattributed--;
   }
 
   /** Stores where the log is corrupt. Later calls have no effect. */
@@ -187,15 +196,15 @@ public final class GroupLogs {
    * @param snapshot the latest snapshot of the group; null if there is none
    * @throws CorruptDataException if a record of the group, or the snapshot, is corrupt or missing
    */
-  public void check(DataDirectory directory, GroupLog group, SnapshotMetadata snapshot)
+  public void check(DataDirectory directory, GroupLogState group, SnapshotMetadata snapshot)
       throws CorruptDataException {
-    group.checkNotCorrupt();
-    String fault = group.isDamaged() ? DAMAGED : group.fault(snapshot);
+    group.checkNotFailed();
+    String fault = group.isCorrupt() ? CORRUPT_RECORD : group.whyUnusable(snapshot);
     if (fault == null) {
       return;
     }
     Path snapshots = directory.snapshots(group.number());
-    String file = (group.isDamaged() ? directory.wal() : snapshots).toString();
+    String file = (group.isCorrupt() ? directory.wal() : snapshots).toString();
     long offset = 0;
     if (corruption != null) {
       file = directory.segment(corruption.segment).toString();
@@ -206,35 +215,38 @@ public final class GroupLogs {
   }
 
   /** Ends the recovery. */
-  void finish() {
-    for (GroupLog group : groups.values()) {
-      if (unclaimed != 0 && group.lastRecord() < lost) {
-        group.markDamaged();
+  void endRecovery() {
+    for (GroupLogState group : groups.values()) {
+      if (unattributed != 0 && group.lastRecord() < lastMissing) {
+        group.markCorrupt();
       }
-      group.checkIsComplete();
+      group.markIfIncomplete();
     }
   }
 
   /**
-   * Returns why any group can have lost data, null if the damage is limited to known groups.
+   * Returns the corruption for which the whole log must be refused, because any group can have lost
+   * data. Returns null if the corruption is limited to known groups, or there is none.
    *
    * @param first the number of the first segment that was found
    */
-  Corruption totalLoss(long first) {
-    if (firstSegment >= first && known == highest) {
+  Corruption fatalCorruption(long first) {
+    if (firstSegment >= first && knownUpTo == highest) {
       return null;
     }
-    // After the loss of the latest list, it is unknown whether the segment was removed on purpose.
-    return lost > 0 ? corruption : new Corruption(first - 1, 0, "the segment is missing");
+    // Without the latest manifest, it is unknown whether the segment was removed on purpose.
+    return lastMissing > 0 ? corruption : new Corruption(first - 1, 0, "the segment is missing");
   }
 
-  /** Returns the number of the first segment that a group needs, according to the latest list. */
+  /**
+   * Returns the number of the first segment that a group needs, according to the latest manifest.
+   */
   long firstSegment() {
     return firstSegment;
   }
 
   /** Returns the group with a name, null if there is none. */
-  GroupLog find(String name) {
+  GroupLogState find(String name) {
     return names.get(name);
   }
 
@@ -243,7 +255,7 @@ public final class GroupLogs {
     return Collections.unmodifiableSet(names.keySet());
   }
 
-  public Collection<GroupLog> all() {
+  public Collection<GroupLogState> all() {
     return groups.values();
   }
 

@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.util.List;
 
 /** The log of one group in the {@link SharedLog} of a host. Thread-safe. */
-public final class GroupLogStore extends GroupStore {
+public final class WalLogStore extends AbstractLogStore {
   public final SharedLog log;
-  private final GroupLog group;
+  private final GroupLogState group;
   private final RecoveredLog recovered;
 
-  GroupLogStore(
+  WalLogStore(
       SharedLog log,
-      GroupLog group,
+      GroupLogState group,
       DataDirectory directory,
       Identity identity,
       Environment environment,
@@ -39,7 +39,7 @@ public final class GroupLogStore extends GroupStore {
 
   private void checkUsable() throws IOException {
     snapshots.checkUsable();
-    group.checkNotCorrupt();
+    group.checkNotFailed();
   }
 
   @Override
@@ -86,7 +86,7 @@ public final class GroupLogStore extends GroupStore {
 
   @Override
   public boolean hasFailed() {
-    return log.hasFailed() || group.isCorrupt();
+    return log.hasFailed() || group.hasFailed();
   }
 
   @Override
@@ -96,7 +96,7 @@ public final class GroupLogStore extends GroupStore {
 
   @Override
   public StorageUsage usage() throws IOException {
-    group.checkNotCorrupt();
+    group.checkNotFailed();
     return log.usage(group, snapshotIndex());
   }
 }

@@ -16,13 +16,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The files of one group: its snapshots and its mark of divergence. A subclass adds the log.
- * Thread-safe.
+ * The part of a group's store that does not depend on where its log is: the snapshots, and the file
+ * that marks the replica as diverged. A subclass adds the log. Thread-safe.
  *
  * <p>After a failed write to the log, the stores of all groups fail. A corrupt entry or the failure
  * of a snapshot affects its group only.
  */
-public abstract class GroupStore implements LogStore {
+public abstract class AbstractLogStore implements LogStore {
   public static final String DIVERGED = "diverged";
 
   public final FileSnapshots snapshots;
@@ -34,7 +34,7 @@ public abstract class GroupStore implements LogStore {
   private final Identity identity;
   private final Closeable onClose;
 
-  public GroupStore(
+  public AbstractLogStore(
       DataDirectory directory,
       int number,
       String name,
