@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds the running members whose checkpoint differs from that of the leader. A difference is only
- * reported here: a replica stops when it applies the values of the majority.
+ * Finds the running members whose hashes at a checkpoint entry differ from the leader's. This class
+ * only reports a difference. A replica stops itself later, when it applies a checkpoint entry with
+ * the hashes of the majority, and its own differ.
  */
 final class ReplicaComparison {
   private final Measurements measurements;
@@ -23,9 +24,10 @@ final class ReplicaComparison {
 
   private Checkpoint latest = Checkpoint.NONE;
 
-  /** The leader need not wait for the slowest member, whose report may have this checkpoint. */
+  /** The checkpoint before {@link #latest}, which a slow member may still report. */
   private Checkpoint previous = Checkpoint.NONE;
 
+  /** The latest checkpoint whose difference the metrics have counted. */
   private long countedIndex;
 
   ReplicaComparison(Measurements measurements) {
@@ -108,7 +110,7 @@ final class ReplicaComparison {
     return differing.containsKey(member);
   }
 
-  /** A member may return with another release. */
+  /** Forgets the difference of a member, which may return with another release. */
   void onDisconnected(NodeId member) {
     differing.remove(member);
   }

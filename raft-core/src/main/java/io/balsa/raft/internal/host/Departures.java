@@ -8,10 +8,18 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The groups that have left a host. Thread-safe, and never blocks. */
+/**
+ * What a host remembers of the groups that have left it: a tombstone for each cluster that was
+ * deleted or whose creation was abandoned, and a trace for each group that has moved away.
+ * Thread-safe, and never blocks.
+ */
 public final class Departures {
   private final Set<Departure> tombstones = ConcurrentHashMap.newKeySet();
+
+  /** The names whose latest departure is a deletion. */
   private final Set<String> deletedNames = ConcurrentHashMap.newKeySet();
+
+  /** The traces: the id of the cluster that has moved away, by group. */
   private final Map<String, UUID> moved = new ConcurrentHashMap<>();
 
   /** Creates the set from the stored departures, the oldest first. */
@@ -29,12 +37,13 @@ public final class Departures {
     }
     if (departure.kind() == Kind.MOVED) {
       moved.put(departure.group(), departure.clusterId());
-    } else if (!departure.clusterId().equals(new UUID(0, 0))) { // the id of each node that joins
+    } else if (!departure.clusterId().equals(new UUID(0, 0))) {
+      // Joining nodes have this cluster id, too, so a tombstone for it would apply to them.
       tombstones.add(departure);
     }
   }
 
-  /** Returns whether a cluster has a tombstone of either kind. */
+  /** Returns whether a cluster was deleted, or its creation abandoned. */
   public boolean isDeleted(String group, UUID clusterId) {
     return tombstones.contains(new Departure(group, clusterId, Kind.DELETED))
         || isAbandoned(group, clusterId);

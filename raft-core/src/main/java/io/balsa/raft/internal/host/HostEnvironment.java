@@ -29,10 +29,13 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 public final class HostEnvironment implements Environment, AutoCloseable {
-  /** The log of a group between two snapshots. So 64 busy groups need the space of one node. */
+  /**
+   * The growth of a group's log between two snapshots. So 64 busy groups need the space of one
+   * node.
+   */
   private static final long SNAPSHOT_BYTES = 4 << 20;
 
-  private final Environment machine;
+  private final Environment base;
   private final Limits limits;
   private final long tickNanos;
   private final HostLink link;
@@ -48,7 +51,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   /**
    * Starts the threads.
    *
-   * @param machine creates the threads
+   * @param base the environment of the process, which creates the threads
    * @param host the id of the host, for the names of the threads
    * @param transport runs the event loops
    * @param electionTimeout the time between two runs of the watchdog
@@ -56,45 +59,45 @@ public final class HostEnvironment implements Environment, AutoCloseable {
    * @param watchdog runs the watchdogs of the groups, on a thread for application code
    */
   public HostEnvironment(
-      Environment machine,
+      Environment base,
       String host,
       PacketTransport transport,
       Duration electionTimeout,
       HostLink link,
       Runnable watchdog) {
-    this.machine = machine;
+    this.base = base;
     this.watchdog = watchdog;
-    limits = ofGroup(machine.limits());
+    limits = ofGroup(base.limits());
     watchdogNanos = electionTimeout.toNanos();
     tickNanos = watchdogNanos / HostLink.TICKS;
     this.link = link;
-    watchdogRanAt = machine.nanoTime();
-    logLimiter = new LogLimiter(20, Duration.ofMinutes(1), machine::nanoTime);
+    watchdogRanAt = base.nanoTime();
+    logLimiter = new LogLimiter(20, Duration.ofMinutes(1), base::nanoTime);
     String name = "balsa-" + host;
-    log = new RunnerPool(machine, number -> machine.runner(name + "-log", 0), 1, () -> {});
+    log = new RunnerPool(base, number -> base.runner(name + "-log", 0), 1, () -> {});
     application =
         new RunnerPool(
-            machine,
+            base,
             // An application runner would spin after each round, although the next one is far away.
-            number -> machine.runner(name + "-service-" + number, watchdogNanos),
+            number -> base.runner(name + "-service-" + number, watchdogNanos),
             Integer.MAX_VALUE,
             this::runWatchdogIfDue);
     snapshots =
         new RunnerPool(
-            machine,
-            number -> machine.snapshotRunner(name + "-snapshots-" + number),
+            base,
+            number -> base.snapshotRunner(name + "-snapshots-" + number),
             Integer.MAX_VALUE,
             () -> {});
     loops =
         new RunnerPool(
-            machine,
-            number -> transport.runner(machine, name + "-loop", Duration.ofNanos(tickNanos)),
+            base,
+            number -> transport.runner(base, name + "-loop", Duration.ofNanos(tickNanos)),
             1,
             this::tickIfDue);
     loops.producesFor(log, application);
     log.producesFor(loops);
     try {
-      application.start(machine.processors());
+      application.start(base.processors());
       snapshots.start(2);
       log.start(1);
       loops.start(1);
@@ -105,7 +108,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   private void tickIfDue() {
-    long now = machine.nanoTime();
+    long now = base.nanoTime();
     if (now - loops.tickedAt >= tickNanos) {
       loops.tick(now);
       log.tick(now);
@@ -116,7 +119,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   }
 
   private void runWatchdogIfDue() {
-    long now = machine.nanoTime();
+    long now = base.nanoTime();
     if (now - watchdogRanAt >= watchdogNanos) {
       watchdogRanAt = now;
       watchdog.run();
@@ -146,22 +149,22 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   @Override
   public int processors() {
-    return machine.processors();
+    return base.processors();
   }
 
   @Override
   public long nanoTime() {
-    return machine.nanoTime();
+    return base.nanoTime();
   }
 
   @Override
   public void await(CompletableFuture<?> future, Duration limit) {
-    machine.await(future, limit);
+    base.await(future, limit);
   }
 
   @Override
   public Instant wallClock() {
-    return machine.wallClock();
+    return base.wallClock();
   }
 
   /**
@@ -176,7 +179,7 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   @Override
   public RandomGenerator random() {
-    return machine.random();
+    return base.random();
   }
 
   /** Returns the limits of one group. A host has many groups, most of which are idle. */
@@ -204,17 +207,17 @@ public final class HostEnvironment implements Environment, AutoCloseable {
 
   @Override
   public StateMachine instrument(StateMachine stateMachine) {
-    return machine.instrument(stateMachine);
+    return base.instrument(stateMachine);
   }
 
   @Override
   public RaftObserver observer(String group) {
-    return machine.observer(group);
+    return base.observer(group);
   }
 
   /** Runs a task once on a thread of its own, and waits at most 5 s for its end. */
   public void runWithTimeout(Runnable task) {
-    Runner runner = machine.runner("balsa-close", 0);
+    Runner runner = base.runner("balsa-close", 0);
     AtomicBoolean isDue = new AtomicBoolean(true); // the stop can cause a second poll
     runner.start(
         () -> {

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * The state machines that a host has asked for, and has not closed yet. A group has at most one,
- * which outlives its node while a call blocks. Thread-safe.
+ * The state machines that a host has obtained from the application's factory, and has not closed
+ * yet. A group has at most one, which outlives its node while a call blocks. Thread-safe.
  */
 public final class OpenStateMachines {
   private static final BackgroundLogger LOG = new BackgroundLogger(OpenStateMachines.class);

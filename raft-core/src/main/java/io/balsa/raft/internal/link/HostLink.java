@@ -31,8 +31,13 @@ import java.util.function.Consumer;
  * node has one, too.
  *
  * <ul>
- *   <li>The nodes of each group announce their identities to each other: {@link
- *       Packet.HostedGroups}. They repeat them until they accept each other.
+ *   <li>The nodes of each group announce their <i>identities</i> to each other: a {@link
+ *       HostedGroup} with the ids of the sender's cluster and data. They resend them until they
+ *       accept each other; {@link GroupLink} has the handshake.
+ *   <li>The packets from one node to another carry the number of a <i>channel</i>, by which this
+ *       class finds the receiving group.
+ *   <li>An <i>absence</i> is an identity which says that this process runs no node of a cluster,
+ *       for example because the node has closed.
  *   <li>A host sends heartbeats, because its idle groups send none. A standalone node only replies.
  *   <li>The transport is never called under the lock: see {@link #flush}.
  * </ul>
@@ -51,7 +56,10 @@ public final class HostLink implements PacketTransport.Receiver {
   /** The ticks without a heartbeat after which a process counts as disconnected. */
   private static final int SILENT_TICKS = 2 * TICKS;
 
-  /** The time for which a host can repeat an absence. Quiescent nodes wake much more often. */
+  /**
+   * How long a host keeps the absence of a closed node, to resend it. A quiescent node that has
+   * missed it wakes much sooner, and then sends to the closed channel.
+   */
   private static final long ABSENCE_NANOS = Duration.ofHours(1).toNanos();
 
   /** The maximum number of identities in a packet. */
@@ -61,7 +69,7 @@ public final class HostLink implements PacketTransport.Receiver {
   private static final int RANDOM_BITS = 20;
 
   /** Starts and deletes the groups of a host. The methods return quickly. */
-  public interface Owner {
+  public interface Lifecycle {
     /** Another process has reported this host's membership status in a cluster. */
     void onStanding(HostedGroup report);
 
@@ -77,29 +85,35 @@ public final class HostLink implements PacketTransport.Receiver {
   /** The sender and the receiver of the packets on a channel. */
   private record Channel(ProcessId from, String group, Link.Receiver to) {}
 
-  /** The report of a closed node, and its time. */
+  /** The report that a node has closed, and its time. */
   private record Absence(HostedGroup report, long at) {}
 
   private final NodeId self;
   private final Environment environment;
 
   /** Null for a standalone node. */
-  private final Owner owner;
+  private final Lifecycle lifecycle;
 
   final PacketTransport transport;
   final long electionNanos;
 
-  /** The time after which a node repeats an identity that the other node has not accepted. */
-  final long repeatNanos;
+  /** The time after which a node resends an identity that the other node has not accepted. */
+  final long resendNanos;
 
-  final DownloadTurns downloads = new DownloadTurns();
+  final DownloadLimiter downloads = new DownloadLimiter();
 
   private final Map<Long, Channel> channels = new ConcurrentHashMap<>();
 
-  /** By the closed channels. They outlive the connections, because a delayed identity can, too. */
+  /**
+   * The absences by the number of the closed channel. They outlive the connections, because a
+   * delayed identity can, too.
+   */
   private final Map<Long, Absence> absences = new HashMap<>();
 
-  /** The links until their nodes are closed. A failed node still tells clients its reason. */
+  /**
+   * The links by group. That of a failed node stays until the node is closed, to tell clients why
+   * it has failed.
+   */
   private final Map<String, GroupLink> groups = new ConcurrentSkipListMap<>();
 
   private final NavigableMap<ProcessId, RemoteProcess> processes = new TreeMap<>();
@@ -110,19 +124,19 @@ public final class HostLink implements PacketTransport.Receiver {
   private boolean haveAddressesChanged;
   private boolean isFlushing;
 
-  /** Creates the link. {@code owner} is null for a standalone node. */
+  /** Creates the link. {@code lifecycle} is null for a standalone node. */
   public HostLink(
       NodeId self,
       PacketTransport transport,
       Environment environment,
       Duration electionTimeout,
-      Owner owner) {
+      Lifecycle lifecycle) {
     this.self = self;
     this.transport = transport;
     this.environment = environment;
-    this.owner = owner;
+    this.lifecycle = lifecycle;
     electionNanos = electionTimeout.toNanos();
-    repeatNanos = Math.min(electionNanos, Duration.ofSeconds(1).toNanos());
+    resendNanos = Math.min(electionNanos, Duration.ofSeconds(1).toNanos());
   }
 
   /** Starts the transport; see {@link PacketTransport#start}. */
@@ -151,7 +165,10 @@ public final class HostLink implements PacketTransport.Receiver {
 
   // ---- time
 
-  /** Called at each tick of a host. During a pause of this process, no other becomes silent. */
+  /**
+   * Called at each tick of a host. Silence is counted in ticks, so that a pause of this process
+   * does not make the others seem disconnected.
+   */
   public void tick(long now) {
     synchronized (this) {
       absences.values().removeIf(absence -> now - absence.at >= ABSENCE_NANOS);
@@ -164,11 +181,11 @@ public final class HostLink implements PacketTransport.Receiver {
             }
           });
     }
-    repeatIdentities(now);
+    resendIdentities(now);
   }
 
   /** Announces the identities that other processes may have missed. */
-  void repeatIdentities(long now) {
+  void resendIdentities(long now) {
     synchronized (this) {
       processes.forEach(
           (id, process) -> {
@@ -209,7 +226,7 @@ public final class HostLink implements PacketTransport.Receiver {
 
   private void checkLater(RemoteProcess process) {
     if (process.dueAt == null) {
-      process.dueAt = nanoTime() + repeatNanos;
+      process.dueAt = nanoTime() + resendNanos;
     }
   }
 
@@ -218,7 +235,7 @@ public final class HostLink implements PacketTransport.Receiver {
   }
 
   boolean isDeleted(String group, UUID clusterId) {
-    return owner != null && owner.isDeleted(group, clusterId);
+    return lifecycle != null && lifecycle.isDeleted(group, clusterId);
   }
 
   private boolean isConnected(NodeId other) {
@@ -314,14 +331,17 @@ public final class HostLink implements PacketTransport.Receiver {
     batch.forEach(identity -> process.unsent.remove(identity.name()));
     process.needsPacket = false;
     return () -> {
-      if (!transport.send(to, 0, new Packet.HostedGroups(batch, owner != null))) {
-        keepForLater(process, batch);
+      if (!transport.send(to, 0, new Packet.HostedGroups(batch, lifecycle != null))) {
+        requeue(process, batch);
       }
     };
   }
 
-  /** Quiescent followers wake only by the report of a closed leader, so no identity is given up. */
-  private synchronized void keepForLater(RemoteProcess process, List<HostedGroup> batch) {
+  /**
+   * Requeues identities that the transport has refused. None may be dropped, because quiescent
+   * followers learn only from its absence that their leader has closed.
+   */
+  private synchronized void requeue(RemoteProcess process, List<HostedGroup> batch) {
     process.isCongested = true;
     batch.forEach(identity -> process.unsent.putIfAbsent(identity.name(), identity));
   }
@@ -348,17 +368,17 @@ public final class HostLink implements PacketTransport.Receiver {
     Channel open = channels.get(channel);
     if (open != null && open.from.equals(from)) {
       if (packet instanceof Packet.SnapshotChunk) {
-        downloads.end(open.group);
+        downloads.release(open.group);
       }
       open.to.received(from.node(), packet);
     } else {
-      repeatAbsence(from, channel);
+      resendAbsence(from, channel);
       flush();
     }
   }
 
-  /** A process that still sends to a closed node has missed its report. */
-  private synchronized void repeatAbsence(ProcessId to, long channel) {
+  /** Resends an absence, because a process that still sends to a closed node has missed it. */
+  private synchronized void resendAbsence(ProcessId to, long channel) {
     Absence absence = absences.get(channel);
     if (absence == null) {
       return;
@@ -377,7 +397,7 @@ public final class HostLink implements PacketTransport.Receiver {
       return;
     }
     process.silentTicks = 0;
-    process.needsPacket |= !process.isAlive || (packet.needsReply() && owner == null);
+    process.needsPacket |= !process.isAlive || (packet.needsReply() && lifecycle == null);
     if (!process.isAlive) {
       process.isAlive = true;
       announceAll(from.node());
@@ -390,21 +410,21 @@ public final class HostLink implements PacketTransport.Receiver {
 
   private void onIdentity(ProcessId from, HostedGroup identity) {
     String name = identity.name();
-    if (owner != null && identity.clusterId() != null) {
+    if (lifecycle != null && identity.clusterId() != null) {
       boolean claimsName =
           identity.incarnation() != null || identity.standing() == Standing.NAME_TAKEN;
-      if (claimsName && owner.isDeleted(name, identity.clusterId())) {
+      if (claimsName && lifecycle.isDeleted(name, identity.clusterId())) {
         announce(from, absence(name, identity.clusterId(), Standing.DELETED));
         return;
       } else if (identity.standing() != Standing.UNKNOWN) {
-        owner.onStanding(identity);
+        lifecycle.onStanding(identity);
       }
     }
     GroupLink group = groups.get(name);
     if (group != null) {
       group.onAnnounced(from, identity);
-    } else if (owner != null && identity.standing() == Standing.FOUNDING_MEMBER) {
-      UUID moved = owner.movedCluster(name);
+    } else if (lifecycle != null && identity.standing() == Standing.FOUNDING_MEMBER) {
+      UUID moved = lifecycle.movedCluster(name);
       if (moved != null && !moved.equals(identity.clusterId())) {
         announce(from, absence(name, moved, Standing.NAME_TAKEN));
       }
@@ -428,14 +448,14 @@ public final class HostLink implements PacketTransport.Receiver {
   private void onLost(ProcessId peer) {
     groups.values().forEach(group -> group.onLost(peer));
     if (isConnected(peer.node())) {
-      announceAll(peer.node()); // a restarted process has waited for this place
+      announceAll(peer.node()); // another process with this id, after a restart, can take over now
     }
   }
 
   @Override
   public void clientRequested(
       String client, String group, ClientRequest request, Consumer<ClientResponse> reply) {
-    if (owner != null && owner.serve(group, request, reply)) {
+    if (lifecycle != null && lifecycle.serve(group, request, reply)) {
       return;
     }
     GroupLink link =

@@ -29,11 +29,11 @@ public interface Link {
   /**
    * Sets what this node tells other hosts about their membership.
    *
-   * @param inForce the latest configuration
+   * @param latest the latest configuration
    * @param finalIndex its index if it is simple and committed, otherwise 0
    * @param leads whether this node is the leader
    */
-  void setMembership(Configuration inForce, long finalIndex, boolean leads);
+  void setMembership(Configuration latest, long finalIndex, boolean leads);
 
   /** Sends a packet, and never blocks. Returns false if it was certainly dropped. */
   boolean send(NodeId to, Packet packet);

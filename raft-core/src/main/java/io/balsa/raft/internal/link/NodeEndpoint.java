@@ -38,7 +38,7 @@ public final class NodeEndpoint implements Endpoint {
 
   @Override
   public void tick(long nanoTime) {
-    host.repeatIdentities(nanoTime);
+    host.resendIdentities(nanoTime);
   }
 
   @Override

@@ -25,7 +25,7 @@ enum Refusal {
     return this == OTHER_INCARNATION || this == UNKNOWN_NODE;
   }
 
-  /** Returns whether the refusal is usual while a node joins. */
+  /** Returns whether the refusal is usual while a node joins, and so is not reported. */
   boolean isQuiet() {
     return this == NOT_AWAITED || this == UNKNOWN_NODE;
   }

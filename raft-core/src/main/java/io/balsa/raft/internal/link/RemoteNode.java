@@ -10,15 +10,18 @@ import java.time.Duration;
  * read by any thread. Everything else is guarded by the {@link HostLink}.
  */
 final class RemoteNode {
-  /** A transport has ended the connections of a dead process by then. */
-  private static final long PROOF_NANOS = Duration.ofSeconds(6).toNanos();
+  /**
+   * How long a restarted process can seem to run beside its predecessor. A transport has closed the
+   * connections of a dead process by then.
+   */
+  private static final long MAX_OVERLAP_NANOS = Duration.ofSeconds(6).toNanos();
 
-  /** The time for which a duplicate stays out after it was last seen beside the original. */
+  /** The time for which a duplicate is refused after it was last seen beside the original. */
   static final long EXCLUSION_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long WARNING_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** The way of the packets to the other node. */
+  /** Where to send the packets for the other node. */
   record Route(ProcessId process, long channel) {}
 
   final NodeId id;
@@ -88,11 +91,14 @@ final class RemoteNode {
     isOpen = open;
   }
 
-  /** Records the claim of a second process. Returns true each minute, once it is not a restart. */
+  /**
+   * Notes that a second process uses this node id. Returns whether to warn: once a minute, after
+   * the overlap has lasted too long for a restart.
+   */
   boolean onClaimed(ProcessId second, long now) {
     if (!second.equals(claimant)) {
       claimant = second;
-      warningDueAt = now + PROOF_NANOS;
+      warningDueAt = now + MAX_OVERLAP_NANOS;
     }
     boolean isDue = now - warningDueAt >= 0;
     if (isDue) {
@@ -116,7 +122,7 @@ final class RemoteNode {
    */
   boolean excludes(ProcessId other, long now) {
     return other.equals(duplicate)
-        && duplicateSeenAt - duplicateSince >= PROOF_NANOS
+        && duplicateSeenAt - duplicateSince >= MAX_OVERLAP_NANOS
         && now - duplicateSeenAt < EXCLUSION_NANOS;
   }
 }

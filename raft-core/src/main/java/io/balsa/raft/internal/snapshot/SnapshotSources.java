@@ -26,7 +26,7 @@ import java.util.UUID;
  */
 public final class SnapshotSources {
   /** The time for the next chunk, in election timeouts. Then the leader sends its own snapshot. */
-  private static final int PATIENCE = 10;
+  private static final int CHUNK_TIMEOUT = 10;
 
   /** A follower loads a snapshot, and got its last chunk at a certain time. */
   private record Transfer(UUID snapshot, boolean isSentByLeader, long progressedAt) {}
@@ -91,7 +91,7 @@ public final class SnapshotSources {
     if (current == null) {
       return choose(follower, raft);
     }
-    if (now - transfer.progressedAt < (long) PATIENCE * raft.electionTicks()) {
+    if (now - transfer.progressedAt < (long) CHUNK_TIMEOUT * raft.electionTicks()) {
       return current;
     }
     transfers.put(follower, new Transfer(raft.snapshot().id(), true, now));

@@ -3,8 +3,8 @@ package io.balsa.raft.internal.store;
 import java.util.UUID;
 
 /**
- * The trace or tombstone of a group that a host no longer stores. It keeps the group from coming
- * back by mistake.
+ * A host's record of a group that it no longer stores: a <i>trace</i> if the group has moved away,
+ * or a <i>tombstone</i> if the cluster has ended. It keeps the group from coming back by mistake.
  *
  * @param group the name of the group
  * @param clusterId the id of its cluster; all bits are 0 if the host did not know it
@@ -17,7 +17,7 @@ public record Departure(String group, UUID clusterId, Kind kind) {
     MOVED,
     /** The tombstone of a cluster that was deleted. */
     DELETED,
-    /** The tombstone of a creation that this host has begun, and that has given way. */
+    /** The tombstone of a creation that this host has begun, and has then abandoned. */
     ABANDONED
   }
 }

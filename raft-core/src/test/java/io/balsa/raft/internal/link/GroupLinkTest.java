@@ -172,7 +172,7 @@ class GroupLinkTest {
 
   private void runFor(int seconds) {
     for (long end = now + Duration.ofSeconds(seconds).toNanos(); now < end; now += TICK) {
-      nodes.forEach(node -> node.host.repeatIdentities(now));
+      nodes.forEach(node -> node.host.resendIdentities(now));
     }
   }
 
@@ -461,7 +461,7 @@ class GroupLinkTest {
     Node b = memberBesideA();
     disconnect(a, b);
     assertThat(a.knows().link.remotes).as("it may return").containsKey(b.id());
-    now += GroupLink.MEMORY.toNanos();
+    now += GroupLink.FORGET_AFTER.toNanos();
     assertThat(a.knows().link.remotes).isEmpty();
   }
 }

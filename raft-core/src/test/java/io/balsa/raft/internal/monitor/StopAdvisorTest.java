@@ -39,7 +39,7 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
   }
 
   @Override
-  public String defect(NodeId member) {
+  public String whyUnfit(NodeId member) {
     return defects.get(member);
   }
 

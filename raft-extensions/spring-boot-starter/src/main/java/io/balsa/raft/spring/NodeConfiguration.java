@@ -15,14 +15,21 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 
-/** The beans of a replica with a node, unless the application builds its own node. */
+/**
+ * Defines the beans of a process that runs a Raft node, as opposed to one that is only a client of
+ * the cluster. Does not apply if the application defines its own {@link RaftNode}.
+ */
 @Configuration(proxyBeanMethods = false)
 @Conditional(ProcessRole.Node.class)
 @ConditionalOnMissingBean(RaftNode.class)
 class NodeConfiguration {
+  /** The name of a bean that exists only if the application has no state machine of its own. */
   static final String LOCKS_NODE = "locksNode";
 
-  /** Set before the node starts, because only the node may call the state machine afterwards. */
+  /**
+   * Whether the state machine keeps its state on disk, which rules out distributed locks. Set
+   * before the node starts, because only the node may call the state machine afterwards.
+   */
   private boolean isOnDisk;
 
   @Bean
@@ -31,6 +38,9 @@ class NodeConfiguration {
     return new CoordinationState();
   }
 
+  /**
+   * Starts the node. The state of the locks is replicated along with an in-memory state machine.
+   */
   @Bean
   NodeProcess nodeProcess(
       BalsaProperties properties,
@@ -66,8 +76,9 @@ class NodeConfiguration {
   }
 
   /**
-   * The node of an application without a state machine. Its type prevents that Spring injects it as
-   * the node of a state machine that is not a bean, and whose commands would be lost.
+   * The node of an application that only uses locks. The bean has a precise type, so that the
+   * injection of, say, a {@code RaftNode<Orders>} fails if {@code Orders} is not a bean. Otherwise
+   * it would get this node, and its commands would be lost.
    */
   @Bean(name = LOCKS_NODE, destroyMethod = "")
   @ConditionalOnMissingBean(value = StateMachine.class, ignored = CoordinationState.class)
@@ -76,7 +87,10 @@ class NodeConfiguration {
     return (RaftNode<CoordinationState>) (RaftNode<?>) process.node();
   }
 
-  /** Fails an injection, because a command without a state machine would suspend all nodes. */
+  /**
+   * Fails the injection of a {@link RaftGroup} if the application has no state machine. No node
+   * could apply its commands, so the first one would suspend them all.
+   */
   @Bean
   @Lazy
   @Primary
@@ -86,7 +100,7 @@ class NodeConfiguration {
         "the application injects a RaftGroup, but has no bean of the type StateMachine: define your state machine as a bean, for example with @Component");
   }
 
-  /** The {@link NodeProcess} closes the node. */
+  /** The node of an application with a state machine. The {@link NodeProcess} closes it. */
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean(RaftNode.class)
   RaftNode<?> raftNode(NodeProcess process) {

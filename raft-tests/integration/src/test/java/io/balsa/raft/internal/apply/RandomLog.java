@@ -190,7 +190,7 @@ public class RandomLog implements StateMachine {
         state.version(),
         state.isVersionHeld(),
         state.timerDelay(),
-        state.lastCall(),
+        state.lastCallIndex(),
         // Otherwise, the time is only a lower bound, which a restore may raise.
         state.sessions().size() > 0 && state.sessions().nextExpiry() == TimerQueue.NEVER,
         HexFormat.of().formatHex(image.toByteArray()));

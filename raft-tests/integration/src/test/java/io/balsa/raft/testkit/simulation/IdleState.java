@@ -31,8 +31,8 @@ final class IdleState {
   /** Fields that hold state and not pending work. Each one has a bound. */
   private static final Set<String> RESIDENT =
       Set.of(
-          // expired turns without a chunk, until the next download
-          "DownloadTurns.turns",
+          // expired permits without a chunk, until the next download
+          "DownloadLimiter.permits",
           // abandoned uploads, until the next one
           "UploadLimiter.uploads",
           // members and their known state
