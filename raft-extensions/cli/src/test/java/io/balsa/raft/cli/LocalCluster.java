@@ -126,7 +126,7 @@ final class LocalCluster implements AutoCloseable {
   void start(String id, Register state) throws IOException {
     RaftNode.Builder<Register> node =
         RaftNode.builder(id, state)
-            .decorate(domain.isEmpty() ? service -> service : new CoordinationState()::beside)
+            .decorate(domain.isEmpty() ? service -> service : new CoordinationState()::combinedWith)
             .storage(FileStorage.open(directory.resolve(id)))
             .transport(NettyTransport.insecure(address(id)))
             .bootstrapUntil(bootstrapUntil)

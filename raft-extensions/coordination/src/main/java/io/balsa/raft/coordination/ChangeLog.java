@@ -66,20 +66,20 @@ final class ChangeLog {
    * @param changedAt the log index of the latest change
    */
   MapChanges page(Cursor cursor, long changedAt) {
-    boolean restarts = cursor.since() < forgottenIndex || cursor.since() > changedAt;
-    long since = restarts ? changedAt : cursor.since();
-    var rest = restarts ? changes : changes.tailMap(new Position(cursor.index(), cursor.key()));
+    boolean isReset = cursor.since() < forgottenIndex || cursor.since() > changedAt;
+    long since = isReset ? changedAt : cursor.since();
+    var rest = isReset ? changes : changes.tailMap(new Position(cursor.index(), cursor.key()));
     Map<String, @Nullable MapEntry> page = new HashMap<>();
     long size = 0;
     for (Map.Entry<Position, @Nullable Entry> change : rest.entrySet()) {
       Position position = change.getKey();
       if (size >= PAGE_BYTES) {
-        return new MapChanges(restarts, page, new Cursor(since, position.index, position.key));
+        return new MapChanges(isReset, page, new Cursor(since, position.index, position.key));
       }
       Entry entry = change.getValue();
       page.put(position.key, MapEntry.of(entry));
       size += MapTable.memory(position.key, entry == null ? "" : entry.value());
     }
-    return new MapChanges(restarts, page, Cursor.after(changedAt));
+    return new MapChanges(isReset, page, Cursor.after(changedAt));
   }
 }

@@ -3,7 +3,8 @@ package io.balsa.raft.coordination;
 import static java.util.Objects.requireNonNull;
 
 /**
- * The claims for a lock, a semaphore or an election.
+ * The replicated state of one lock, semaphore or election: the requests, called claims, that hold
+ * it or wait for it.
  *
  * @param permits the number of claims that can have the lock at the same time
  * @param holders the claims that have the lock, by their numbers. After a change of {@code
@@ -26,7 +27,8 @@ record ClaimQueue(
    * @param session the session with which the claim ends, or 0 if it ends at {@code expiry}
    * @param token the fencing token
    * @param expiry the log time in milliseconds at which the claim ends, or 0
-   * @param wallExpiry the time of the wall clock from which a new claim ends this one, or 0
+   * @param wallExpiry the wall-clock time from which a new claim evicts this one, by the new
+   *     claim's clock, or 0
    * @param process the name of the process, for operators
    * @param since the time of the grant on the wall clock of the process, for operators
    */

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Uses a client, for a process without a node. */
 final class ClientAccess implements ClusterAccess {
-  /** The client repeats the query of a closed watch until then. */
+  /** Short, because the client keeps retrying the query of a closed watch for this long. */
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
   private final RaftClient client;
   private final String process;
-  private final Timers timers = new Timers(this);
+  private final DelayedTasks delayedTasks = new DelayedTasks(this);
 
   ClientAccess(RaftClient client, String process) {
     this.client = client;
@@ -76,7 +76,7 @@ final class ClientAccess implements ClusterAccess {
 
   @Override
   public Future<?> schedule(Duration delay, Runnable task) {
-    return timers.schedule(delay, task);
+    return delayedTasks.schedule(delay, task);
   }
 
   @Override

@@ -19,8 +19,11 @@ interface ClusterAccess {
   /** Executes a command exactly once, independently of the sessions of the caller. */
   CompletableFuture<byte[]> propose(byte[] command);
 
-  /** Executes a command without a session, which a client cannot do. */
-  default CompletableFuture<byte[]> administer(byte[] command) {
+  /**
+   * Executes a command without a session, as a revocation requires. A client cannot do that: it
+   * uses its session, and the state machine rejects the revocation.
+   */
+  default CompletableFuture<byte[]> proposeAsAdmin(byte[] command) {
     return propose(command);
   }
 
@@ -43,7 +46,7 @@ interface ClusterAccess {
     return this;
   }
 
-  /** Returns whether a waiting query ends soon after a change of the state. */
+  /** Returns false if the local node lags, so that {@link #readWhen} would see a change late. */
   default boolean isUpToDate() {
     return true;
   }
@@ -53,14 +56,14 @@ interface ClusterAccess {
     return false;
   }
 
-  /** Reports a task that has not returned after the loss of its lock, or its end. */
-  default void setLate(Object task, boolean isLate) {}
+  /** Sets whether a task is still running although its lock is lost, for the node's status. */
+  default void setOverdue(Object task, boolean isOverdue) {}
 
   /** Lets the status of the local node report a problem for 5 s. */
   default void report(String problem) {}
 
   /** Runs a task soon on another thread, which may block. */
-  default void runElsewhere(Runnable task) {
+  default void offload(Runnable task) {
     schedule(Duration.ZERO, task);
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A small replicated map, for example for settings, feature flags and the addresses of processes.
- * All maps of a cluster can have 64 MiB together, and each entry counts 250 extra bytes. A map
+ * All maps of a cluster can hold 64 MiB in total, and each entry counts 250 extra bytes. A map
  * without entries needs no memory.
  *
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
@@ -45,7 +45,7 @@ public final class ClusterMap {
 
   /**
    * Reads all entries, as the map had them at one moment during this call. The call needs a round
-   * trip for each MiB, and continues while the map changes faster than that.
+   * trip for each MiB, and does not finish as long as the map changes faster than it can be read.
    *
    * @return a new map, in the order of the keys
    */
@@ -74,7 +74,7 @@ public final class ClusterMap {
    * {@code entrySet}, {@code keySet} and {@code values}, which copy the entries.
    *
    * <p>Changes arrive after a few milliseconds, including the acknowledged writes of this process.
-   * Use {@link #get} to read such a write at once. While the process is disconnected from the
+   * Use {@link #get} to read such a write immediately. While the process is disconnected from the
    * cluster, the copy does not change.
    *
    * @return the values by key, as soon as the copy has all entries. The call waits while the
@@ -105,7 +105,7 @@ public final class ClusterMap {
   }
 
   /**
-   * Adds or replaces an entry that ends after some time, or with this process.
+   * Adds or replaces an entry that expires after some time, or when this process ends.
    *
    * @param key see {@link #put(String, String)}
    * @param value see {@link #put(String, String)}
@@ -130,7 +130,8 @@ public final class ClusterMap {
   }
 
   /**
-   * Adds an entry that ends after some time, or with this process, if there is none with this key.
+   * Adds an entry that expires after some time, or when this process ends, if there is none with
+   * this key.
    *
    * @param key see {@link #put(String, String)}
    * @param value see {@link #put(String, String)}
@@ -194,7 +195,7 @@ public final class ClusterMap {
   }
 
   /**
-   * Returns an update, which makes several changes at once, or none:
+   * Returns an update, which applies several changes atomically:
    *
    * <pre>{@code
    * flags.update().replace("a", "off", version).put("b", "on").execute();

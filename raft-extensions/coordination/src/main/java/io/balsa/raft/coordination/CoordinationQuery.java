@@ -178,7 +178,7 @@ sealed interface CoordinationQuery<R> {
           out.writeLong(change.getValue().version());
         }
       }
-      out.writeBoolean(page.restarts());
+      out.writeBoolean(page.isReset());
       page.next().write(out);
     }
 
@@ -227,7 +227,7 @@ sealed interface CoordinationQuery<R> {
   default byte[] encode() {
     return bytes(
         out -> {
-          out.writeLong(CoordinationCommand.MARK);
+          out.writeLong(CoordinationCommand.MAGIC);
           write(out);
         });
   }
@@ -259,7 +259,7 @@ sealed interface CoordinationQuery<R> {
 
   private static CoordinationQuery<?> decode(byte[] query) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(query));
-    if (in.readLong() != CoordinationCommand.MARK) {
+    if (in.readLong() != CoordinationCommand.MAGIC) {
       throw new IOException("the first bytes differ");
     }
     byte type = in.readByte();

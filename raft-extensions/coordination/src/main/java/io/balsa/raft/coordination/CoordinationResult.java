@@ -92,7 +92,7 @@ record CoordinationResult(Status status, long value) {
     if (bytes.length != BYTES) {
       throw new IllegalStateException(
           "the nodes of this cluster have no CoordinationState. Build each with one, or with"
-              + " decorate(state::beside) alongside the state machine of the application");
+              + " decorate(state::combinedWith) alongside the state machine of the application");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
     return new CoordinationResult(STATUSES[in.get()], in.getLong());

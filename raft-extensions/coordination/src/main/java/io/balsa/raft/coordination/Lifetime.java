@@ -40,9 +40,9 @@ public final class Lifetime {
   }
 
   /**
-   * Returns the lifetime of an entry that ends with the {@link Coordination} that writes it. If the
-   * process fails, the entry ends after the session timeout. So other processes can see which
-   * processes run.
+   * Returns the lifetime of an ephemeral entry, which the cluster removes when the {@link
+   * Coordination} that wrote it is closed. If the process fails, the entry is removed after the
+   * session timeout. So other processes can see which processes run.
    *
    * <p>If the process loses its session and continues, it writes the entry again, unless the key
    * has an entry of another process. Then it logs an error and gives up the entry, so each process

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCoordination {
 
-  /** A query without a result. */
+  /** A query that waits until it has a result. */
   private static final class Waiting<R> {
     final String topic;
     final CoordinationQuery<R> query;
@@ -73,7 +73,8 @@ public final class LocalCoordination {
   }
 
   /**
-   * Returns an object for one process. Processes compete with each other for locks.
+   * Returns the {@link Coordination} of a new simulated process. Processes compete with each other
+   * for locks.
    *
    * @return an object that works like one of a real process
    */
@@ -96,8 +97,8 @@ public final class LocalCoordination {
   }
 
   /**
-   * Lets time pass in the cluster and in all processes. Limits of grants and lifetimes of entries
-   * can end. The sessions stay open.
+   * Lets time pass in the cluster and in all processes. {@linkplain Grant#limit Time limits} of
+   * grants and {@linkplain Lifetime lifetimes} of map entries can expire. The sessions stay open.
    *
    * @param duration the time, not negative
    */
@@ -229,7 +230,7 @@ public final class LocalCoordination {
 
     /** All results are complete when a call returns. */
     @Override
-    public void runElsewhere(Runnable task) {
+    public void offload(Runnable task) {
       task.run();
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The locks of a process, for monitoring. Semaphores and elections count as locks.
  *
- * @param held the locks that the process has, for example {@code lock/printer} or {@code
+ * @param held the locks that the process holds, for example {@code lock/printer} or {@code
  *     election/reports}
  * @param waiting the number of requests that have no result yet
  * @param lost the number of locks that the process has lost since it started, because its session

@@ -53,7 +53,7 @@ final class MapCopy extends AbstractMap<String, String> {
     if (!access.clusterId().equals(cluster)) {
       return null; // the cursor means nothing in another cluster
     }
-    if (page.restarts()) {
+    if (page.isReset()) {
       changes.clear();
       state.forEach(entry -> changes.put(entry.getKey(), null));
     }

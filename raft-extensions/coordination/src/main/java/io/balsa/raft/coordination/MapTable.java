@@ -46,8 +46,8 @@ final class MapTable {
   }
 
   private volatile ImmutableTree<String, Table> maps = ImmutableTree.empty();
-  private final NavigableSet<Ending<String>> bySession = new TreeSet<>();
-  private final NavigableSet<Ending<String>> byExpiry = new TreeSet<>();
+  private final NavigableSet<Expiry<String>> bySession = new TreeSet<>();
+  private final NavigableSet<Expiry<String>> byExpiry = new TreeSet<>();
   private long bytes;
   private long digest;
 
@@ -126,8 +126,8 @@ final class MapTable {
     if (before != null) {
       bytes -= memory(map, key, before.value);
       digest -= hash(map, key, before);
-      bySession.remove(new Ending<>(before.session, map, key));
-      byExpiry.remove(new Ending<>(before.expiry, map, key));
+      bySession.remove(new Expiry<>(before.session, map, key));
+      byExpiry.remove(new Expiry<>(before.expiry, map, key));
     }
     if (entry != null) {
       index(map, key, entry);
@@ -146,10 +146,10 @@ final class MapTable {
     bytes += memory(map, key, entry.value);
     digest += hash(map, key, entry);
     if (entry.session != 0) {
-      bySession.add(new Ending<>(entry.session, map, key));
+      bySession.add(new Expiry<>(entry.session, map, key));
     }
     if (entry.expiry != 0) {
-      byExpiry.add(new Ending<>(entry.expiry, map, key));
+      byExpiry.add(new Expiry<>(entry.expiry, map, key));
     }
   }
 
@@ -165,7 +165,7 @@ final class MapTable {
 
   void sessionsEnded(CommandContext context, List<Long> sessions) {
     for (long session : sessions) {
-      Ending.take(bySession, session, "").forEach(e -> put(context, e.container(), e.key(), null));
+      Expiry.take(bySession, session, "").forEach(e -> put(context, e.container(), e.key(), null));
     }
   }
 

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to 1,000 changes of a {@link ClusterMap}, which the cluster makes at once. If one entry is not
- * as expected, the cluster makes none of them. Not thread-safe.
+ * Up to 1,000 changes of a {@link ClusterMap}, which the cluster applies atomically. If one entry
+ * is not as expected, the cluster applies none of them. Not thread-safe.
  *
  * <p>The parameters of all methods are those of {@link ClusterMap}.
  */
@@ -37,7 +37,7 @@ public final class MapUpdate {
   }
 
   /**
-   * Adds or replaces an entry that ends after some time, or with this process.
+   * Adds or replaces an entry that expires after some time, or when this process ends.
    *
    * @param key see {@link #put(String, String)}
    * @param value see {@link #put(String, String)}
@@ -77,8 +77,8 @@ public final class MapUpdate {
   }
 
   /**
-   * Replaces an entry, and expects that it has not changed. The new entry ends after some time, or
-   * with this process.
+   * Replaces an entry, and expects that it has not changed. The new entry expires after some time,
+   * or when this process ends.
    *
    * @param key see {@link #put(String, String)}
    * @param value see {@link #put(String, String)}
@@ -127,7 +127,7 @@ public final class MapUpdate {
   }
 
   /**
-   * Makes all changes, or none.
+   * Applies all changes, or none.
    *
    * @return the version of all new entries, or null if an entry was not as expected. The future
    *     fails as described in {@link ClusterMap}.

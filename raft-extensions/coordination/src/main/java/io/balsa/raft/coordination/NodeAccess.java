@@ -18,9 +18,9 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   private final RaftNode<?> node;
   private final Function<Object, CoordinationState> state;
-  private final Set<Object> lateTasks = ConcurrentHashMap.newKeySet();
+  private final Set<Object> overdueTasks = ConcurrentHashMap.newKeySet();
   private final RecentProblems problems = new RecentProblems();
-  private final Timers timers = new Timers(this);
+  private final DelayedTasks delayedTasks = new DelayedTasks(this);
   private boolean isListening;
 
   /** Creates the access. {@code state} returns the state of the node for its state machine. */
@@ -40,7 +40,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   }
 
   @Override
-  public CompletableFuture<byte[]> administer(byte[] command) {
+  public CompletableFuture<byte[]> proposeAsAdmin(byte[] command) {
     return node.proposeAtMostOnce(command);
   }
 
@@ -60,11 +60,11 @@ final class NodeAccess implements ClusterAccess, TaskListener {
   }
 
   @Override
-  public void setLate(Object task, boolean isLate) {
-    if (!isLate) {
-      lateTasks.remove(task);
+  public void setOverdue(Object task, boolean isOverdue) {
+    if (!isOverdue) {
+      overdueTasks.remove(task);
     } else {
-      lateTasks.add(task);
+      overdueTasks.add(task);
       listen();
     }
   }
@@ -90,7 +90,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   @Override
   public boolean isStopping() {
-    return !lateTasks.isEmpty();
+    return !overdueTasks.isEmpty();
   }
 
   @Override
@@ -109,7 +109,7 @@ final class NodeAccess implements ClusterAccess, TaskListener {
 
   @Override
   public Future<?> schedule(Duration delay, Runnable task) {
-    return timers.schedule(delay, task);
+    return delayedTasks.schedule(delay, task);
   }
 
   @Override

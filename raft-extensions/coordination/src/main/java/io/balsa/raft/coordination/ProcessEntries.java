@@ -20,12 +20,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map entries that end with this process. They are written again after the end of a session,
- * unless another process has an entry with the same key by then.
+ * The ephemeral map entries of this process: those written with {@link Lifetime#ofProcess}. The
+ * cluster removes them when their session ends. If the process is still running then, this class
+ * <em>restores</em> them: it writes them again in the next session, unless another process has
+ * written the same key in the meantime.
  */
 final class ProcessEntries {
-  /** The number of entries that are restored at the same time. Locks keep most of the queue. */
-  private static final int LANES = CommandQueue.LIMIT / 4;
+  /** The number of concurrent restorations, which leaves most of the session's queue to locks. */
+  private static final int STRIPES = CommandQueue.LIMIT / 4;
 
   /** The cluster has ended older sessions long ago. */
   private static final int REMEMBERED_SESSIONS = 100;
@@ -41,7 +43,7 @@ final class ProcessEntries {
    * @param cluster the cluster to which the version belongs
    * @param restored the latest restoration, or null
    */
-  private record Known(
+  private record LatestWrite(
       @Nullable String value, Object cluster, long version, @Nullable Restored restored) {}
 
   private record Restored(long version, GrantSession session) {}
@@ -53,19 +55,25 @@ final class ProcessEntries {
   private final Duration sessionTimeout;
 
   /** Each change holds the monitor of this map. */
-  private final Map<Key, Known> entries = new ConcurrentHashMap<>();
+  private final Map<Key, LatestWrite> entries = new ConcurrentHashMap<>();
 
   private final List<Writer> writers = new CopyOnWriteArrayList<>();
 
   /** The entries whose restoration has not begun. */
   private final Set<Key> queued = ConcurrentHashMap.newKeySet();
 
-  /** The entries that a failed write can still move into its session, with which they would end. */
-  private final Set<Key> doubtful = ConcurrentHashMap.newKeySet();
+  /**
+   * The keys of failed writes, which the cluster may still execute. The entry then belongs to the
+   * old session and expires with it, so these keys are restored again later.
+   */
+  private final Set<Key> inDoubt = ConcurrentHashMap.newKeySet();
 
-  /** The latest restoration in each lane. A key has one lane, and therefore one writer. */
-  private final List<CompletableFuture<@Nullable Void>> lanes =
-      new ArrayList<>(Collections.nCopies(LANES, CompletableFuture.completedFuture(null)));
+  /**
+   * The latest restoration in each stripe. A key hashes to one stripe, so its restorations never
+   * overlap.
+   */
+  private final List<CompletableFuture<@Nullable Void>> stripes =
+      new ArrayList<>(Collections.nCopies(STRIPES, CompletableFuture.completedFuture(null)));
 
   ProcessEntries(RequestSender sender, Duration sessionTimeout) {
     this.sender = sender;
@@ -101,11 +109,11 @@ final class ProcessEntries {
     Runnable check =
         () -> {
           if (session.isOpen()) {
-            doubtful.forEach(this::restoreInTurn);
+            inDoubt.forEach(this::enqueueRestore);
             if (checksLeft > 1) {
               checkLater(session, checksLeft - 1);
             } else {
-              doubtful.clear();
+              inDoubt.clear();
             }
           }
         };
@@ -121,13 +129,13 @@ final class ProcessEntries {
     Object cluster = sender.access().clusterId();
     for (Change change : write.changes()) {
       Key key = new Key(write.map(), change.key());
-      Known before;
+      LatestWrite before;
       synchronized (entries) {
         before = entries.get(key);
         if (before != null && before.cluster.equals(cluster) && before.version > version) {
           continue;
         } else if (change.lifetime().isOfProcess()) {
-          entries.put(key, new Known(change.value(), cluster, version, null));
+          entries.put(key, new LatestWrite(change.value(), cluster, version, null));
         } else {
           entries.remove(key);
         }
@@ -139,28 +147,28 @@ final class ProcessEntries {
   }
 
   void restore() {
-    entries.keySet().forEach(this::restoreInTurn);
+    entries.keySet().forEach(this::enqueueRestore);
   }
 
   /** Restores only the entries of one write. */
   void restore(Write write) {
-    write.changes().forEach(change -> restoreInTurn(new Key(write.map(), change.key())));
+    write.changes().forEach(change -> enqueueRestore(new Key(write.map(), change.key())));
   }
 
   /** Records a write that the cluster may execute after the end of its session in this process. */
   void mayBeWritten(Write write) {
-    write.changes().forEach(change -> doubtful.add(new Key(write.map(), change.key())));
+    write.changes().forEach(change -> inDoubt.add(new Key(write.map(), change.key())));
   }
 
-  private synchronized void restoreInTurn(Key key) {
+  private synchronized void enqueueRestore(Key key) {
     if (!queued.add(key)) {
       return;
     }
-    int lane = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), LANES);
+    int stripe = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), STRIPES);
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    CompletableFuture<@Nullable Void> before = lanes.set(lane, done);
+    CompletableFuture<@Nullable Void> before = stripes.set(stripe, done);
     // On one thread, a series of restorations that end at once would overflow the stack.
-    sender.guard().then(before, over -> sender.access().runElsewhere(() -> restoreNow(key, done)));
+    sender.guard().then(before, over -> sender.access().offload(() -> restoreNow(key, done)));
   }
 
   private void restoreNow(Key key, CompletableFuture<@Nullable Void> done) {
@@ -179,10 +187,10 @@ final class ProcessEntries {
 
   /** For example, the maps are full for some time. */
   private void retryLater(Key key, Throwable failure) {
-    doubtful.add(key);
+    inDoubt.add(key);
     if (!sender.isClosed() && !(failure instanceof ClosedException)) {
       sender.report("an entry of this process is missing in a map", "trying again", failure);
-      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> restoreInTurn(key));
+      sender.access().schedule(ClusterAccess.REPORT_PERIOD, () -> enqueueRestore(key));
     }
   }
 
@@ -191,11 +199,11 @@ final class ProcessEntries {
       return CompletableFuture.completedFuture(null);
     }
     return sender
-        .retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isRefused)
+        .retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isTransient)
         .thenCompose(open -> restore(key, expected, open));
   }
 
-  /** A write of an earlier session can still turn out to be later than the known one. */
+  /** A write of an earlier session can still turn out to be the latest one. */
   private GrantSession checkOnlyWriter(GrantSession open) {
     for (Writer writer : writers) {
       if (writer.session != open.id() && !writer.writes.stream().allMatch(w -> w.isDone())) {
@@ -206,21 +214,23 @@ final class ProcessEntries {
   }
 
   private CompletableFuture<@Nullable Void> restore(Key key, long expected, GrantSession open) {
-    Known known = entries.get(key);
-    if (known == null) {
+    LatestWrite latest = entries.get(key);
+    if (latest == null) {
       return CompletableFuture.completedFuture(null);
     }
     addWriter(open);
-    Change change = new Change(key.key, known.value, expected, Lifetime.ofProcess());
+    Change change = new Change(key.key, latest.value, expected, Lifetime.ofProcess());
     return open.execute(new Write(key.map, List.of(change)))
         .thenCompose(
             result -> {
               if (result.checkLimit().status() == Status.CONFLICT) {
-                return resolve(key, known, open);
+                return resolve(key, latest, open);
               }
               Restored restored = new Restored(result.value(), open);
               if (!replace(
-                  key, known, new Known(known.value, known.cluster, known.version, restored))) {
+                  key,
+                  latest,
+                  new LatestWrite(latest.value, latest.cluster, latest.version, restored))) {
                 undo(key, restored);
               }
               return CompletableFuture.completedFuture(null);
@@ -228,16 +238,17 @@ final class ProcessEntries {
   }
 
   /** Replaces an entry of an earlier session of this process, because it ends with that session. */
-  private CompletableFuture<@Nullable Void> resolve(Key key, Known known, GrantSession open) {
+  private CompletableFuture<@Nullable Void> resolve(
+      Key key, LatestWrite latest, GrantSession open) {
     GetEntry query = new GetEntry(key.map, key.key);
     return sender
-        .retry(() -> sender.read(query), RequestSender::isRefused)
+        .retry(() -> sender.read(query), RequestSender::isTransient)
         .thenCompose(
             found -> {
               if (found == null) {
                 return restore(key, MapTable.ABSENT);
               } else if (findWriter(found.session()) == null) {
-                giveUp(key, known);
+                giveUp(key, latest);
               } else if (found.session() != open.id()
                   && open.isOpen()) { // else it may be a later one
                 return restore(key, found.version());
@@ -246,8 +257,8 @@ final class ProcessEntries {
             });
   }
 
-  private void giveUp(Key key, Known known) {
-    if (replace(key, known, null)) {
+  private void giveUp(Key key, LatestWrite latest) {
+    if (replace(key, latest, null)) {
       sender.report(
           "this process has given up an entry, because another process has written its key",
           "the key was %s in the map %s. Give each process its own key".formatted(key.key, key.map),
@@ -256,9 +267,9 @@ final class ProcessEntries {
   }
 
   /** Returns false if this process has removed or replaced the entry meanwhile. */
-  private boolean replace(Key key, Known known, @Nullable Known next) {
+  private boolean replace(Key key, LatestWrite latest, @Nullable LatestWrite next) {
     synchronized (entries) {
-      return next == null ? entries.remove(key, known) : entries.replace(key, known, next);
+      return next == null ? entries.remove(key, latest) : entries.replace(key, latest, next);
     }
   }
 

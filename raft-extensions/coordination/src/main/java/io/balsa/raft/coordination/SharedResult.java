@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the result of one request to many callers, in their order. A future would keep the
- * callbacks of all callers that give up during an outage. Thread-safe.
+ * Passes the result of one request to many callers, in their order. Sharing one future would leak
+ * memory during an outage, because a future keeps the callbacks even of callers that have given up.
+ * Thread-safe.
  */
 final class SharedResult<T> {
   private final CompletableFuture<T> request;

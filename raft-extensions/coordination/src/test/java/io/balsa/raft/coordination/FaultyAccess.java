@@ -61,7 +61,7 @@ final class FaultyAccess implements ClusterAccess {
   }
 
   @Override
-  public void runElsewhere(Runnable task) {
+  public void offload(Runnable task) {
     elsewhere.execute(task);
   }
 

@@ -178,7 +178,7 @@ class GrantTest {
   @Test
   void actionAtTheLimitIsLateUntilItReturns() throws Exception {
     List<Object> calls = new ArrayList<>();
-    Grant grant = acquire(connect("setLate", arguments -> calls.add(arguments[1])));
+    Grant grant = acquire(connect("setOverdue", arguments -> calls.add(arguments[1])));
     grant.onLost(() -> calls.add("action"));
     grant.limit(MINUTE);
 
@@ -301,7 +301,7 @@ class GrantTest {
     assertThat(ann.lock("free").tryAcquireIfFree(limit)).isNotNull();
     assertThat(bob.lock("free").tryAcquireIfFree(limit)).isNull();
     assertThatThrownBy(() -> bob.lock("free").tryAcquireIfFree(Duration.ZERO))
-        .hasMessage("limit must be positive: PT0S");
+        .hasMessage("timeout must be positive: PT0S");
   }
 
   /** That task could wait for the same lock, which the caller below it would never release. */
@@ -480,7 +480,7 @@ class GrantTest {
     access.majority = new CompletableFuture<>();
     ClusterLock lock = new Coordination(access, MINUTE).lock("a");
     assertTimeout(
-        ClusterLock.RESPONSE_LIMIT.minusSeconds(1),
+        ClusterLock.RESPONSE_TIMEOUT.minusSeconds(1),
         () -> assertThat(lock.tryAcquire(MILLISECOND)).isNull());
   }
 

@@ -35,7 +35,7 @@ class MapTableTest {
       write("m", "new", 1_000, "v" + i);
     }
     MapChanges page = changesAfter(1);
-    assertThat(page.restarts()).isFalse();
+    assertThat(page.isReset()).isFalse();
     assertThat(page.entries()).hasSize(1_001).containsEntry("old0", null);
     assertThat(table.awaitChanges("m", page.next())).isNull();
   }
@@ -54,7 +54,7 @@ class MapTableTest {
   void forgottenRemovalCausesARestart() {
     write("m", "old", 100, "v");
     write("m", "old", 50, null);
-    assertThat(changesAfter(1).restarts()).isTrue();
+    assertThat(changesAfter(1).isReset()).isTrue();
     assertThat(changesAfter(1).entries()).as("keeps few removals").hasSizeLessThan(70);
     assertThat(changesAfter(2)).isNull();
   }
@@ -63,9 +63,9 @@ class MapTableTest {
   void removalOfTheLastEntryCausesARestart() {
     write("m", "old", 1, "v");
     write("m", "old", 1, null);
-    assertThat(changesAfter(1).restarts()).isTrue();
+    assertThat(changesAfter(1).isReset()).isTrue();
     write("m", "new", 1, "v");
-    assertThat(changesAfter(1).restarts()).isTrue();
+    assertThat(changesAfter(1).isReset()).isTrue();
   }
 
   /** An entry can end at the index of the command that writes its key again. */
@@ -82,9 +82,9 @@ class MapTableTest {
 
   @Test
   void indexOfAnotherClusterCausesARestart() {
-    assertThat(changesAfter(1_000).restarts()).isTrue();
+    assertThat(changesAfter(1_000).isReset()).isTrue();
     write("m", "k", 1, "v");
-    assertThat(changesAfter(1_000).restarts()).isTrue();
+    assertThat(changesAfter(1_000).isReset()).isTrue();
     assertThat(changesAfter(1_000).next()).isEqualTo(Cursor.after(1));
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 /** Has real timers, but no cluster. */
 class UnusedAccess implements ClusterAccess {
   final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-  private final Timers timers = new Timers(this);
+  private final DelayedTasks delayedTasks = new DelayedTasks(this);
 
   @Override
   public CompletableFuture<Session> openSession(Duration timeout) {
@@ -32,7 +32,7 @@ class UnusedAccess implements ClusterAccess {
 
   @Override
   public Future<?> schedule(Duration delay, Runnable task) {
-    return timers.schedule(delay, task);
+    return delayedTasks.schedule(delay, task);
   }
 
   @Override

@@ -56,7 +56,7 @@ class NodeConfiguration {
     RaftNode.Builder<StateMachine> builder = RaftNode.builder(cluster.id().value(), stateMachine);
     isOnDisk = stateMachine.appliedIndex() != StateMachine.IN_MEMORY;
     if (stateMachine != locks && !isOnDisk) {
-      builder.decorate(locks::beside);
+      builder.decorate(locks::combinedWith);
     }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return NodeProcess.start(properties, context, cluster, builder);

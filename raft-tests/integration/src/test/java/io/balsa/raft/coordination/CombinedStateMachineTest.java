@@ -73,7 +73,7 @@ class CombinedStateMachineTest {
   @Test
   void serviceRefusesCommandsOfEarlierHolders() throws IOException {
     CoordinationState locks = new CoordinationState();
-    StateMachine both = locks.beside(new Orders(locks));
+    StateMachine both = locks.combinedWith(new Orders(locks));
     StateMachineDriver<StateMachine> driver = new StateMachineDriver<>(both);
     Session ann = driver.openSession();
     Session bob = driver.openSession();
@@ -100,7 +100,7 @@ class CombinedStateMachineTest {
     CoordinationState locks = new CoordinationState();
     AtomicInteger closes = new AtomicInteger();
     StateMachine both =
-        locks.beside(
+        locks.combinedWith(
             new Orders(locks) {
               @Override
               public SnapshotWriter snapshot() {
@@ -133,7 +133,7 @@ class CombinedStateMachineTest {
   void unusedModuleLeavesSnapshotAndDigestAsTheyAre() throws IOException {
     CoordinationState locks = new CoordinationState();
     Orders orders = new Orders(locks);
-    StateMachine both = locks.beside(orders);
+    StateMachine both = locks.combinedWith(orders);
     both.restore(new ByteArrayInputStream(bytes(7)));
     assertThat(orders.accepted).isEqualTo(7);
     ByteArrayOutputStream image = new ByteArrayOutputStream();
@@ -176,7 +176,7 @@ class CombinedStateMachineTest {
           };
       try (RaftNode<Orders> node =
           RaftNode.builder("n1", failing)
-              .decorate(locks::beside)
+              .decorate(locks::combinedWith)
               .skip(skip)
               .members("n1=memory:1")
               .storage(TestStorage.open(directory, 1 << 16))
@@ -207,7 +207,7 @@ class CombinedStateMachineTest {
             .transport(new MemoryNetwork().transport())
             .start()) {
       assertThatThrownBy(() -> Coordination.of(node, locks))
-          .hasMessageContaining("decorate(state::beside)");
+          .hasMessageContaining("decorate(state::combinedWith)");
     }
   }
 
@@ -232,12 +232,13 @@ class CombinedStateMachineTest {
         Coordination coordination = Coordination.of(node, locks)) {
       coordination.counter("c").add(1).join();
     }
-    assertThatThrownBy(() -> locks.beside(new Orders(locks))).hasMessageContaining("a new one");
+    assertThatThrownBy(() -> locks.combinedWith(new Orders(locks)))
+        .hasMessageContaining("a new one");
   }
 
   private static RaftNode<Orders> startBeside(CoordinationState locks) throws IOException {
     return RaftNode.builder("n1", new Orders(locks))
-        .decorate(locks::beside)
+        .decorate(locks::combinedWith)
         .members("n1=memory:1")
         .storage(TestStorage.inMemory())
         .transport(new MemoryNetwork().transport())
@@ -254,6 +255,6 @@ class CombinedStateMachineTest {
             return 0;
           }
         };
-    assertThatThrownBy(() -> locks.beside(onDisk)).hasMessageContaining("another group");
+    assertThatThrownBy(() -> locks.combinedWith(onDisk)).hasMessageContaining("another group");
   }
 }

@@ -85,7 +85,7 @@ class CoordinationFailuresTest {
       services.add(service);
       nodes.add(
           RaftNode.builder("n" + i, service)
-              .decorate(state::beside)
+              .decorate(state::combinedWith)
               .members("n0=memory:1", "n1=memory:2", "n2=memory:3")
               .storage(TestStorage.inMemory())
               .transport(network.transport())

@@ -30,7 +30,7 @@ class CoordinationLogContractTest {
     @Override
     protected RandomLog stateMachine() {
       CoordinationState state = new CoordinationState();
-      state.beside(new Reminders());
+      state.combinedWith(new Reminders());
       return log(
           state,
           (context, random) ->

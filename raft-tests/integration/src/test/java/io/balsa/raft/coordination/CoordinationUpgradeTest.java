@@ -74,7 +74,7 @@ class CoordinationUpgradeTest {
     RaftNode.Builder<StateMachine> builder =
         RaftNode.builder("n1", release == Release.LOCKS ? locks : new Orders());
     if (release == Release.BOTH) {
-      builder.decorate(locks::beside);
+      builder.decorate(locks::combinedWith);
     }
     return builder
         .members("n1=memory:1")
@@ -151,7 +151,7 @@ class CoordinationUpgradeTest {
   @Test
   void unusedPartDoesNotChangeTheDigest() {
     StateMachine alone = new CoordinationState();
-    StateMachine both = new CoordinationState().beside(new Orders());
+    StateMachine both = new CoordinationState().combinedWith(new Orders());
     assertThat(both.digest()).isEqualTo(new Orders().digest());
     assertThat(alone.digest()).isEqualTo(StateMachine.NO_DIGEST);
     Session first = acquire(alone);
@@ -167,7 +167,7 @@ class CoordinationUpgradeTest {
   void initialDigestOfANewServiceIsNotCompared() {
     Orders orders = new Orders();
     orders.count = 7;
-    StateMachine both = new CoordinationState().beside(orders);
+    StateMachine both = new CoordinationState().combinedWith(orders);
     assertThat(both.digest()).as("for the bootstrap").isEqualTo(7);
     StateMachine alone = new CoordinationState();
     acquire(alone);
@@ -189,7 +189,7 @@ class CoordinationUpgradeTest {
     StateMachine alone = new CoordinationState();
     acquire(alone);
     Orders orders = new Orders();
-    StateMachine both = new CoordinationState().beside(orders);
+    StateMachine both = new CoordinationState().combinedWith(orders);
     acquire(both).close();
     both.restore(image(alone));
     assertThat(orders.count).isZero();
@@ -205,8 +205,8 @@ class CoordinationUpgradeTest {
     initial.count = 7;
     Orders restored = new Orders();
     new CoordinationState()
-        .beside(restored)
-        .restore(image(new CoordinationState().beside(initial)));
+        .combinedWith(restored)
+        .restore(image(new CoordinationState().combinedWith(initial)));
     assertThat(restored.count).isEqualTo(7);
   }
 

@@ -182,7 +182,7 @@ class StateMachineClosingTest {
         start(
             builder("h1")
                 .environment(turns)
-                .configure(group -> group.decorate(new CoordinationState()::beside)));
+                .configure(group -> group.decorate(new CoordinationState()::combinedWith)));
     host.createGroup(G, H1).close();
     assertThat(history).containsExactly("open", "close");
   }

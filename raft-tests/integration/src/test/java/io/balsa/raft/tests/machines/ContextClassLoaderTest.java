@@ -48,7 +48,7 @@ class ContextClassLoaderTest {
 
   private RaftNode<?> startWithLocks() throws IOException {
     return RaftNode.builder("n1", ofApplication(StateMachine.class, new TestCluster.Counter()))
-        .decorate(new CoordinationState()::beside)
+        .decorate(new CoordinationState()::combinedWith)
         .members("n1=memory:1")
         .storage(FileStorage.open(directory))
         .transport(new MemoryNetwork().transport())

@@ -26,7 +26,7 @@ class DecoratedStateMachineTest {
     private StateMachine service;
     private int count;
 
-    StateMachine beside(StateMachine machine) {
+    StateMachine combinedWith(StateMachine machine) {
       service = machine;
       return this;
     }
@@ -60,7 +60,7 @@ class DecoratedStateMachineTest {
   private RaftNode<Counter> start(RaftNode.Builder<Counter> builder, Module module)
       throws IOException {
     return builder
-        .decorate(module::beside)
+        .decorate(module::combinedWith)
         .members("n1=memory:1")
         .storage(TestStorage.open(dir, 1 << 16))
         .transport(new MemoryNetwork().transport())
@@ -90,7 +90,7 @@ class DecoratedStateMachineTest {
   void secondDecoratorContainsTheFirst() throws Exception {
     Module inner = new Module();
     Module outer = new Module();
-    start(RaftNode.builder("n1", new Counter()).decorate(inner::beside), outer).close();
+    start(RaftNode.builder("n1", new Counter()).decorate(inner::combinedWith), outer).close();
     assertThat(outer.service).isSameAs(inner);
   }
 

@@ -238,7 +238,9 @@ class UnknownCommandTest {
   @Test
   void locksPassTheCheckOnToTheApplication() {
     THREE.forEach(
-        id -> cluster.start(id, new Canvas(), n -> n.decorate(new CoordinationState()::beside)));
+        id ->
+            cluster.start(
+                id, new Canvas(), n -> n.decorate(new CoordinationState()::combinedWith)));
     cluster.makeLeader("n1");
     assertRefused(() -> cluster.result(send("n2", new New.Erase(1))), "Erase");
     assertThat(cluster.result(send("n2", paint(1)))).isEqualTo("painted");

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeUnit;
  * are not used, because the application can block them. Idle threads end, so there is nothing to
  * close.
  */
-final class Timers {
+final class DelayedTasks {
   private static final long IDLE_SECONDS = 5;
 
   private final CallbackGuard guard;
-  private final Clock clock = new Clock(this::newThread);
+  private final Scheduler scheduler = new Scheduler(this::newThread);
   private final Executor workers =
       new ThreadPoolExecutor(
           0,
@@ -29,14 +29,14 @@ final class Timers {
           new SynchronousQueue<>(),
           this::newThread);
 
-  /** Creates timers whose errors {@linkplain ClusterAccess#fail fail} the given access. */
-  Timers(ClusterAccess access) {
+  /** If a task throws, the given access {@linkplain ClusterAccess#fail fails}. */
+  DelayedTasks(ClusterAccess access) {
     guard = new CallbackGuard(access);
   }
 
   Future<?> schedule(Duration delay, Runnable task) {
     Runnable start = () -> workers.execute(task);
-    return clock.schedule(
+    return scheduler.schedule(
         () -> guard.run(start), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
   }
 
@@ -47,11 +47,16 @@ final class Timers {
   }
 
   /**
-   * Takes the lock of its queue only in a monitor, because some callers hold one. In Java 21, these
-   * pin their carriers, so they must never wait behind a virtual thread that needs a carrier.
+   * A scheduler whose {@code schedule} and {@code remove} are synchronized, to prevent a deadlock
+   * of virtual threads.
+   *
+   * <p>In Java 21, a virtual thread pins its carrier thread while it holds a monitor, as some
+   * callers do. If such callers waited for the lock of the task queue behind an unpinned virtual
+   * thread, they could occupy all carriers, and that thread would never run. With the monitor,
+   * every caller that waits for the lock keeps its carrier.
    */
-  private static final class Clock extends ScheduledThreadPoolExecutor {
-    Clock(ThreadFactory threads) {
+  private static final class Scheduler extends ScheduledThreadPoolExecutor {
+    Scheduler(ThreadFactory threads) {
       super(1, threads);
       setRemoveOnCancelPolicy(true);
       setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
