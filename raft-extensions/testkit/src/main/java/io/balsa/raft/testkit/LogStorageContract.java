@@ -38,9 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
  * }
  * }</pre>
  *
- * <p>One test kills processes that write. Each of them creates the subclass by its constructor
- * without parameters, and calls only {@link #create}. No test can see a missing fsync, because the
- * operating system keeps the writes of a killed process.
+ * <p>One test starts child processes and kills them while they write. Each of them instantiates the
+ * subclass with its no-argument constructor, and calls only {@link #create}. No test can see a
+ * missing fsync, because the operating system keeps the writes of a killed process.
  */
 public abstract class LogStorageContract {
   private static final int KILLED = 137;

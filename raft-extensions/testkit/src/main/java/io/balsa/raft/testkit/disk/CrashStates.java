@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A crash can occur before the first operation, and after each operation that changes the
  *       disk or makes changes durable.
- *   <li>After a power cut, any part of the unforced changes can survive. If there are only a few
- *       unforced changes, the check covers each subset of them. If there are many, the check covers
- *       the cases in which none, all, the first n, the last n, all but one, or only one of the
- *       changes survive. The check also covers states with a part of the last write.
+ *   <li>After a power cut, any part of the unforced changes (those without an fsync) can survive.
+ *       If there are only a few unforced changes, the check covers each subset of them. If there
+ *       are many, the check covers the cases in which none, all, the first n, the last n, all but
+ *       one, or only one of the changes survive. The check also covers states with a part of the
+ *       last write.
  *   <li>If only the process dies, the disk keeps all changes, but a later power cut can still lose
  *       them.
  *   <li>The same run gives the same states in the same order. The check skips a repeated state,
@@ -43,7 +44,7 @@ public final class CrashStates<E> {
    * @param after the last operation before the crash, or null if there was none
    * @param powerCut true after a power cut; false after a death of the process, whose unforced
    *     changes can still be lost
-   * @param left the surviving changes in words
+   * @param survivors describes the changes that have survived the crash
    * @param expected the value that the last call of {@link CrashStates#expect} before the crash has
    *     set
    * @param disk a disk in this state, for this check alone
@@ -53,12 +54,12 @@ public final class CrashStates<E> {
       int point,
       @Nullable Operation after,
       boolean powerCut,
-      String left,
+      String survivors,
       E expected,
       SimulatedDisk disk) {
     @Override
     public String toString() {
-      return "crash at point " + point + ", after " + after + ", where " + left;
+      return "crash at point " + point + ", after " + after + ", where " + survivors;
     }
   }
 
@@ -189,10 +190,10 @@ public final class CrashStates<E> {
   }
 
   private void check(
-      Check<E> check, int point, boolean powerCut, String left, Tree tree, long seed) {
+      Check<E> check, int point, boolean powerCut, String survivors, Tree tree, long seed) {
     SimulatedDisk state = new SimulatedDisk(new DiskOperations(new SplittableRandom(seed), tree));
     Operation after = points.get(point).after();
-    check(check, new State<>(point, after, powerCut, left, expectations.get(point), state));
+    check(check, new State<>(point, after, powerCut, survivors, expectations.get(point), state));
   }
 
   private void check(Check<E> check, State<E> state) {

@@ -11,7 +11,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A disk in memory with a file system, for code that uses {@link Path} and {@link FileChannel}. The
- * disk injects faults, and a simulated power cut loses changes that were not forced.
+ * disk injects faults, and a simulated power cut loses changes that were not <em>forced</em>, that
+ * is, made durable with {@link FileChannel#force} (fsync).
  *
  * <pre>{@code
  * SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed));

@@ -1,5 +1,5 @@
 /**
- * A simulated disk that loses unforced changes in every possible way.
+ * A simulated disk that can lose any change that no fsync has made durable.
  *
  * <ul>
  *   <li>{@link io.balsa.raft.testkit.disk.SimulatedDisk} is a file system for unmodified code. It

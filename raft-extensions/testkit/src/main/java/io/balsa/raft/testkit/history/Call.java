@@ -6,7 +6,7 @@ package io.balsa.raft.testkit.history;
  */
 record Call<I, O>(Operation<I, O> operation, long invoked, long returned) {
   /** Later than all other positions. */
-  static final long UNDER_WAY = Long.MAX_VALUE;
+  static final long PENDING = Long.MAX_VALUE;
 
   I input() {
     return operation.input();

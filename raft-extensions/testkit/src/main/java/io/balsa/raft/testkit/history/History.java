@@ -43,7 +43,7 @@ public final class History<I, O> {
   public synchronized long invoke(long client, I input, long at) {
     Operation<I, O> operation =
         new Operation<>(client, input, null, Outcome.UNKNOWN, at, Long.MAX_VALUE);
-    calls.add(new Call<>(operation, events++, Call.UNDER_WAY));
+    calls.add(new Call<>(operation, events++, Call.PENDING));
     return calls.size() - 1;
   }
 
@@ -74,7 +74,8 @@ public final class History<I, O> {
   }
 
   /**
-   * Records that an operation has failed: the operation has not taken effect, and never will.
+   * Records that an operation has not taken effect, and never will. Its outcome is {@link
+   * Outcome#FAILED}.
    *
    * @param id the operation
    * @param at the time, which is only shown in explanations
@@ -90,7 +91,7 @@ public final class History<I, O> {
       throw new IllegalArgumentException("no operation " + id);
     }
     Call<I, O> call = calls.get((int) id);
-    if (call.returned() != Call.UNDER_WAY) {
+    if (call.returned() != Call.PENDING) {
       throw new IllegalStateException("operation has already ended: " + call.operation());
     }
     Operation<I, O> begun = call.operation();

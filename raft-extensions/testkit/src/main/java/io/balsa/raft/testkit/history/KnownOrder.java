@@ -31,7 +31,7 @@ final class KnownOrder<S, I, O> {
     return moves.isComplete(reached);
   }
 
-  /** Executes a matching operation, or returns the same configuration if there is none. */
+  /** Executes a matching operation, or returns the same search state if there is none. */
   private Linearization<S, I, O> follow(Linearization<S, I, O> from, Set<I> inputs) {
     for (int number : partition.candidates(from.first())) {
       if (inputs.contains(partition.completed(number).input())) {

@@ -9,7 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order of some operations that explains their outputs, and the resulting state. Immutable.
+ * A state of the search: an order of some operations that explains their outputs, and the model's
+ * resulting state. A completed operation is <em>placed</em> if it is in the order, and one with an
+ * unknown outcome is <em>used</em>. Immutable.
  *
  * <ul>
  *   <li>All completed operations before {@code first} are in the order; {@code first} is not.

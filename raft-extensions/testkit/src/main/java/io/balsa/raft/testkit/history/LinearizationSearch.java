@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches an order of the operations of a partition that fits the model. This is the backtracking
- * search of Wing and Gong with the cache of Lowe, which explores no configuration twice.
+ * search of Wing and Gong with the cache of Lowe, which explores no search state twice.
  *
  * <p>These rules make it fast, and miss no order:
  *
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An unknown operation that changes nothing is not placed.
  *   <li>Of unknown operations with equal inputs the earliest one is used first, because it fits
  *       wherever a later one fits.
- *   <li>A configuration is skipped if an equal place was reached with a subset of its unknown
+ *   <li>A search state is skipped if an equal place was reached with a subset of its unknown
  *       operations.
  *   <li>Unknown operations are tried last. At first only a few may follow each other, so a wrong
  *       order is noticed early. A violation is reported only by a search without this limit.
@@ -101,7 +101,7 @@ final class LinearizationSearch<S, I, O> {
     return explored > bound;
   }
 
-  /** The configurations that are reachable by unknown operations alone, and the next one to try. */
+  /** The search states that are reachable by unknown operations alone, and the next one to try. */
   private final class Branch {
     private final List<Linearization<S, I, O>> reached = new ArrayList<>();
     private int at;
@@ -113,7 +113,7 @@ final class LinearizationSearch<S, I, O> {
       reached.add(start);
     }
 
-    /** Returns the next configuration with more completed operations, or null if there is none. */
+    /** Returns the next search state with more completed operations, or null if there is none. */
     @Nullable Linearization<S, I, O> next() {
       while (at < reached.size() && !isExhausted()) {
         Linearization<S, I, O> from = reached.get(at);
@@ -150,16 +150,16 @@ final class LinearizationSearch<S, I, O> {
     }
   }
 
-  /** Returns whether this configuration has to be explored, and records it. */
-  private boolean isNew(Linearization<S, I, O> configuration) {
-    Set<BitSet> sets = seen.computeIfAbsent(configuration.place(), p -> new LinkedHashSet<>(2));
-    if (sets.contains(configuration.used()) || hasSubset(sets, configuration.used())) {
+  /** Returns whether this search state has to be explored, and records it. */
+  private boolean isNew(Linearization<S, I, O> order) {
+    Set<BitSet> sets = seen.computeIfAbsent(order.place(), p -> new LinkedHashSet<>(2));
+    if (sets.contains(order.used()) || hasSubset(sets, order.used())) {
       return false;
     }
-    sets.add(configuration.used());
+    sets.add(order.used());
     explored++;
-    if (configuration.placed() > longest.placed()) {
-      longest = configuration;
+    if (order.placed() > longest.placed()) {
+      longest = order;
     }
     return true;
   }

@@ -16,13 +16,13 @@ final class NextOperations<S, I, O> {
     this.partition = partition;
   }
 
-  /** The configuration before the first operation that changes the state. */
+  /** The search state before the first operation that changes the state. */
   Linearization<S, I, O> start() {
     return settle(new Linearization<>(model.initial()));
   }
 
-  boolean isComplete(Linearization<S, I, O> configuration) {
-    return configuration.placed() == partition.completedCount();
+  boolean isComplete(Linearization<S, I, O> order) {
+    return order.placed() == partition.completedCount();
   }
 
   /** Appends a completed operation. Returns null if its output does not fit the model. */

@@ -41,9 +41,9 @@ public sealed interface Verdict<I, O> {
    * @param <I> the type of inputs
    * @param <O> the type of outputs
    * @param key the key with the violation
-   * @param prefix the longest order found
-   * @param unplaced the completed operations of which one must come next, although none fits;
-   *     sorted by time of invocation
+   * @param prefix the longest sequence of operations found that the model allows
+   * @param unplaced the completed operations that could follow {@code prefix} by their timing, but
+   *     whose outputs the model does not allow there; sorted by time of invocation
    * @param explanation the violation in words
    * @param explored the number of explored search states
    */

@@ -68,7 +68,7 @@ final class CommittedByAcknowledgements implements Invariant {
     boolean isAcknowledged =
         Quorums.isQuorum(leader.configuration, id -> heard.matches.getOrDefault(id, 0L) >= index);
     if (!isAcknowledged) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Committed By Acknowledgements",
           leader.id
               + " commits "

@@ -46,14 +46,14 @@ final class CommittedByDurableQuorum implements Invariant {
 
   private void onRaised(NodeEvidence node, long newIndex) {
     if (node.role != Role.LEADER) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           node.id + " is not a leader and commits " + newIndex + ", which no leader has committed");
     }
     index = newIndex;
     term = node.term;
     if (!Quorums.isQuorum(node.configuration, isDurable)) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           node.id
               + " commits "
@@ -68,7 +68,7 @@ final class CommittedByDurableQuorum implements Invariant {
 
   private void onStarted(NodeEvidence node, long hint) {
     if (hint > node.highestCommit) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           "the disk of "
               + node.id

@@ -37,7 +37,7 @@ final class CommittedNeverLost implements Invariant {
 
   private static void checkLog(NodeEvidence node) {
     if (node.log.last() < node.owedIndex) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           "the log of "
               + node.id
@@ -47,7 +47,7 @@ final class CommittedNeverLost implements Invariant {
               + node.owedIndex);
     }
     if (node.log.prefixAt(node.owedIndex) != node.owedPrefix) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           "the log of "
               + node.id
@@ -56,7 +56,7 @@ final class CommittedNeverLost implements Invariant {
               + " differs from the synced entries");
     }
     if (node.inventedIndex > 0) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           "the log of "
               + node.id
@@ -70,7 +70,7 @@ final class CommittedNeverLost implements Invariant {
     long owed = node.owedSnapshot == null ? 0 : node.owedSnapshot.index();
     long found = node.snapshot == null ? 0 : node.snapshot.index();
     if (found < Math.max(owed, start)) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           ("the disk of %s has a snapshot up to %s, but had one up to %s,"
                   + " and the log begins after %s")
@@ -86,7 +86,7 @@ final class CommittedNeverLost implements Invariant {
             && owed.votedFor() != null
             && !owed.votedFor().equals(found.votedFor());
     if (found.term() < owed.term() || voteLost) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME, "the disk of " + node.id + " has " + found + ", but " + owed + " was saved");
     }
   }

@@ -208,9 +208,9 @@ final class ConfigurationFromLog implements Invariant {
     return new Item(entry.index(), Configuration.fromBytes(entry.data()));
   }
 
-  private static Violated violated(
+  private static InvariantViolation violated(
       NodeId node, @Nullable Configuration configuration, String what) {
-    return new Violated(
+    return new InvariantViolation(
         "Configuration From Log",
         node
             + (configuration == null

@@ -55,7 +55,7 @@ final class ElectedByQuorum implements Invariant {
     boolean isFirstLeader = o.after().configurationIndex() == 1 && o.after().last().index() == 2;
     if (!Quorums.isQuorum(members, voters::contains)
         || (isFirstLeader && !members.voters().stream().allMatch(m -> voters.contains(m.id())))) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Elected By Quorum",
           o.node() + " leads in term " + term + " with the votes of " + voters + " only");
     }

@@ -36,7 +36,7 @@ final class ElectionSafety implements Invariant {
     }
     NodeId before = leaders.putIfAbsent(term, node);
     if (before != null && !before.equals(node)) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Election Safety", "two leaders in term " + term + ": " + before + " and " + node);
     }
     recentTerm = term;

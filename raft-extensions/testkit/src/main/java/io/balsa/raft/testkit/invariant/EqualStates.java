@@ -34,7 +34,7 @@ final class EqualStates implements Invariant {
     if (hashes[index] == 0) {
       hashes[index] = hash;
     } else if (hashes[index] != hash) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Equal States",
           ("the state machines differ at index %s: %s has the state hash %s, another node, or this"
                   + " one before a restart, had %s. The result of apply() must depend only on the"

@@ -8,7 +8,7 @@ public interface Invariant {
    * Records an observation and checks the property.
    *
    * @param observation the latest observation
-   * @throws Violated if the property no longer holds
+   * @throws InvariantViolation if the property no longer holds
    */
   void observe(Observation observation);
 }

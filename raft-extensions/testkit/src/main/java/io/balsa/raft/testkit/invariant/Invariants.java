@@ -58,7 +58,7 @@ public final class Invariants implements Invariant {
    * Checks that each request has received its response or error. Call this method when all requests
    * should be complete.
    *
-   * @throws Violated if a request is still open
+   * @throws InvariantViolation if a request is still open
    */
   public void requireNoOpenRequests() {
     responses.requireNoOpenRequests();

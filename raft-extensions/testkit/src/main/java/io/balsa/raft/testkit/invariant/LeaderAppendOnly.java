@@ -31,7 +31,7 @@ final class LeaderAppendOnly implements Invariant {
       if (o.decision() instanceof Decision.Truncated d) {
         NodeEvidence node = evidence.node(o.node());
         if (node.role == Role.LEADER) {
-          throw new Violated(
+          throw new InvariantViolation(
               NAME,
               node.id + " leads in term " + node.term + " and removes entries from " + d.first());
         }
@@ -53,7 +53,7 @@ final class LeaderAppendOnly implements Invariant {
       Entry entry = entries.get(i);
       boolean own = node.role == Role.LEADER && entry.term() == node.term;
       if (own && entry.index() <= end[0]) {
-        throw new Violated(
+        throw new InvariantViolation(
             NAME, node.id + " leads and writes " + entry + " into a log that ends at " + end[0]);
       }
       end[0] = entry.index();

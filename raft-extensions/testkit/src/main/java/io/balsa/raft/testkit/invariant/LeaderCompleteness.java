@@ -63,7 +63,7 @@ final class LeaderCompleteness implements Invariant {
           d.first().index() <= committed
               && evidence.committed().log().termAt(d.first().index()) == d.first().term();
       if (isCommitted) {
-        throw new Violated(
+        throw new InvariantViolation(
             NAME,
             node.id
                 + " in term "
@@ -90,8 +90,9 @@ final class LeaderCompleteness implements Invariant {
     requirement.term = 0;
   }
 
-  private static Violated missing(NodeEvidence node, Requirement requirement, String what) {
-    return new Violated(
+  private static InvariantViolation missing(
+      NodeEvidence node, Requirement requirement, String what) {
+    return new InvariantViolation(
         NAME,
         node.id
             + " leads in term "

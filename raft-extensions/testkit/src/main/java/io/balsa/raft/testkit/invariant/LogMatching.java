@@ -16,7 +16,7 @@ final class LogMatching implements Invariant {
   @Override
   public void observe(Observation observation) {
     if (evidence.mismatch() != null) {
-      throw new Violated("Log Matching", evidence.mismatch());
+      throw new InvariantViolation("Log Matching", evidence.mismatch());
     }
   }
 }

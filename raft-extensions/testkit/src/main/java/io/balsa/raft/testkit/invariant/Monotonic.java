@@ -77,7 +77,7 @@ final class Monotonic implements Invariant {
       run.commitIndex = requireRise("commit index", node, run.commitIndex, d.snapshot().index());
     } else if (o.decision() instanceof Decision.Truncated d) {
       if (d.first().index() <= run.commitIndex) {
-        throw new Violated(
+        throw new InvariantViolation(
             NAME, node + " removes " + d.first() + ", but has committed up to " + run.commitIndex);
       }
       run.persistedIndex = Math.min(run.persistedIndex, d.first().index() - 1);
@@ -91,7 +91,7 @@ final class Monotonic implements Invariant {
     }
     requireRise("commit index at the end of the step", node, run.commitIndex, after.commitIndex());
     if (Math.max(after.commitIndex(), after.persistedIndex()) > after.last().index()) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           node
               + " has committed up to "
@@ -119,7 +119,7 @@ final class Monotonic implements Invariant {
 
   private static long requireRise(String name, NodeId node, long before, long now) {
     if (now < before) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME, "the " + name + " on " + node + " fell from " + before + " to " + now);
     }
     return now;

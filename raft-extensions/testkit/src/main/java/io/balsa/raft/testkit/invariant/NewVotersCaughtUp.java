@@ -13,8 +13,9 @@ import java.util.Map;
  * (dissertation section 4.2.1)
  *
  * <ul>
- *   <li>A leader first commits a prepared configuration. When it changes to the joint one, each new
- *       voter has the prepared one on its disk.
+ *   <li>A leader first commits a <em>prepared</em> configuration, which names the new voters, but
+ *       gives them no vote yet. When it changes to the joint one, each new voter has the prepared
+ *       one on its disk.
  * </ul>
  */
 final class NewVotersCaughtUp implements Invariant {
@@ -63,7 +64,7 @@ final class NewVotersCaughtUp implements Invariant {
     for (Member voter : joint.voters()) {
       boolean isNew = !before.configuration.isVoter(voter.id());
       if (isNew && reached.getOrDefault(voter.id(), 0L) < before.index) {
-        throw new Violated(
+        throw new InvariantViolation(
             "New Voters Caught Up",
             ("%s makes %s a voter, but the log of that node never reached index %s, at which the"
                     + " change was prepared")

@@ -84,8 +84,8 @@ final class NothingPromisedBeforePersisted implements Invariant {
     }
   }
 
-  private static Violated violated(NodeEvidence node, Decision decision, String what) {
-    return new Violated(
+  private static InvariantViolation violated(NodeEvidence node, Decision decision, String what) {
+    return new InvariantViolation(
         "Nothing Promised Before Persisted", node.id + " decided " + decision + ", " + what);
   }
 }

@@ -21,7 +21,7 @@ final class OnlyVotersCampaign implements Invariant {
       RaftView after = o.after();
       boolean isCommitted = after.configurationIndex() <= after.commitIndex();
       if (isCommitted && !after.configuration().isVoter(o.node())) {
-        throw new Violated(
+        throw new InvariantViolation(
             "Only Voters Campaign",
             o.node()
                 + " campaigns after term "

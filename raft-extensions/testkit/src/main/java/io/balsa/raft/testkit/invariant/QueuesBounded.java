@@ -6,7 +6,7 @@ final class QueuesBounded implements Invariant {
   @Override
   public void observe(Observation observation) {
     if (observation instanceof Observation.Filled o && (o.amount() > o.limit() || o.amount() < 0)) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Queues Bounded",
           o.node()
               + " has "

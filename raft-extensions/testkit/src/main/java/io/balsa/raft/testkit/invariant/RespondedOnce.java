@@ -21,11 +21,12 @@ final class RespondedOnce implements Invariant {
   public void observe(Observation observation) {
     if (observation instanceof Observation.Requested o) {
       if (!open(o.node()).add(o.request())) {
-        throw new Violated(NAME, o.node() + " received request " + o.request() + " twice");
+        throw new InvariantViolation(
+            NAME, o.node() + " received request " + o.request() + " twice");
       }
     } else if (observation instanceof Observation.Responded o) {
       if (!open(o.node()).remove(o.request())) {
-        throw new Violated(
+        throw new InvariantViolation(
             NAME,
             o.node()
                 + " responded to request "
@@ -42,7 +43,7 @@ final class RespondedOnce implements Invariant {
     Map<NodeId, Set<Long>> openRequests = new TreeMap<>(open);
     openRequests.values().removeIf(Set::isEmpty);
     if (!openRequests.isEmpty()) {
-      throw new Violated(NAME, "requests without a response: " + openRequests);
+      throw new InvariantViolation(NAME, "requests without a response: " + openRequests);
     }
   }
 

@@ -76,7 +76,7 @@ public final class SafeChanges implements RaftObserver {
 
   private void require(boolean holds, RaftView node, String flaw) {
     if (!holds) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Safe Changes",
           "%s has a configuration %s:\n%safter\n%s"
               .formatted(node.self(), flaw, node.configuration(), previous));

@@ -14,8 +14,9 @@ import java.util.function.LongSupplier;
  * (dissertation section 6.4.1).
  *
  * <ul>
- *   <li>After a promise, and after a restart, the node neither campaigns nor votes for some time,
- *       except for a leadership transfer.
+ *   <li>A follower makes a <em>promise</em> when it accepts a round of heartbeats that asks for a
+ *       lease. After a promise, and after a restart, the node neither campaigns nor votes for some
+ *       time, except for a leadership transfer.
  *   <li>A leader has no lease before the first commit of its term, right after a membership change,
  *       and after it has sent TimeoutNow.
  * </ul>
@@ -109,7 +110,7 @@ public final class SafeLeases implements RaftObserver {
 
   private static void require(boolean holds, RaftView node, String flaw) {
     if (!holds) {
-      throw new Violated("Safe Leases", node.self() + " " + flaw);
+      throw new InvariantViolation("Safe Leases", node.self() + " " + flaw);
     }
   }
 }

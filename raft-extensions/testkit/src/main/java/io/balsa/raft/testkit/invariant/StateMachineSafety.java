@@ -39,7 +39,7 @@ final class StateMachineSafety implements Invariant {
   @Override
   public void observe(Observation observation) {
     if (evidence.contradiction() != null) {
-      throw new Violated(NAME, evidence.contradiction());
+      throw new InvariantViolation(NAME, evidence.contradiction());
     }
     if (observation instanceof Observation.Decided o) {
       if (o.decision() instanceof Decision.Committed
@@ -76,7 +76,7 @@ final class StateMachineSafety implements Invariant {
       return;
     }
     if (!node.log.equalsUpTo(index, committed)) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           node.id
               + " has committed its log up to "
@@ -115,11 +115,11 @@ final class StateMachineSafety implements Invariant {
   private void onRestored(Observation.Restored o) {
     Progress p = progress(o.node());
     if (o.index() > evidence.committed().last()) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME, o.node() + " restores the state at " + o.index() + ", which is not committed");
     }
     if (!p.mayRestart && o.index() < p.applied) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           o.node()
               + " goes back to the state at "
@@ -131,8 +131,9 @@ final class StateMachineSafety implements Invariant {
     p.applied = o.index();
   }
 
-  private static Violated wrong(Observation.Applied o, String what) {
-    return new Violated(NAME, o.node() + " applies a command at " + o.index() + ", " + what);
+  private static InvariantViolation wrong(Observation.Applied o, String what) {
+    return new InvariantViolation(
+        NAME, o.node() + " applies a command at " + o.index() + ", " + what);
   }
 
   private Progress progress(NodeId id) {

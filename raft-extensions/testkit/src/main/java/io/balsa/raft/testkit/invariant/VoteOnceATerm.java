@@ -60,7 +60,7 @@ final class VoteOnceATerm implements Invariant {
             && hardState.term() == ballots.saved.term()
             && ballots.saved.votedFor() != null;
     if (erased) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           "the disk of "
               + node
@@ -79,7 +79,7 @@ final class VoteOnceATerm implements Invariant {
     }
     NodeId before = ballots.all.putIfAbsent(term, candidate);
     if (before != null && !before.equals(candidate)) {
-      throw new Violated(
+      throw new InvariantViolation(
           NAME,
           voter
               + " votes for "

@@ -50,7 +50,7 @@ public final class FaultTimeline {
     String node =
         switch (fault) {
           case PARTITION, PARTIAL_PARTITION, STAGGERED_PARTITIONS, POWER_LOSS_OF_ALL_HOSTS -> "all";
-          default -> fault.where() == Fault.Where.SCENARIO ? "leader" : target.toString();
+          default -> fault.category() == Fault.Category.SCENARIO ? "leader" : target.toString();
         };
     lines.add(new Line(timeline.now(), end, node, fault.toString()));
     end = INSTANT;

@@ -206,7 +206,7 @@ final class Administrator<M extends StateMachine> {
     Configuration common = commonConfiguration();
     boolean isExpendable =
         cluster.isBootstrapped()
-            && cluster.otherGroups().canLoseDisk(target)
+            && cluster.backgroundGroups().canLoseDisk(target)
             && common != null
             && common.isSimple()
             && (!common.isVoter(target.id()) || common.voters().size() > 2);
@@ -214,7 +214,7 @@ final class Administrator<M extends StateMachine> {
       return false;
     }
     Member member = requireNonNull(common).member(target.id());
-    cluster.otherGroups().onDiskLost(target);
+    cluster.backgroundGroups().onDiskLost(target);
     diskLost = member == null ? null : target;
     lostIncarnation = member == null ? null : member.incarnation();
     if (member == null || random.nextBoolean()) {

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports errors of the state machine by name. Their later effects on the cluster would look like
- * other errors.
+ * Wraps the user's state machine, and reports each violation of its contract where it happens. The
+ * later effects on the cluster would look like other errors.
  */
 final class CheckedMachine implements StateMachine {
   /** Snapshots above this size count as endless. */

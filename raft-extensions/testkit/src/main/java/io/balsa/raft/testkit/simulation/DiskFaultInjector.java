@@ -70,7 +70,8 @@ final class DiskFaultInjector<M extends StateMachine> {
   void corruptSnapshot(SimulatedHost<M> target) {
     List<Fault> kinds = List.copyOf(RunParameters.CORRUPTION);
     Fault fault = kinds.get(random.nextInt(kinds.size()));
-    boolean isHosted = cluster.otherGroups().count() > 0; // no operator rebuilds a replica here
+    boolean isHosted =
+        cluster.backgroundGroups().count() > 0; // no operator rebuilds a replica here
     if (cluster.parameters().mayCorrupt() && !isHosted && corruptAnySnapshot(fault, target)) {
       cluster.injected(fault, target.id());
     }
@@ -124,7 +125,7 @@ final class DiskFaultInjector<M extends StateMachine> {
     if (!file.equals(segments.get(segments.size() - 1))) {
       return corrupt(fault, target, file, end);
     }
-    LogProof.Moment now = target.proof().now();
+    DurabilityTracker.Marker marker = target.durability().mark();
     cluster
         .timeline()
         .after(
@@ -134,7 +135,7 @@ final class DiskFaultInjector<M extends StateMachine> {
               boolean exists = disk.files().contains(file);
               if (inFaultPeriod
                   && exists
-                  && target.proof().covers(now)
+                  && target.durability().isProvenDurable(marker)
                   && corrupt(fault, target, file, end)) {
                 cluster.injected(fault, target.id());
               }
@@ -182,7 +183,7 @@ final class DiskFaultInjector<M extends StateMachine> {
     if (!target.isUp() || target.isDirectoryDeleted()) {
       return false;
     }
-    startBeside(target, "two processes have opened one directory", target.directory());
+    startSecondProcess(target, "two processes have opened one directory", target.directory());
     return true;
   }
 
@@ -199,12 +200,12 @@ final class DiskFaultInjector<M extends StateMachine> {
     if (copy.files().stream().noneMatch(f -> f.endsWith(".seg"))) {
       return false;
     }
-    startBeside(target, "started in the directory of " + owner, copy.root().resolve("data"));
+    startSecondProcess(target, "started in the directory of " + owner, copy.root().resolve("data"));
     return true;
   }
 
   /** Starts a second process of a host. The storage must refuse it. */
-  private void startBeside(SimulatedHost<M> target, String error, Path directory) {
+  private void startSecondProcess(SimulatedHost<M> target, String error, Path directory) {
     SimulatedProcess<M> second = new SimulatedProcess<>(cluster, target, 0);
     try {
       second.begin(directory);

@@ -26,14 +26,14 @@ final class FaultInjector<M extends StateMachine> {
   private final SimulatedCluster<M> cluster;
   private final SplittableRandom random;
   private final DiskFaultInjector<M> disks;
-  private final TimedFaults<M> timedFaults;
+  private final FaultScenarios<M> scenarios;
   private final long end;
 
   FaultInjector(SimulatedCluster<M> cluster) {
     this.cluster = cluster;
     random = cluster.random().split();
     disks = new DiskFaultInjector<>(cluster, random.split());
-    timedFaults = new TimedFaults<>(cluster, disks, random.split());
+    scenarios = new FaultScenarios<>(cluster, disks, random.split());
     end = cluster.parameters().faultPeriod();
   }
 
@@ -64,7 +64,7 @@ final class FaultInjector<M extends StateMachine> {
 
   /** Returns false if the fault has no effect in the present state. */
   private boolean apply(Fault fault, SimulatedHost<M> target) {
-    switch (fault.where()) {
+    switch (fault.category()) {
       case PROCESS:
         injectProcessFault(fault, target);
         return true;
@@ -76,7 +76,7 @@ final class FaultInjector<M extends StateMachine> {
         injectNetworkFault(fault, target);
         return cluster.hosts().size() > 1 || fault == Fault.NODE_OF_ANOTHER_CLUSTER;
       case SCENARIO:
-        return timedFaults.inject(fault);
+        return scenarios.inject(fault);
       case CLUSTER:
         return cluster.administrator().execute(fault, target);
       default:
@@ -92,7 +92,7 @@ final class FaultInjector<M extends StateMachine> {
   /** Called when a configuration takes effect on a host. */
   void onConfiguration(SimulatedHost<M> host, Configuration configuration) {
     maybeCrashSoon(host);
-    timedFaults.onConfiguration(host, configuration);
+    scenarios.onConfiguration(host, configuration);
   }
 
   /** Lets a host lose its disk now, if all its groups must survive that. */
@@ -112,13 +112,13 @@ final class FaultInjector<M extends StateMachine> {
   /** Called when a host requests a part of another host's snapshot. */
   void onRequest(SimulatedHost<M> source, SimulatedHost<M> receiver) {
     for (Fault fault : cluster.parameters().faults().keySet()) {
-      if (fault.where() == Fault.Where.DISK
+      if (fault.category() == Fault.Category.DISK
           && random.nextInt(20) == 0
           && disks.disturbDownload(fault, source, receiver)) {
         cluster.injected(fault, receiver.id());
       }
     }
-    timedFaults.onRequest(source, receiver);
+    scenarios.onRequest(source, receiver);
   }
 
   private SimulatedHost<M> target() {

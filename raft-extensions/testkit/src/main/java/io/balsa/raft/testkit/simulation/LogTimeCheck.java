@@ -3,8 +3,8 @@ package io.balsa.raft.testkit.simulation;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.testkit.invariant.Invariant;
+import io.balsa.raft.testkit.invariant.InvariantViolation;
 import io.balsa.raft.testkit.invariant.Observation;
-import io.balsa.raft.testkit.invariant.Violated;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.testkit.schedule.SimulatedClock;
 import java.util.HashMap;
@@ -59,7 +59,7 @@ final class LogTimeCheck implements Invariant {
     if (before == null || next.lead() - before.lead() < 0 || mayJump(before.entry)) {
       references.put(term, next);
     } else if (next.lead() - before.lead() > RunParameters.MILLI + next.reading.error) {
-      throw new Violated(
+      throw new InvariantViolation(
           "Log Time",
           "%d ms of log time pass between the entries %s and %s, but only %d ms for their leader"
               .formatted(

@@ -24,16 +24,16 @@ final class SeedRun<M extends StateMachine> {
   /** Without faults, a single entry is replicated and durable in about half of this time. */
   private static final long SLOWEST_ENTRY = 10 * RunParameters.MILLI;
 
-  private final SimulationSettings<M> setting;
+  private final SimulationSettings<M> settings;
   private final long seed;
   private final SimulatedCluster<M> cluster;
   private final RunParameters parameters;
   private @Nullable CatchUpCheck catchUp;
 
-  SeedRun(SimulationSettings<M> setting, long seed, @Nullable Consumer<String> lines) {
-    this.setting = setting;
+  SeedRun(SimulationSettings<M> settings, long seed, @Nullable Consumer<String> lines) {
+    this.settings = settings;
     this.seed = seed;
-    cluster = new SimulatedCluster<>(setting, seed, lines);
+    cluster = new SimulatedCluster<>(settings, seed, lines);
     parameters = cluster.parameters();
   }
 
@@ -81,7 +81,7 @@ final class SeedRun<M extends StateMachine> {
   /**
    * Returns the result of a run that does not end. The cluster still belongs to the other thread.
    */
-  SeedResult hangs(AssertionError failure) {
+  SeedResult timedOut(AssertionError failure) {
     return new SeedResult(seed, parameters, 0, 0, new RunStatistics(), 0, 0, 0, "", "", failure);
   }
 
@@ -89,7 +89,7 @@ final class SeedRun<M extends StateMachine> {
     cluster.startAll();
     cluster.clients().start();
     cluster.staleReaders().start();
-    cluster.otherGroups().start();
+    cluster.backgroundGroups().start();
     if (seed % 3 == 0) {
       compactLogs();
     }
@@ -98,8 +98,8 @@ final class SeedRun<M extends StateMachine> {
   }
 
   /**
-   * Makes the cluster old before the first fault: the second snapshot of a node compacts its log.
-   * On a bad network, the faults begin after a third of their period anyway.
+   * Compacts all logs before the first fault, which takes two snapshots on each node. On a bad
+   * network, the faults begin after a third of their period anyway.
    */
   private void compactLogs() {
     List<SimulatedHost<M>> young = new ArrayList<>(cluster.hosts());
@@ -121,7 +121,7 @@ final class SeedRun<M extends StateMachine> {
     cluster.advance(RunParameters.LONGEST); // delivers delayed messages
     long electionTimeout = cluster.parameters().electionTimeout().toNanos();
     await("no restarted process counts as a duplicate", MINUTE / 3, () -> !hasDuplicate());
-    if (cluster.otherGroups().count() > 0) { // the pause after a failed snapshot can delay it
+    if (cluster.backgroundGroups().count() > 0) { // the pause after a failed snapshot can delay it
       await("the creation of the group ends", 3 * ELECTIONS * electionTimeout, cluster::isFounded);
     }
     int before = cluster.clients().responseCount();
@@ -129,25 +129,26 @@ final class SeedRun<M extends StateMachine> {
         "a leader commits a request within 10 election timeouts",
         ELECTIONS * electionTimeout + uncommitted() * SLOWEST_ENTRY,
         () -> hasNewResponse(before));
-    cluster.otherGroups().stop();
+    BackgroundGroups groups = cluster.backgroundGroups();
+    groups.stop();
     await(
         "each other group executes a request within 10 election timeouts",
         ELECTIONS * electionTimeout,
-        cluster.otherGroups()::allRespond);
+        groups::allRespond);
     long untilQuiescent =
         MINUTE + 2 * ELECTIONS * electionTimeout; // a moved group stays awake longer
     await(
         "the idle groups quiesce, although a host is down",
         untilQuiescent,
-        cluster.otherGroups()::allAreQuiescent);
+        groups::allAreQuiescent);
     cluster.startLateNode();
     await("all nodes are voters again", MINUTE, cluster.administrator()::allHostsAreVoters);
     cluster.clients().stop();
     cluster.staleReaders().stop();
     await("all state machines settle", MINUTE, this::allHaveSettled);
     await("all members become equal", MINUTE, this::allEqual);
-    await("the members of other groups become equal", MINUTE, cluster.otherGroups()::allEqual);
-    await("the idle groups quiesce", untilQuiescent, cluster.otherGroups()::allAreQuiescent);
+    await("the members of other groups become equal", MINUTE, groups::allConverged);
+    await("the idle groups quiesce", untilQuiescent, groups::allAreQuiescent);
     await("all requests complete", 2 * ELECTIONS * electionTimeout, () -> !hasPendingRequests());
     await(
         "all administrative operations complete",
@@ -170,7 +171,7 @@ final class SeedRun<M extends StateMachine> {
     Set<String> leaks = new TreeSet<>(leaks());
     long timeout = cluster.parameters().electionTimeout().toNanos();
     long end = cluster.timeline().now() + 70 * timeout; // health remembers a slow disk for 60
-    if (cluster.otherGroups().count() > 0) {
+    if (cluster.backgroundGroups().count() > 0) {
       end += MINUTE * 5 / 4; // a quiescent node looks at a disk problem each minute, by its clock
     }
     while (!leaks.isEmpty() && cluster.timeline().now() < end && cluster.failure() == null) {
@@ -192,17 +193,21 @@ final class SeedRun<M extends StateMachine> {
     for (SimulatedHost<M> host : cluster.hosts()) {
       if (host.isUp()) {
         Object[] roots = {host.process().node(), host.process().log()};
-        setting.leaks().apply(roots).forEach(leak -> leaks.add(host + ": " + leak));
+        settings.leaks().apply(roots).forEach(leak -> leaks.add(host + ": " + leak));
       }
     }
     return leaks;
   }
 
-  /** A node that has restarted beside its old connection takes no part for up to ten seconds. */
+  /**
+   * While peers still have a connection to its old process, a restarted node counts as a duplicate,
+   * and takes no part for up to ten seconds.
+   */
   private boolean hasDuplicate() {
     return cluster.hosts().stream()
         .filter(SimulatedHost::isUp)
-        .flatMap(h -> Stream.concat(Stream.of(h.process().node()), h.process().others().stream()))
+        .flatMap(
+            h -> Stream.concat(Stream.of(h.process().node()), h.process().otherNodes().stream()))
         .flatMap(node -> node.status().unreachablePeers().stream())
         .anyMatch(peer -> peer.reason().contains("an older process"));
   }
@@ -270,7 +275,7 @@ final class SeedRun<M extends StateMachine> {
         .administrator()
         .pendingOperations()
         .forEach(o -> s.append("  pending operation: ").append(o).append('\n'));
-    s.append(cluster.otherGroups());
+    s.append(cluster.backgroundGroups());
     return s.toString();
   }
 
@@ -329,7 +334,7 @@ final class SeedRun<M extends StateMachine> {
   private boolean allHaveSettled() {
     return cluster.hosts().stream()
         .filter(SimulatedHost::isUp)
-        .allMatch(host -> setting.workload().hasSettled(host.process().machine().machine()));
+        .allMatch(host -> settings.workload().hasSettled(host.process().machine().machine()));
   }
 
   private boolean listenersAreUpToDate() {
@@ -375,6 +380,6 @@ final class SeedRun<M extends StateMachine> {
   }
 
   private @Nullable Object state(SimulatedHost<M> host) {
-    return setting.workload().state(host.process().machine().machine());
+    return settings.workload().state(host.process().machine().machine());
   }
 }

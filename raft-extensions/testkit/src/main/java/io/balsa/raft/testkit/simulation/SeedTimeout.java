@@ -30,7 +30,7 @@ final class SeedTimeout {
   }
 
   /** Waits for the result. The thread of a run that hangs is abandoned. */
-  SeedResult with(SeedRun<?> run) {
+  SeedResult play(SeedRun<?> run) {
     Future<SeedResult> outcome = THREADS.submit(run::play);
     long action = 0;
     int secondsWithoutProgress = 0;
@@ -48,7 +48,7 @@ final class SeedTimeout {
         throw new AssertionError("interrupted while seed " + run.seed() + " ran", e);
       }
     }
-    return run.hangs(new AssertionError(message(), stackOf(run.thread())));
+    return run.timedOut(new AssertionError(message(), stackOf(run.thread())));
   }
 
   private String message() {

@@ -61,7 +61,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final FaultInjector<M> faultInjector;
   private final StaleReaders<M> staleReaders;
   private final boolean statesAreOnDisk;
-  private final OtherGroups otherGroups;
+  private final BackgroundGroups backgroundGroups;
   private final @Nullable SimulatedHost<M> lateNode;
   private RunParameters parameters;
   private @Nullable Throwable failure;
@@ -109,7 +109,8 @@ final class SimulatedCluster<M extends StateMachine> {
         random.nextInt(2) == 0
             && settings.hosts() != null
             && Collections.disjoint(parameters.faults().keySet(), RunParameters.CORRUPTION);
-    otherGroups = new OtherGroups(this, random.split(), isHosted ? 1 + random.nextInt(3) : 0);
+    backgroundGroups =
+        new BackgroundGroups(this, random.split(), isHosted ? 1 + random.nextInt(3) : 0);
   }
 
   // ---- its parts
@@ -138,8 +139,8 @@ final class SimulatedCluster<M extends StateMachine> {
     return staleReaders;
   }
 
-  OtherGroups otherGroups() {
-    return otherGroups;
+  BackgroundGroups backgroundGroups() {
+    return backgroundGroups;
   }
 
   /** Returns the terms in which listeners learned that their node leads. */
@@ -219,7 +220,7 @@ final class SimulatedCluster<M extends StateMachine> {
 
   void observe(Observation observation) {
     if (failure() == null) {
-      host(observation.node()).proof().observe(observation);
+      host(observation.node()).durability().observe(observation);
       try {
         invariants.observe(observation);
         logTime.observe(observation);

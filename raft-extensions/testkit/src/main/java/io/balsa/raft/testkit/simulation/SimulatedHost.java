@@ -39,7 +39,7 @@ final class SimulatedHost<M extends StateMachine> {
   private final SimulatedCluster<M> cluster;
   private final NodeId id;
   private SimulatedDisk disk;
-  private final LogProof proof = new LogProof();
+  private final DurabilityTracker durability = new DurabilityTracker();
   private WatchedMachine.@Nullable PersistedState persistedState;
   private @Nullable SimulatedProcess<M> process;
   private @Nullable SimulatedProcess<M> lastProcess;
@@ -87,8 +87,8 @@ final class SimulatedHost<M extends StateMachine> {
     persistedState = state;
   }
 
-  LogProof proof() {
-    return proof;
+  DurabilityTracker durability() {
+    return durability;
   }
 
   Path directory() {
@@ -135,7 +135,7 @@ final class SimulatedHost<M extends StateMachine> {
     return isUp() && process().node().status().role() == Role.LEADER;
   }
 
-  /** Returns whether the node refuses to start with the corrupt log of this host. */
+  /** Returns whether this host stays down for good, because its node refuses its corrupt log. */
   boolean isExcluded() {
     return excluded;
   }
@@ -148,7 +148,7 @@ final class SimulatedHost<M extends StateMachine> {
     corrupt = true;
   }
 
-  // ---- lives
+  // ---- start and stop
 
   void start() {
     if (process != null || excluded || heldDown) {
@@ -338,10 +338,11 @@ final class SimulatedHost<M extends StateMachine> {
     if (process == null) {
       return; // it has crashed meanwhile
     } else if (process.hasLostMainGroup()
-        || process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
+        || process.otherNodes().stream().anyMatch(SimulatedHost::hasFailed)) {
       cluster.note(id, "a node has left or failed: " + requireNonNull(raftHost()).failedGroups());
-      if (!diskWasFaulty && process.others().stream().anyMatch(SimulatedHost::hasFailed)) {
-        cluster.fail(new AssertionError(id + ": failed without a fault: " + cluster.otherGroups()));
+      if (!diskWasFaulty && process.otherNodes().stream().anyMatch(SimulatedHost::hasFailed)) {
+        cluster.fail(
+            new AssertionError(id + ": failed without a fault: " + cluster.backgroundGroups()));
       }
       stop();
       start();

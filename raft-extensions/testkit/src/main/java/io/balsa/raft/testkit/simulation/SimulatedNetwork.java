@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  *   <li>Other packets are lost or delayed, but never duplicated. They reach only the process that
  *       they were sent to, as on a connection.
  *   <li>Each side of a connection has its own view of it. The connection to a process that has lost
- *       its power stays open for some seconds, also beside that of its successor.
+ *       its power stays open for some seconds, even after the restarted process has connected.
  * </ul>
  */
 final class SimulatedNetwork<M extends StateMachine> {

@@ -40,16 +40,16 @@ final class SimulatedRunner implements Runner {
     due = false;
     wake();
     if (period > 0) {
-      timeline.after(period, this::beat);
+      timeline.after(period, this::tick);
     }
   }
 
-  private void beat() {
+  private void tick() {
     if (!isStopped()) {
       if (process.timersWork()) {
         wake();
       }
-      timeline.after(period, this::beat);
+      timeline.after(period, this::tick);
     }
   }
 
@@ -80,7 +80,7 @@ final class SimulatedRunner implements Runner {
     do {
       again = false;
       requireNonNull(poll).run();
-      process.afterTurn();
+      process.afterPoll();
     } while (again);
     running = false;
   }

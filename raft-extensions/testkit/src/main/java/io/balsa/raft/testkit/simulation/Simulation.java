@@ -33,13 +33,13 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>the safety properties of Raft (figure 3 of the paper);
  *   <li>nothing is acknowledged before it is durable, and nothing acknowledged is lost;
- *   <li>replicas are equal.
+ *   <li>replicas that have applied the same commands have equal states.
  * </ul>
  *
  * <p>Checked at the end, when all faults are over:
  *
  * <ul>
- *   <li>a leader is elected and all nodes become equal;
+ *   <li>a leader is elected and all replicas converge;
  *   <li>each request has completed exactly once;
  *   <li>the results that clients saw are linearizable.
  * </ul>
@@ -47,11 +47,11 @@ import org.slf4j.LoggerFactory;
  * <p>Every fiftieth seed runs twice. If the two runs differ, the state machine or the workload is
  * not deterministic.
  *
- * <p>The message of a failure contains the seed and a command that repeats the run. With the system
- * property {@code balsa.seed}, the simulation runs only the given seed, and writes all decisions of
- * the nodes to a file. If the repeated run finds no failure, the simulation runs the seed once more
- * and compares both runs. A run with {@code balsa.seed} always ends with an error, even if it finds
- * no failure.
+ * <p>The message of a failure contains the seed and a command that replays the run. With the system
+ * property {@code balsa.seed}, the simulation runs only the given seed, and writes a trace of all
+ * Raft decisions, such as votes, appends and commits, to a file. If the replay finds no failure,
+ * the simulation runs the seed once more and compares both runs. A run with {@code balsa.seed}
+ * always ends with an error, even if it finds no failure.
  */
 public final class Simulation {
   static final String SEED = "balsa.seed";
@@ -184,7 +184,7 @@ public final class Simulation {
   }
 
   SeedResult play(long seed, @Nullable Consumer<String> lines) {
-    return ACTION_TIMEOUT.with(new SeedRun<>(settings, seed, lines));
+    return ACTION_TIMEOUT.play(new SeedRun<>(settings, seed, lines));
   }
 
   private static void checkSame(SeedResult first, SeedResult second) {

@@ -8,7 +8,9 @@ import java.util.TreeSet;
 
 /**
  * Tracks the deletions of replicas on one disk across crashes, to tell those that a restart must
- * finish from those that may need an operator.
+ * finish from those that may need an operator. A restart must finish a deletion if two records are
+ * durable: the <em>trace</em>, which says that the group has moved away, and the <em>mark</em>,
+ * which invalidates the replica.
  */
 final class UnfinishedDeletions {
   private final Set<String> begun = new TreeSet<>();

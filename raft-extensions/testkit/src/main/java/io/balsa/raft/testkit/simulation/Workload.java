@@ -75,9 +75,9 @@ public interface Workload<M extends StateMachine, S, I, O> extends Model<S, I, O
   default void end(RaftNode<M> node) {}
 
   /**
-   * Returns whether a state machine has settled after the last request. For example, a lock service
-   * has no locks then. The simulation calls this method after {@link #end}, and fails if a state
-   * machine does not settle within a minute.
+   * Returns whether a state machine has reached the state that it should have once all clients are
+   * gone. For example, a lock service holds no locks then. The simulation calls this method after
+   * {@link #end}, and fails if a state machine does not settle within a minute of virtual time.
    *
    * @param machine the state machine of a node
    * @return true unless overridden
@@ -87,7 +87,9 @@ public interface Workload<M extends StateMachine, S, I, O> extends Model<S, I, O
   }
 
   /**
-   * Sends a request with {@link RaftNode#leaseRead} in place of {@link RaftNode#read}.
+   * Sends a request like {@link #execute}, but reads with {@link RaftNode#leaseRead} in place of
+   * {@link RaftNode#read}. Some seeds call this method for most requests, including writes.
+   * Override it to test lease reads; by default, it calls {@code execute}.
    *
    * @param node any node of the cluster
    * @param input the request

@@ -135,7 +135,7 @@ final class RandomHistories<S, I, O> {
     List<Event> events = new ArrayList<>();
     for (int id = 0; id < calls.size(); id++) {
       events.add(new Event(calls.get(id).invoked(), id, true));
-      if (calls.get(id).returned() != Call.UNDER_WAY) {
+      if (calls.get(id).returned() != Call.PENDING) {
         events.add(new Event(calls.get(id).returned(), id, false));
       }
     }

@@ -111,7 +111,7 @@ final class Script {
 
   /** Adds a forbidden observation, and expects these words in the message. */
   void fails(Function<Script, Script> step, String... words) {
-    assertThatExceptionOfType(Violated.class)
+    assertThatExceptionOfType(InvariantViolation.class)
         .isThrownBy(() -> step.apply(this))
         .satisfies(
             violated -> {

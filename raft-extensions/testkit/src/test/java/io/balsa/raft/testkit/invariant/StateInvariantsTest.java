@@ -182,7 +182,7 @@ class StateInvariantsTest {
   void detectsMissingResponse() {
     Invariants invariants = Invariants.all(Script.ABC);
     invariants.observe(new Observation.Requested(Script.id("a"), 1));
-    assertThatExceptionOfType(Violated.class)
+    assertThatExceptionOfType(InvariantViolation.class)
         .isThrownBy(invariants::requireNoOpenRequests)
         .withMessageContaining("{a=[1]}");
     invariants.observe(new Observation.Responded(Script.id("a"), 1));

@@ -353,7 +353,7 @@ class NamedMistakesTest {
     SimulationSettings<SimpleCounter.Machine> setting =
         new SimulationSettings<>(
             new CheckedWorkload<>(counter), FileStorage::open, packet -> packet);
-    return new SeedTimeout(2).with(new SeedRun<>(setting, 1, null));
+    return new SeedTimeout(2).play(new SeedRun<>(setting, 1, null));
   }
 
   @Test

@@ -51,7 +51,7 @@ class WatchedNodesTest {
       observations++;
       try {
         invariants.observe(observation);
-      } catch (RuntimeException | Violated e) {
+      } catch (RuntimeException | InvariantViolation e) {
         violation = e;
       }
     }

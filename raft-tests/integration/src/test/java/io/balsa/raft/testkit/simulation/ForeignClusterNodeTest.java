@@ -77,7 +77,7 @@ class ForeignClusterNodeTest {
     for (long seed = 1; ; seed++) {
       RunParameters parameters = RunParameters.draw(new SplittableRandom(seed)).withoutFaults();
       SimulatedCluster<?> cluster = new SimulatedCluster<>(settings, seed, parameters, null);
-      if (cluster.otherGroups().count() > 0 && cluster.hosts().size() > 1) {
+      if (cluster.backgroundGroups().count() > 0 && cluster.hosts().size() > 1) {
         return cluster;
       }
     }

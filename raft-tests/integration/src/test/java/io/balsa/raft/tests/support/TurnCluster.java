@@ -7,8 +7,8 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.testkit.invariant.InvariantViolation;
 import io.balsa.raft.testkit.invariant.SafeChanges;
-import io.balsa.raft.testkit.invariant.Violated;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public final class TurnCluster implements AutoCloseable {
   private List<String> founders;
   private final Map<String, Path> directories = new HashMap<>();
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
-  private Violated violation;
+  private InvariantViolation violation;
 
   /** Checks each configuration. A node would only log the error, so the test gets it later. */
   private final class CheckedEnvironment extends ForwardingEnvironment {
@@ -46,7 +46,7 @@ public final class TurnCluster implements AutoCloseable {
       return (decision, view) -> {
         try {
           check.decided(decision, view);
-        } catch (Violated e) {
+        } catch (InvariantViolation e) {
           violation = e;
         }
       };

@@ -24,21 +24,21 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Groups beside the main one, on the same hosts. They get few requests, so they are mostly
- * quiescent.
+ * The additional groups of a Multi-Raft seed. They share the hosts with the main group, which runs
+ * the {@link Workload}. They get few requests, so they are mostly quiescent.
  *
  * <ul>
  *   <li>Each request adds a number to a set. During the faults, the groups are created, moved and
- *       deleted: see {@link OtherGroup}.
- *   <li>A leader quiesces only when each connected follower has all entries, because it repeats
- *       none.
- *   <li>A host closes each state machine once, after its last call, and before {@code onDelete} or
- *       the next one.
+ *       deleted: see {@link GroupLifecycleDriver}.
+ *   <li>A leader quiesces only when each connected follower has all entries, because a quiescent
+ *       leader resends nothing.
+ *   <li>A host closes each state machine once, after its last call, and before it calls {@code
+ *       onDelete} or creates the group's next state machine.
  *   <li>After the faults, each group executes a request soon, and its replicas become equal.
  *   <li>A query that waits for a change that never comes ends after its timeout.
  * </ul>
  */
-final class OtherGroups {
+final class BackgroundGroups {
   /** A set of numbers, each added at most once. */
   static final class NumberSet implements StateMachine, AutoCloseable {
     private final Consumer<Set<Long>> onRestored;
@@ -108,14 +108,14 @@ final class OtherGroups {
 
   private final SimulatedCluster<?> cluster;
   private final SplittableRandom random;
-  private final Map<String, OtherGroup> groups = new TreeMap<>();
+  private final Map<String, GroupLifecycleDriver> groups = new TreeMap<>();
   private boolean stopped;
 
-  OtherGroups(SimulatedCluster<?> cluster, SplittableRandom random, int count) {
+  BackgroundGroups(SimulatedCluster<?> cluster, SplittableRandom random, int count) {
     this.cluster = cluster;
     this.random = random;
     for (int i = 0; i < count; i++) {
-      groups.put("g" + i, new OtherGroup(cluster, random, "g" + i));
+      groups.put("g" + i, new GroupLifecycleDriver(cluster, random, "g" + i));
     }
   }
 
@@ -142,7 +142,7 @@ final class OtherGroups {
 
   /** Starts to create and change the groups, and to send requests. */
   void start() {
-    for (OtherGroup group : groups.values()) {
+    for (GroupLifecycleDriver group : groups.values()) {
       repeat(group::advance, 2 * RunParameters.SECOND, () -> true);
       repeat(group::request, LONGEST_PAUSE, () -> !stopped);
       repeat(group::loseTraces, LONGEST_PAUSE / 4, () -> !cluster.parameters().faults().isEmpty());
@@ -174,7 +174,7 @@ final class OtherGroups {
   /** Ends the regular requests. */
   void stop() {
     stopped = true;
-    groups.values().forEach(OtherGroup::stop);
+    groups.values().forEach(GroupLifecycleDriver::stop);
   }
 
   /** Returns whether each group has executed a request since the call of {@link #stop}. */
@@ -182,16 +182,16 @@ final class OtherGroups {
     return groups.values().stream().filter(group -> !group.responds()).toList().isEmpty();
   }
 
-  boolean allEqual() {
-    return groups.values().stream().filter(group -> !group.isEqual()).toList().isEmpty();
+  boolean allConverged() {
+    return groups.values().stream().filter(group -> !group.hasConverged()).toList().isEmpty();
   }
 
   /** Returns whether all groups with a leader quiesce, because there are no requests. */
   boolean allAreQuiescent() {
-    return groups.values().stream().allMatch(OtherGroup::isQuiescent);
+    return groups.values().stream().allMatch(GroupLifecycleDriver::isQuiescent);
   }
 
-  /** Called after each turn of a process. */
+  /** Called whenever a thread of the node's process has run. */
   void checkQuiescence(RaftNode<?> node) {
     if (!node.isQuiescent()) {
       return;
@@ -209,6 +209,6 @@ final class OtherGroups {
 
   @Override
   public String toString() {
-    return groups.values().stream().map(OtherGroup::toString).collect(Collectors.joining());
+    return groups.values().stream().map(Object::toString).collect(Collectors.joining());
   }
 }

@@ -4,7 +4,7 @@ package io.balsa.raft.testkit.invariant;
  * Thrown when an invariant does not hold. After this error, do not check the same cluster any
  * further.
  */
-public final class Violated extends AssertionError {
+public final class InvariantViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
   private final String invariant;
@@ -15,7 +15,7 @@ public final class Violated extends AssertionError {
    * @param invariant the name of the invariant
    * @param evidence the contradicting observations
    */
-  public Violated(String invariant, String evidence) {
+  public InvariantViolation(String invariant, String evidence) {
     super(invariant + ": " + evidence);
     this.invariant = invariant;
   }

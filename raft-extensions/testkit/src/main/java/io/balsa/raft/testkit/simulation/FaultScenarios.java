@@ -18,10 +18,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines several faults at the worst moment. Random faults would need thousands of seeds for the
- * same.
+ * Scripted scenarios that combine several faults at the worst moment. Random faults would need
+ * thousands of seeds to hit the same combination.
  */
-final class TimedFaults<M extends StateMachine> {
+final class FaultScenarios<M extends StateMachine> {
   /** Requests to each host while the leader is isolated. */
   private static final int REQUESTS = 30;
 
@@ -52,7 +52,7 @@ final class TimedFaults<M extends StateMachine> {
   private final Set<NodeId> cutOff = new TreeSet<>();
   private boolean partitionNextChange;
 
-  TimedFaults(SimulatedCluster<M> cluster, DiskFaultInjector<M> disks, SplittableRandom random) {
+  FaultScenarios(SimulatedCluster<M> cluster, DiskFaultInjector<M> disks, SplittableRandom random) {
     this.cluster = cluster;
     this.disks = disks;
     this.random = random;

@@ -11,7 +11,7 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.Fault;
 import io.balsa.raft.testkit.schedule.RunParameters;
-import io.balsa.raft.testkit.simulation.OtherGroups.NumberSet;
+import io.balsa.raft.testkit.simulation.BackgroundGroups.NumberSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -30,13 +30,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A name under which the application creates, moves and deletes groups, by the rules of {@link
- * RaftHost}.
+ * Plays the application and the operator for one group name: it creates a group, sends it requests,
+ * moves it to other hosts, deletes it, and creates it again. Each request adds a new number to a
+ * replicated set. Each creation starts a new <em>cluster</em>, with its own cluster id, while
+ * replicas of an earlier one may still exist.
+ *
+ * <p>The driver follows the rules of {@link RaftHost}, and checks its guarantees:
  *
  * <ul>
  *   <li>One host creates the group from its existing data. It repeats the call at each start until
  *       the group is deleted, also after the loss of its disk, and after the group has moved away.
- *   <li>One listed member keeps data or a trace of the group, as the guarantees require.
+ *   <li>At least one founder (a host in the member list of the creation) keeps a replica, or a
+ *       <em>trace</em>: the record that the group has moved away. The guarantees require that.
  *   <li>The creator may lose its disk as soon as any node is ready.
  *   <li>An operator deletes an unfinished creation if the status of the creator says so.
  *   <li>{@code onDelete} removes the last copy of the data only after a deletion.
@@ -45,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *       an earlier cluster.
  * </ul>
  */
-final class OtherGroup {
+final class GroupLifecycleDriver {
   /** The timeout of a query, which is longer than a group needs to quiesce again. */
   private static final Duration QUERY = Duration.ofSeconds(30);
 
@@ -66,7 +71,7 @@ final class OtherGroup {
   private final Set<UUID> deleted = new HashSet<>();
 
   /** The hosts that may store a replica. */
-  private final Set<NodeId> holders = new TreeSet<>();
+  private final Set<NodeId> storedOn = new TreeSet<>();
 
   private final List<CompletableFuture<?>> queries = new ArrayList<>();
 
@@ -84,19 +89,17 @@ final class OtherGroup {
   /** Whether the creation waits for that of the main group, before which no disk is lost. */
   private final boolean beginsLate;
 
-  /**
-   * Whether all listed members vote once a node is ready, and no move or lost disk has followed.
-   */
+  /** Whether all founders vote once a node is ready, and no move or lost disk has followed. */
   private boolean hasAllFounders;
 
   /** The numbers that the creator had before the group. */
-  private Set<Long> existing;
+  private Set<Long> initialData;
 
-  /** The hosts whose service stores the existing numbers. */
-  private final Set<NodeId> copies = new TreeSet<>();
+  /** The hosts whose application stores {@link #initialData}. */
+  private final Set<NodeId> dataHosts = new TreeSet<>();
 
-  /** The listed members that have data or a trace of the latest cluster. */
-  private final Set<NodeId> witnesses = new TreeSet<>();
+  /** The founders that know of the latest cluster, because they have a replica or a trace of it. */
+  private final Set<NodeId> informedHosts = new TreeSet<>();
 
   /** The clusters that hosts have begun to create, with these hosts. */
   private final Map<UUID, NodeId> creations = new HashMap<>();
@@ -115,7 +118,7 @@ final class OtherGroup {
   private long firstNumber;
   private long lastBeforeEnd;
 
-  OtherGroup(SimulatedCluster<?> cluster, SplittableRandom random, String name) {
+  GroupLifecycleDriver(SimulatedCluster<?> cluster, SplittableRandom random, String name) {
     this.cluster = cluster;
     this.random = random;
     this.name = name;
@@ -126,17 +129,17 @@ final class OtherGroup {
 
   private void planCreation() {
     founders = randomHosts();
-    creator = founders.stream().filter(h -> !holders.contains(h.id())).findFirst().orElseThrow();
+    creator = founders.stream().filter(h -> !storedOn.contains(h.id())).findFirst().orElseThrow();
     clusterId = null;
     isDeleting = false;
     hasAllFounders = !usesNewName;
     acknowledged = new TreeSet<>();
     firstNumber = lastNumber + 1;
     // The rest of a deleted cluster may still invite the creator, and replace its state.
-    existing = holders.isEmpty() ? Set.of(++lastNumber) : Set.of();
-    copies.clear();
-    copies.add(creator.id());
-    witnesses.clear();
+    initialData = storedOn.isEmpty() ? Set.of(++lastNumber) : Set.of();
+    dataHosts.clear();
+    dataHosts.add(creator.id());
+    informedHosts.clear();
   }
 
   /** Returns three hosts, sometimes five, or all if there are fewer. */
@@ -206,12 +209,12 @@ final class OtherGroup {
   // ---- the life cycle
 
   NumberSet newStateMachine(SimulatedHost<?> host) {
-    holders.add(host.id());
+    storedOn.add(host.id());
     return new NumberSet(
-        copies.contains(host.id()) ? existing : Set.of(),
+        dataHosts.contains(host.id()) ? initialData : Set.of(),
         restored -> {
-          if (restored.containsAll(existing)) {
-            copies.add(host.id());
+          if (restored.containsAll(initialData)) {
+            dataHosts.add(host.id());
           }
         },
         cluster::fail);
@@ -225,7 +228,10 @@ final class OtherGroup {
   }
 
   void onDelete(SimulatedHost<?> host) {
-    if (copies.remove(host.id()) && copies.isEmpty() && !existing.isEmpty() && !isDeleting) {
+    if (dataHosts.remove(host.id())
+        && dataHosts.isEmpty()
+        && !initialData.isEmpty()
+        && !isDeleting) {
       cluster.fail(new AssertionError("onDelete on " + host + " removes the last copy of " + name));
     }
   }
@@ -262,10 +268,10 @@ final class OtherGroup {
   void onDiskLost(SimulatedHost<?> host) {
     hasLostDisk = true;
     hasAllFounders = false;
-    witnesses.remove(host.id());
-    copies.remove(host.id());
+    informedHosts.remove(host.id());
+    dataHosts.remove(host.id());
     if (host == creator && clusterId == null) {
-      existing = Set.of();
+      initialData = Set.of();
     }
     creations.forEach(
         (begun, by) -> {
@@ -283,8 +289,8 @@ final class OtherGroup {
     for (SimulatedHost<?> host : founders) {
       if (!isDeleting
           && lacksGroup(host)
-          && hasWitnessBesides(host)
-          && witnesses.remove(host.id())) {
+          && isKnownElsewhere(host)
+          && informedHosts.remove(host.id())) {
         cluster.note(host.id(), "forgets " + name);
         call(host, raftHost -> raftHost.purgeGroup(name));
         isCreationDue = true;
@@ -296,8 +302,8 @@ final class OtherGroup {
     return host.raftHost() != null && Boolean.FALSE.equals(host.process().stores(name));
   }
 
-  private boolean hasWitnessBesides(SimulatedHost<?> host) {
-    return witnesses.stream().anyMatch(witness -> !witness.equals(host.id()));
+  private boolean isKnownElsewhere(SimulatedHost<?> host) {
+    return informedHosts.stream().anyMatch(other -> !other.equals(host.id()));
   }
 
   /** Continues the creation or the deletion. Called periodically. */
@@ -308,7 +314,7 @@ final class OtherGroup {
       members().stream()
           .map(Replica::host)
           .filter(founders::contains)
-          .forEach(host -> witnesses.add(host.id()));
+          .forEach(host -> informedHosts.add(host.id()));
     }
     if (isDeleting) {
       advanceDeletion();
@@ -419,7 +425,7 @@ final class OtherGroup {
     } else if (!hasLostDisk && !isMoving()) {
       Replica leader = leaders.get(0);
       Configuration target =
-          Configuration.of(randomHosts().stream().map(OtherGroup::member).toList());
+          Configuration.of(randomHosts().stream().map(GroupLifecycleDriver::member).toList());
       mover = leader.host.processOrNull();
       hasAllFounders = false;
       cluster.note(leader.host.id(), "moves " + name + " to " + target.voters());
@@ -433,7 +439,7 @@ final class OtherGroup {
 
   /** A repeated creation that outlasts a deletion rightly gives a new group. */
   private boolean mayRepeatCreation() {
-    return !witnesses.contains(creator().id())
+    return !informedHosts.contains(creator().id())
         && !lacksGroup(creator())
         && current().stream().noneMatch(replica -> replica.host == creator);
   }
@@ -448,14 +454,14 @@ final class OtherGroup {
       if (lacksGroup(host) && requireNonNull(host.raftHost()).failedGroups().containsKey(name)) {
         // The deletion calls onDelete here, so it must precede the data of the next group.
         cluster.note(host.id(), "deletes the failed replica of " + name);
-        holders.add(host.id());
+        storedOn.add(host.id());
         call(host, raftHost -> raftHost.purgeGroup(name));
       } else if (lacksGroup(host)) {
-        holders.remove(host.id());
+        storedOn.remove(host.id());
       }
     }
     List<Replica> left = replicas();
-    if (holders.size() <= (cluster.hosts().size() < 3 ? 0 : 1)) {
+    if (storedOn.size() <= (cluster.hosts().size() < 3 ? 0 : 1)) {
       deleted.add(clusterId);
       planCreation();
     } else if (!left.isEmpty()) {
@@ -467,7 +473,8 @@ final class OtherGroup {
   }
 
   /**
-   * Returns whether the group keeps a quorum and a witness without a disk, or has served nothing.
+   * Returns whether a host may lose its disk: the group keeps a quorum and a founder that knows of
+   * it, or has served nothing yet.
    */
   boolean canLoseDisk(SimulatedHost<?> host) {
     if (isDeleting || hasLostDisk || isMoving()) {
@@ -480,7 +487,7 @@ final class OtherGroup {
     } else if (host == creator && hasAllFounders) {
       return founders.size() >= 3;
     }
-    return isSettled() && members().size() >= 3 && hasWitnessBesides(host);
+    return isSettled() && members().size() >= 3 && isKnownElsewhere(host);
   }
 
   /** Returns whether all members run and vote, and no change is in progress. */
@@ -552,7 +559,7 @@ final class OtherGroup {
   /**
    * Returns whether only the members have replicas, with all acknowledged numbers and no others.
    */
-  boolean isEqual() {
+  boolean hasConverged() {
     discardOrphans();
     List<Replica> members = members();
     if (isDeleting || !isSettled() || replicas().size() > members.size()) {
@@ -560,7 +567,7 @@ final class OtherGroup {
     }
     TreeSet<Long> first = numbers(members.get(0));
     return first.containsAll(acknowledged)
-        && first.containsAll(existing)
+        && first.containsAll(initialData)
         && first.lower(firstNumber) == null
         && queries.stream().allMatch(CompletableFuture::isDone)
         && members.stream()
@@ -617,7 +624,7 @@ final class OtherGroup {
     StringBuilder text = new StringBuilder();
     text.append(
         "  %s: cluster %s, creator %s, deleting %s, holders %s%n"
-            .formatted(name, clusterId, creator, isDeleting, holders));
+            .formatted(name, clusterId, creator, isDeleting, storedOn));
     replicas().forEach(replica -> text.append("  " + name + ": " + replica.status + "\n"));
     return text.toString();
   }
