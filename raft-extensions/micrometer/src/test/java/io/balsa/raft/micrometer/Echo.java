@@ -1,6 +1,5 @@
 package io.balsa.raft.micrometer;
 
-
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;

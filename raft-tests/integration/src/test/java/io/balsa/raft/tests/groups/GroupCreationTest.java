@@ -62,7 +62,7 @@ class GroupCreationTest extends GroupLifecycleFixture {
                 && m.message() instanceof Message.AppendEntriesAccepted accepted
                 && accepted.matchIndex() > prepared;
     start(3);
-    turns.runUntil(() -> !node(2).status().configuration().isFounding());
+    scheduler.runUntil(() -> !node(2).status().configuration().isFounding());
     runFor(0.5);
 
     assertThat(creator.status().commitIndex()).isEqualTo(prepared);
@@ -107,7 +107,7 @@ class GroupCreationTest extends GroupLifecycleFixture {
                 && append.entries().stream()
                     .anyMatch(e -> e.index() > joint && e.type() == EntryType.CONFIGURATION);
     start(3);
-    turns.runUntil(() -> node(1).status().commitIndex() >= joint);
+    scheduler.runUntil(() -> node(1).status().commitIndex() >= joint);
     runFor(0.5);
   }
 
@@ -179,8 +179,8 @@ class GroupCreationTest extends GroupLifecycleFixture {
     start(3);
     runFor(3);
     silent.remove(3);
-    long end = turns.nanoTime() + 10_000_000_000L;
-    turns.runUntil(() -> creator.isQuiescent() || turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + 10_000_000_000L;
+    scheduler.runUntil(() -> creator.isQuiescent() || scheduler.nanoTime() >= end);
     assertThat(creator.isQuiescent()).isFalse();
     assertThat(creator.ready()).isNotDone();
 
@@ -193,15 +193,15 @@ class GroupCreationTest extends GroupLifecycleFixture {
     start(1, 2);
     unaccepting.add(2); // so it does not count as connected
     RaftNode<Counter> creator = hosts.get(1).createGroup(G, members(1, 2));
-    turns.runUntil(() -> node(2) != null && node(2).status().snapshotIndex() > 0);
+    scheduler.runUntil(() -> node(2) != null && node(2).status().snapshotIndex() > 0);
     silent.add(2);
     isLost = packet -> packet instanceof Packet.HostedGroups m && !m.groups().isEmpty();
-    turns.runUntil(creator::isQuiescent);
+    scheduler.runUntil(creator::isQuiescent);
     long last = creator.status().lastIndex();
 
     lateResponses.get(2).run();
 
-    turns.runUntil(() -> creator.status().lastIndex() > last);
+    scheduler.runUntil(() -> creator.status().lastIndex() > last);
     assertThat(creator.isQuiescent()).isFalse();
   }
 
@@ -310,7 +310,7 @@ class GroupCreationTest extends GroupLifecycleFixture {
     runFor(1);
     List<Packet> exchanged = new ArrayList<>();
     isLost = packet -> packet instanceof Packet.Raft && !exchanged.add(packet);
-    diskHangsUntil = turns.nanoTime() + 500_000_000;
+    diskHangsUntil = scheduler.nanoTime() + 500_000_000;
     hosts.get(1).createGroup(G, members(1, 2));
     hosts.get(2).createGroup(G, members(1, 2));
     runFor(10);

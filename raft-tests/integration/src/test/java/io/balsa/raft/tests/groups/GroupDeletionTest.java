@@ -257,7 +257,7 @@ class GroupDeletionTest extends GroupLifecycleFixture {
     start(1, 2, 3);
     result(hosts.get(1).createGroupWithNewName(G, members(1, 2, 3)).ready());
     hosts.get(1).deleteGroup(G);
-    turns.runUntil(() -> node(2) == null);
+    scheduler.runUntil(() -> node(2) == null);
     assertThat(hosts.get(3).failedGroups()).containsKey(G);
     assertThatThrownBy(() -> hosts.get(3).deleteGroup(G)).isInstanceOf(IllegalStateException.class);
 

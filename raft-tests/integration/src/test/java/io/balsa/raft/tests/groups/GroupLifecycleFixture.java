@@ -19,9 +19,9 @@ import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.ForwardingRunner;
 import io.balsa.raft.tests.support.ForwardingTransport;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 abstract class GroupLifecycleFixture {
   static final String G = "g";
 
-  final TurnEnvironment turns = new TurnEnvironment();
+  final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   final MemoryNetwork network = new MemoryNetwork();
   final Map<Integer, SimulatedDisk> disks = new TreeMap<>();
   final Map<Integer, RaftHost<Counter>> hosts = new TreeMap<>();
@@ -120,7 +120,7 @@ abstract class GroupLifecycleFixture {
   /** Holds back the thread that writes the log of h2. */
   final class HangingDisk extends ForwardingEnvironment {
     HangingDisk() {
-      super(turns);
+      super(scheduler);
     }
 
     @Override
@@ -130,8 +130,8 @@ abstract class GroupLifecycleFixture {
         public void start(Runnable poll) {
           super.start(
               () -> {
-                turns.runUntil(
-                    () -> !name.equals("balsa-h2-log") || turns.nanoTime() >= diskHangsUntil);
+                scheduler.runUntil(
+                    () -> !name.equals("balsa-h2-log") || scheduler.nanoTime() >= diskHangsUntil);
                 poll.run();
               });
         }
@@ -171,7 +171,7 @@ abstract class GroupLifecycleFixture {
       hosts.put(
           id,
           RaftHost.builder("h" + id, group -> refusing.contains(id) ? null : counter(id))
-              .storage(SharedDirectoryStorage.open(directory(id), turns))
+              .storage(SharedDirectoryStorage.open(directory(id), scheduler))
               .transport(new LossyTransport(id))
               .environment(new HangingDisk())
               .onDelete(
@@ -202,12 +202,12 @@ abstract class GroupLifecycleFixture {
   }
 
   void runFor(double seconds) {
-    long end = turns.nanoTime() + (long) (seconds * 1e9);
-    turns.runUntil(() -> turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + (long) (seconds * 1e9);
+    scheduler.runUntil(() -> scheduler.nanoTime() >= end);
   }
 
   <T> T result(CompletableFuture<T> future) {
-    turns.runUntil(future::isDone);
+    scheduler.runUntil(future::isDone);
     return future.join();
   }
 

@@ -55,7 +55,7 @@ class GroupMoveTest extends GroupLifecycleFixture {
     startWithGroup();
     start(4);
     node(1).changeConfiguration(now -> now.withVoter("h4=h4:1"));
-    turns.runUntil(() -> node(4) != null);
+    scheduler.runUntil(() -> node(4) != null);
     IntStream.of(1, 2, 3).forEach(id -> network.cut("h" + id, "h4"));
     runFor(30);
     assertRunsOn(1, 2, 3);

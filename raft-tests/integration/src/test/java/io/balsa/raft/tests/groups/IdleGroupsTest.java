@@ -24,9 +24,9 @@ import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.ForwardingTransport;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class IdleGroupsTest {
   private static final String[] MEMBERS = {"h1=h1:1", "h2=h2:1", "h3=h3:1"};
   private static final List<String> IDS = List.of("h1", "h2", "h3");
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final Map<String, SimulatedDisk> disks = new TreeMap<>();
   private final Map<String, RaftHost<Counter>> hosts = new TreeMap<>();
   private final MemoryNetwork network = new MemoryNetwork();
@@ -92,7 +92,7 @@ class IdleGroupsTest {
       hosts.get("h1").createGroup("g" + i, MEMBERS);
     }
     runFor(70); // the leaders spread
-    turns.runUntil(this::allAreQuiescent);
+    scheduler.runUntil(this::allAreQuiescent);
   }
 
   @AfterEach
@@ -104,7 +104,7 @@ class IdleGroupsTest {
   }
 
   private Environment environment(String id) {
-    return new ForwardingEnvironment(turns) {
+    return new ForwardingEnvironment(scheduler) {
       @Override
       public Instant wallClock() {
         if (id.equals(hostWithoutClasses) && isCalledByGroup()) {
@@ -152,7 +152,7 @@ class IdleGroupsTest {
                 TestStorage.openHost(
                     disks.get(id).root().resolve("data"),
                     1 << 20,
-                    turns.runner("storage", 50_000_000)))
+                    scheduler.runner("storage", 50_000_000)))
             .transport(new LossyTransport())
             .environment(environment(id))
             .start();
@@ -162,7 +162,8 @@ class IdleGroupsTest {
   private RaftNode<?> createSpecial(Function<String, Counter> counters) throws IOException {
     special = counters;
     RaftNode<?> node = hosts.get("h1").createGroup(SPECIAL, MEMBERS);
-    turns.runUntil(() -> node.status().configuration().voters().size() == 3 && node.isQuiescent());
+    scheduler.runUntil(
+        () -> node.status().configuration().voters().size() == 3 && node.isQuiescent());
     return node;
   }
 
@@ -172,8 +173,8 @@ class IdleGroupsTest {
   }
 
   private void runFor(double seconds) {
-    long end = turns.nanoTime() + (long) (seconds * 1e9);
-    turns.runUntil(() -> turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + (long) (seconds * 1e9);
+    scheduler.runUntil(() -> scheduler.nanoTime() >= end);
   }
 
   private RaftNode<?> node(String host, String group) {
@@ -223,7 +224,7 @@ class IdleGroupsTest {
   void quiescentGroupsAreReadyAlsoAfterElections() {
     hosts.remove("h1").close();
     runFor(10);
-    turns.runUntil(this::allAreQuiescent);
+    scheduler.runUntil(this::allAreQuiescent);
     assertThat(hosts.values())
         .flatMap(host -> host.groups().values())
         .hasSize(2 * GROUPS)
@@ -245,7 +246,7 @@ class IdleGroupsTest {
                 return null;
               }
             });
-    turns.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
+    scheduler.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
     runFor(0.8);
     assertThat(fired[0]).isEqualTo(3 * 10_000);
   }
@@ -268,7 +269,7 @@ class IdleGroupsTest {
                 return value();
               }
             });
-    turns.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
+    scheduler.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
     runFor(3);
     node("h1", SPECIAL).propose(new byte[2]);
     runFor(5);
@@ -306,7 +307,7 @@ class IdleGroupsTest {
     runFor(3);
     node("h1", SPECIAL).propose(TestCluster.bytes(1));
     runFor(3);
-    turns.runUntil(this::allAreQuiescent);
+    scheduler.runUntil(this::allAreQuiescent);
     RaftNode<?> leader = node(leader(SPECIAL), SPECIAL);
     assertThat(leader.status().health().conditions())
         .containsExactly(NodeStatus.Condition.STATES_DIFFER);
@@ -389,7 +390,7 @@ class IdleGroupsTest {
       node("h1", SPECIAL).propose(TestCluster.bytes(1));
       runFor(0.03);
     }
-    turns.runUntil(this::allAreQuiescent);
+    scheduler.runUntil(this::allAreQuiescent);
     assertThat(reads)
         .noneMatch(read -> read.kind() == Operation.Kind.READ && read.toString().contains("/wal/"));
     System.gc();
@@ -428,7 +429,7 @@ class IdleGroupsTest {
     assertThat(node("h2", "g0").status().safeToStop().reason()).contains("h1 has a disk that");
     assertThat(node("h1", "g0").status().safeToStop().ok()).isTrue();
 
-    turns.runUntil(node("h1", "g0")::isQuiescent);
+    scheduler.runUntil(node("h1", "g0")::isQuiescent);
     hostWithHangingDisk = null;
     endOfHang.run();
     runFor(5);
@@ -439,9 +440,9 @@ class IdleGroupsTest {
     disks.put("h4", new SimulatedDisk(new SplittableRandom(4)));
     start("h4");
     node("h1", "g0").changeConfiguration(c -> c.withLearner("h4=h4:1"));
-    turns.runUntil(() -> node("h4", "g0") != null);
+    scheduler.runUntil(() -> node("h4", "g0") != null);
     RaftNode<?> learner = node("h4", "g0");
-    turns.runUntil(() -> learner.status().ready().ok() && allAreQuiescent());
+    scheduler.runUntil(() -> learner.status().ready().ok() && allAreQuiescent());
     return learner;
   }
 
@@ -515,8 +516,8 @@ class IdleGroupsTest {
   /** Returns the leader of a group after a command, which wakes the group. */
   private RaftNode<?> awakeLeader() {
     RaftNode<?> leader = node(leader("g0"), "g0");
-    turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
-    turns.runUntilIdle();
+    scheduler.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
+    scheduler.runUntilIdle();
     return leader;
   }
 
@@ -526,7 +527,7 @@ class IdleGroupsTest {
     runFor(1.5);
     for (int i = 0; i < 10; i++) {
       long before = leader.status().appliedIndex();
-      turns.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
+      scheduler.runUntil(leader.propose(TestCluster.bytes(1))::isDone);
       runFor(0.2);
       assertThat(leader.status().appliedIndex()).isGreaterThan(before);
     }
@@ -547,7 +548,7 @@ class IdleGroupsTest {
               }
             });
     leader.transferLeadership(next);
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
     assertThat(leads).isTrue();
     assertThat(IDS).allMatch(id -> new NodeId(next).equals(node(id, "g0").status().leader()));
   }
@@ -555,7 +556,7 @@ class IdleGroupsTest {
   @Test
   void statusShowsNewMembersWithoutATick() {
     awakeLeader().changeConfiguration(c -> c.withLearner("h4=h4:1"));
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
     assertThat(IDS).allMatch(id -> node(id, "g0").status().configuration().members().size() == 4);
   }
 
@@ -582,7 +583,7 @@ class IdleGroupsTest {
   @Test
   void keepAliveOvertakesWaitingCommands() {
     RaftNode<?> leader = awakeLeader();
-    turns.runUntil(leader.openSession(Duration.ofSeconds(6))::isDone);
+    scheduler.runUntil(leader.openSession(Duration.ofSeconds(6))::isDone);
     isLost = packet -> !entriesOf(packet).isEmpty();
     overload(leader);
     runFor(2.5);
@@ -592,7 +593,7 @@ class IdleGroupsTest {
           entriesOf(packet).forEach(entry -> sent.put(entry.index(), entry.type()));
           return false;
         };
-    turns.runUntil(() -> sent.size() > 300);
+    scheduler.runUntil(() -> sent.size() > 300);
     assertThat(List.copyOf(sent.values()).subList(0, 100)).contains(EntryType.SESSION);
   }
 

@@ -24,7 +24,7 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.PlayedNetwork;
-import io.balsa.raft.tests.support.TurnEnvironment;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -51,7 +51,7 @@ class QuiescentGroupTest {
   private static final ProcessId OTHER_HOST = new ProcessId(new NodeId("h2"), 1);
   private static final int MIB = 1 << 20;
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final Alarm alarm = new Alarm();
   private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
   private final Path directory = disk.root().resolve("h1");
@@ -61,7 +61,7 @@ class QuiescentGroupTest {
 
   /** Lets the test do something whenever the host reads the clock. */
   private final Environment watchedClock =
-      new ForwardingEnvironment(turns) {
+      new ForwardingEnvironment(scheduler) {
         @Override
         public long nanoTime() {
           onClock.run();
@@ -134,7 +134,7 @@ class QuiescentGroupTest {
             .environment(watchedClock)
             .start();
     node = host.createGroup("g", "h1=h1:1");
-    turns.runUntil(() -> node.ready().isDone());
+    scheduler.runUntil(() -> node.ready().isDone());
   }
 
   @AfterEach
@@ -143,14 +143,14 @@ class QuiescentGroupTest {
   }
 
   private void runFor(long seconds) {
-    long end = turns.nanoTime() + Duration.ofSeconds(seconds).toNanos();
-    turns.runUntil(() -> turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+    scheduler.runUntil(() -> scheduler.nanoTime() >= end);
   }
 
   /** For example, an operator has freed space. The node could not start again. */
   @Test
   void replacesASnapshotThatWasDeleted() throws IOException {
-    turns.runUntil(node.snapshot()::isDone);
+    scheduler.runUntil(node.snapshot()::isDone);
     runFor(10);
     Files.delete(snapshotFiles().get(0));
     node.read(state -> 0); // a quiescent node looks at its files when it wakes
@@ -212,7 +212,7 @@ class QuiescentGroupTest {
     runFor(1);
     disk.failForce(1);
     node.propose(new byte[0]);
-    turns.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
+    scheduler.runUntil(() -> node.status().health().state() == NodeStatus.State.STORAGE_FAILED);
     alarm.isDiskFull = false;
     runFor(20);
     assertThat(node.status().health().problem()).isEmpty();
@@ -223,10 +223,10 @@ class QuiescentGroupTest {
   void namesADiskWhoseSyncsStaySlow() {
     disk.beforeForce(
         () -> {
-          long end = turns.nanoTime() + Duration.ofMillis(300).toNanos();
-          turns.runUntil(() -> turns.nanoTime() >= end);
+          long end = scheduler.nanoTime() + Duration.ofMillis(300).toNanos();
+          scheduler.runUntil(() -> scheduler.nanoTime() >= end);
         });
-    Runnable write = () -> turns.runUntil(node.propose(new byte[0])::isDone);
+    Runnable write = () -> scheduler.runUntil(node.propose(new byte[0])::isDone);
     Collections.nCopies(5, write).forEach(Runnable::run);
     assertThat(node.status().health().problem()).isEmpty();
     Collections.nCopies(5, write).forEach(Runnable::run);
@@ -261,7 +261,7 @@ class QuiescentGroupTest {
   @ValueSource(booleans = {true, false})
   void noticesThatTheWriteOfAnotherGroupHasFailed(boolean isQuiescent) throws IOException {
     RaftNode<Alarm> other = host.createGroup("other", "h1=h1:1");
-    turns.runUntil(
+    scheduler.runUntil(
         () -> isQuiescent ? other.isQuiescent() && node.isQuiescent() : other.ready().isDone());
 
     disk.setReadOnly(true);
@@ -271,15 +271,15 @@ class QuiescentGroupTest {
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);
 
     disk.setReadOnly(false);
-    turns.runUntil(node::isQuiescent);
+    scheduler.runUntil(node::isQuiescent);
     CompletableFuture<byte[]> first = node.propose(new byte[0]);
-    turns.runUntil(first::isDone);
+    scheduler.runUntil(first::isDone);
     assertThat(first).isCompleted();
   }
 
   @Test
   void failsIfAListenerHasNoThread() {
-    turns.runUntil(node::isQuiescent);
+    scheduler.runUntil(node::isQuiescent);
     node.addListener(
         new RaftListener() {
           @Override
@@ -294,7 +294,7 @@ class QuiescentGroupTest {
   @Test
   void executesACommandOfTheLargestSize() {
     CompletableFuture<byte[]> result = node.propose(new byte[node.maxCommandBytes()]);
-    turns.runUntil(result::isDone);
+    scheduler.runUntil(result::isDone);
     assertThat(result).isCompleted();
   }
 
@@ -311,7 +311,7 @@ class QuiescentGroupTest {
 
   @Test
   void namesATaskThatHasFailed() {
-    turns.runUntil(node::isQuiescent);
+    scheduler.runUntil(node::isQuiescent);
     AtomicBoolean hasFailed = new AtomicBoolean();
     node.addListener(
         new TaskListener() {
@@ -345,7 +345,7 @@ class QuiescentGroupTest {
   void showsTheStartAndEndOfAConditionOfTheTransport() {
     for (List<Problem> problems :
         List.of(List.of(new Problem(Condition.KEYS, "test")), List.<Problem>of())) {
-      turns.runUntil(node::isQuiescent);
+      scheduler.runUntil(node::isQuiescent);
       network.problems = problems;
       runFor(3);
       assertThat(node.status().health().problems()).isEqualTo(problems);
@@ -355,7 +355,7 @@ class QuiescentGroupTest {
   /** Otherwise, listeners would learn that the node no longer leads. */
   @Test
   void nodeIsHealthyWhileItWakes() {
-    turns.runUntil(node::isQuiescent);
+    scheduler.runUntil(node::isQuiescent);
     runFor(60);
     List<NodeStatus.State> seen = new ArrayList<>();
     onClock =
@@ -366,7 +366,7 @@ class QuiescentGroupTest {
           onClock = watch;
         };
     CompletableFuture<byte[]> future = node.propose(ByteBuffer.allocate(Long.BYTES).array());
-    turns.runUntil(future::isDone);
+    scheduler.runUntil(future::isDone);
     onClock = () -> {};
     assertThat(seen).isNotEmpty().containsOnly(NodeStatus.State.OK);
   }
@@ -375,7 +375,7 @@ class QuiescentGroupTest {
   @Test
   void changeOfAFormerLeaderEndsAlthoughTheGroupIsIdle() throws IOException {
     node.changeConfiguration(c -> c.withVoter("h2=h2:1"));
-    turns.runUntil(() -> !node.status().configuration().isSimple());
+    scheduler.runUntil(() -> !node.status().configuration().isSimple());
     runFor(1);
     host.close();
     start();
@@ -393,7 +393,7 @@ class QuiescentGroupTest {
 
   private <T extends ClientResponse> T response(Class<T> type, ClientRequest request) {
     CompletableFuture<ClientResponse> response = request(request);
-    turns.runUntil(response::isDone);
+    scheduler.runUntil(response::isDone);
     return type.cast(response.join());
   }
 

@@ -140,7 +140,7 @@ class RepeatedCreationTest extends GroupLifecycleFixture {
     moveTo(3, 2, 3);
     assertRunsOn(2, 3);
     stop(2);
-    try (SharedStorage storage = SharedDirectoryStorage.open(directory(2), turns)) {
+    try (SharedStorage storage = SharedDirectoryStorage.open(directory(2), scheduler)) {
       storage.claim(new NodeId("h2"));
       assertThat(storage.departures()).isEmpty();
     }
@@ -155,7 +155,7 @@ class RepeatedCreationTest extends GroupLifecycleFixture {
     runFor(2);
     RaftNode<Counter> joiner = node(2);
     CompletableFuture<Void> change = node(3).changeConfiguration(now -> now.withVoter("h2=h2:1"));
-    turns.runUntil(joiner.ready()::isCompletedExceptionally);
+    scheduler.runUntil(joiner.ready()::isCompletedExceptionally);
     isLost = packet -> false;
     result(change);
     runFor(5);

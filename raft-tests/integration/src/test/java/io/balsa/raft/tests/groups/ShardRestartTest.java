@@ -12,7 +12,7 @@ import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
-import io.balsa.raft.tests.support.TurnEnvironment;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.WithLimits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -60,9 +60,9 @@ class ShardRestartTest {
     }
   }
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final Environment environment =
-      new ForwardingEnvironment(turns) {
+      new ForwardingEnvironment(scheduler) {
         @Override
         public Limits limits() {
           return WithLimits.snapshotThresholdBytes(RETAINED_BY_HOST / 4).limits();
@@ -92,7 +92,7 @@ class ShardRestartTest {
   }
 
   private void await(CompletableFuture<?> request) {
-    turns.runUntil(request::isDone);
+    scheduler.runUntil(request::isDone);
     request.join();
   }
 
@@ -105,7 +105,7 @@ class ShardRestartTest {
     RaftHost<Database> third = start("h3");
     for (int i = 0; i < groups; i++) {
       RaftNode<Database> node = first.createGroup("g" + i, "h1=h1:1", "h2=h2:1", "h3=h3:1");
-      turns.runUntil(() -> node.status().configuration().voters().size() == 3);
+      scheduler.runUntil(() -> node.status().configuration().voters().size() == 3);
       await(node.propose(new byte[1]));
     }
     await(third.group("g0").readBarrier());
@@ -114,8 +114,8 @@ class ShardRestartTest {
 
     for (int missed = 0; missed < RETAINED_BY_HOST / 2; missed += COMMAND_BYTES) {
       await(first.group("g0").propose(new byte[COMMAND_BYTES]));
-      long next = turns.nanoTime() + 100_000_000; // a host takes snapshots at its ticks
-      turns.runUntil(() -> turns.nanoTime() >= next);
+      long next = scheduler.nanoTime() + 100_000_000; // a host takes snapshots at its ticks
+      scheduler.runUntil(() -> scheduler.nanoTime() >= next);
     }
 
     await(start("h3").group("g0").readBarrier());

@@ -14,8 +14,8 @@ import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.internal.Await;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ class StateMachineClosingTest {
   private static final String G = "g";
   private static final String H1 = "h1=h1:1";
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftHost<?>> hosts = new ArrayList<>();
   private final List<String> history = new CopyOnWriteArrayList<>();
@@ -122,11 +122,11 @@ class StateMachineClosingTest {
   }
 
   private RaftHost<?> start(String id) throws IOException {
-    return start(builder(id).environment(turns));
+    return start(builder(id).environment(scheduler));
   }
 
   private void await(CompletableFuture<?> request) {
-    turns.runUntil(request::isDone);
+    scheduler.runUntil(request::isDone);
     request.join();
   }
 
@@ -160,7 +160,7 @@ class StateMachineClosingTest {
 
     RaftHost<?> host = start("h1");
     host.createGroup(G, members);
-    turns.runUntil(() -> host.group(G) != null && host.group(G).status().ready().ok());
+    scheduler.runUntil(() -> host.group(G) != null && host.group(G).status().ready().ok());
     assertThat(history).containsExactly("open", "close", "open");
   }
 
@@ -181,7 +181,7 @@ class StateMachineClosingTest {
     RaftHost<?> host =
         start(
             builder("h1")
-                .environment(turns)
+                .environment(scheduler)
                 .configure(group -> group.decorate(new CoordinationState()::combinedWith)));
     host.createGroup(G, H1).close();
     assertThat(history).containsExactly("open", "close");
@@ -193,7 +193,7 @@ class StateMachineClosingTest {
         .members(H1)
         .storage(FileStorage.open(TestStorage.newDisk().resolve("h1")))
         .transport(network.transport())
-        .environment(turns)
+        .environment(scheduler)
         .start()
         .close();
     assertThat(history).containsExactly("open");

@@ -19,9 +19,9 @@ import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.ForwardingRunner;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.SmallDisk;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MissingResultsTest {
   private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final Map<String, Runner> runners = new HashMap<>();
@@ -54,7 +54,7 @@ class MissingResultsTest {
   private RaftNode<?> leader;
 
   private final Environment environment =
-      new ForwardingEnvironment(turns) {
+      new ForwardingEnvironment(scheduler) {
         @Override
         public void await(CompletableFuture<?> future, Duration limit) {
           whileClosing.accept(future);
@@ -100,7 +100,7 @@ class MissingResultsTest {
     for (String id : List.of("n1", "n2", "n3")) {
       start(builder(id).members(MEMBERS));
     }
-    turns.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
+    scheduler.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
     runFor(5000);
     leader = nodes.stream().filter(n -> n.status().role() == Role.LEADER).findAny().orElseThrow();
   }
@@ -141,12 +141,12 @@ class MissingResultsTest {
   private void resume() {
     hangs = name -> false;
     runners.values().forEach(Runner::wake);
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
   }
 
   private void runFor(long millis) {
-    long end = turns.nanoTime() + Duration.ofMillis(millis).toNanos();
-    turns.runUntil(() -> turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + Duration.ofMillis(millis).toNanos();
+    scheduler.runUntil(() -> scheduler.nanoTime() >= end);
   }
 
   private void compactLogs() {
@@ -172,7 +172,7 @@ class MissingResultsTest {
 
     disk.isFull = false;
     CompletableFuture<?> next = leader.changeConfiguration(c -> c.withVoter("n4=memory:4"));
-    turns.runUntil(next::isDone);
+    scheduler.runUntil(next::isDone);
     next.join();
   }
 
@@ -195,7 +195,7 @@ class MissingResultsTest {
         .contains("has not grown", "sends no chunk", "change that adds this node");
 
     resume();
-    turns.runUntil(() -> fresh.status().ready().ok());
+    scheduler.runUntil(() -> fresh.status().ready().ok());
     assertThat(fresh.status().health().problem()).isEmpty();
   }
 
@@ -297,7 +297,7 @@ class MissingResultsTest {
             return problems.add(leader.status().health().problem());
           });
     }
-    turns.runUntil(() -> problems.size() == 8);
+    scheduler.runUntil(() -> problems.size() == 8);
     assertThat(problems.get(4)).isEmpty();
     assertThat(problems.get(7)).contains("has lagged");
     assertThat(leader.status().role()).as("queries would follow a transfer").isEqualTo(Role.LEADER);
@@ -316,7 +316,7 @@ class MissingResultsTest {
     hangs = name -> name.endsWith(id + "-apply");
     for (int i = 0; i < 800; i++) {
       leader.propose(TestCluster.bytes(1));
-      turns.runUntilIdle();
+      scheduler.runUntilIdle();
     }
     runFor(200);
     Map<Long, Runnable> steps = Map.of(300L, action, 799L, check);
@@ -339,7 +339,7 @@ class MissingResultsTest {
         slow,
         () -> {
           network.cut(slow.status().id().value(), leader.status().id().value());
-          turns.runUntil(() -> slow.status().leader() == null);
+          scheduler.runUntil(() -> slow.status().leader() == null);
           runFor(200);
           network.heal();
         },
@@ -362,7 +362,7 @@ class MissingResultsTest {
           problems.add(leader.status().health().problem());
         });
     leader.propose(TestCluster.bytes(1));
-    turns.runUntil(() -> problems.size() > timersToSchedule);
+    scheduler.runUntil(() -> problems.size() > timersToSchedule);
     assertThat(problems.get(4000)).isEmpty();
     assertThat(problems.get(8000)).startsWith(Condition.LAGGING.name());
     runFor(1000);
@@ -425,7 +425,7 @@ class MissingResultsTest {
   @Test
   void pauseIsReportedOnceAndIsNoProblem() {
     hangs = name -> name.endsWith("-loop");
-    turns.pause(Duration.ofSeconds(62));
+    scheduler.pause(Duration.ofSeconds(62));
     runFor(100);
     assertThat(leader.status().ready().ok()).isFalse();
     resume();
@@ -518,7 +518,7 @@ class MissingResultsTest {
           throw errorWithoutReport();
         });
     leader.propose(TestCluster.bytes(1));
-    turns.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);
+    scheduler.runUntil(() -> leader.status().health().state() == NodeStatus.State.FAILED);
     hangs = name -> false;
     runners.values().forEach(Runner::wake);
     runFor(100);
@@ -535,10 +535,10 @@ class MissingResultsTest {
     String own = leader.status().id().value();
     network.cutOneWay(from, own); // so that the other follower is the better successor
     leader.propose(TestCluster.bytes(1));
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
     network.cutOneWay(next, from);
     if (hasTransferred) {
-      turns.runUntil(leader.transferLeadership(next)::isDone);
+      scheduler.runUntil(leader.transferLeadership(next)::isDone);
     }
     List<CompletableFuture<byte[]>> command = new ArrayList<>();
     whileClosing =
@@ -551,16 +551,16 @@ class MissingResultsTest {
           network.heal();
           hangs = name -> name.endsWith(own + "-loop"); // the command is on its way
           command.add(late.propose(TestCluster.bytes(1)));
-          turns.runUntilIdle();
+          scheduler.runUntilIdle();
           if (drained.isDone()) {
             network.cut(own, from);
           }
           resume();
         };
-    long start = turns.nanoTime();
+    long start = scheduler.nanoTime();
     leader.close();
-    assertThat(Duration.ofNanos(turns.nanoTime() - start)).isLessThan(Duration.ofMillis(450));
-    turns.runUntil(command.get(0)::isDone);
+    assertThat(Duration.ofNanos(scheduler.nanoTime() - start)).isLessThan(Duration.ofMillis(450));
+    scheduler.runUntil(command.get(0)::isDone);
     assertThat(TestCluster.number(command.get(0).join())).isEqualTo(2);
   }
 
@@ -568,19 +568,19 @@ class MissingResultsTest {
   void closingLeaderWaitsHalfAnElectionTimeoutForASilentFollower() {
     network.cutOneWay(followerAfter(1).status().id().value(), leader.status().id().value());
     runFor(2000);
-    long start = turns.nanoTime();
+    long start = scheduler.nanoTime();
     leader.close();
-    assertThat(Duration.ofNanos(turns.nanoTime() - start).toMillis()).isBetween(400L, 600L);
+    assertThat(Duration.ofNanos(scheduler.nanoTime() - start).toMillis()).isBetween(400L, 600L);
   }
 
   @Test
   void nodeIsNotLiveIfItsEventLoopStaysSilent() {
     hangs = name -> true;
-    turns.pause(Duration.ofSeconds(29));
+    scheduler.pause(Duration.ofSeconds(29));
     assertThat(leader.status().health().has(NodeStatus.Condition.LOOP_SILENT)).isTrue();
     assertThat(leader.status().live().ok()).isTrue();
 
-    turns.pause(Duration.ofSeconds(2));
+    scheduler.pause(Duration.ofSeconds(2));
     assertThat(leader.status().live().ok()).isFalse();
   }
 
@@ -590,11 +590,11 @@ class MissingResultsTest {
     String id = former.status().id().value();
     String next = followerAfter(2).status().id().value();
     network.cut(id, leader.status().id().value());
-    turns.runUntil(() -> former.status().role() == Role.PRE_CANDIDATE);
-    turns.runUntil(leader.transferLeadership(next)::isDone);
+    scheduler.runUntil(() -> former.status().role() == Role.PRE_CANDIDATE);
+    scheduler.runUntil(leader.transferLeadership(next)::isDone);
     network.heal();
     runFor(3000);
-    turns.runUntil(followerAfter(2).transferLeadership(id)::isDone);
+    scheduler.runUntil(followerAfter(2).transferLeadership(id)::isDone);
     assertThat(former.events()).anyMatch(event -> event.kind() == NodeEvent.Kind.TRANSFER);
   }
 }

@@ -3,8 +3,8 @@ package io.balsa.raft.tests.lifecycle;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.status.NodeStatus.State.WAITING;
 import static io.balsa.raft.tests.support.Rows.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
-import static io.balsa.raft.tests.support.TurnCluster.member;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +18,7 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
@@ -35,7 +35,7 @@ class BootstrapPermissionTest {
 
   private static final LocalDate EXPIRED = TODAY.minusDays(1);
 
-  private TurnCluster cluster = new TurnCluster(THREE);
+  private SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   @AfterEach
   void close() {
@@ -144,7 +144,7 @@ class BootstrapPermissionTest {
     boolean hadLeader = false;
     for (int step = 0; !hadLeader; step++) {
       cluster.close();
-      cluster = new TurnCluster(THREE);
+      cluster = new SingleThreadCluster(THREE);
       RaftNode<Rows> permitted = start("n1", TODAY);
       startWithoutDate("n2");
       startWithoutDate("n3");

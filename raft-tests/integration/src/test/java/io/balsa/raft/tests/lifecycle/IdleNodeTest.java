@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class IdleNodeTest {
-  private final TurnEnvironment environment = new TurnEnvironment();
+  private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
 
   /** The executor may belong to the service, which expects one task for each request. */
   @Test

@@ -1,8 +1,8 @@
 package io.balsa.raft.tests.lifecycle;
 
 import static io.balsa.raft.tests.support.Rows.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
-import static io.balsa.raft.tests.support.TurnCluster.member;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ class InitialStateTest {
     return rows.withDigest(digest);
   }
 
-  private static void assertRows(TurnCluster cluster, long count) {
+  private static void assertRows(SingleThreadCluster cluster, long count) {
     cluster.settle();
     for (String id : THREE) {
       assertThat(cluster.result(cluster.<Rows>node(id).read(Rows::count))).as(id).isEqualTo(count);
@@ -44,7 +44,7 @@ class InitialStateTest {
   })
   void eachJoinerGetsTheStateOfTheFounder(
       boolean isOnDisk, long digest, int commands, boolean hasSnapshot) {
-    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
       RaftNode<Rows> founder = cluster.start("n1", rows(1000, isOnDisk, digest));
       cluster.result(founder.ready());
       for (int i = 0; i < commands; i++) {
@@ -65,7 +65,7 @@ class InitialStateTest {
 
   @Test
   void oldDataOfAJoinerIsReplaced() {
-    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
       RaftNode<Rows> founder = cluster.start("n1", rows(1000, true, 0));
       cluster.result(founder.ready());
       for (String id : List.of("n2", "n3")) {
@@ -78,7 +78,7 @@ class InitialStateTest {
 
   @Test
   void joinerWithTheStateOfAnotherLogDoesNotStart() {
-    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
       Rows copy = rows(900, true, 0);
       copy.table.index = 17;
       assertThatThrownBy(() -> cluster.start("n2", copy))
@@ -89,11 +89,11 @@ class InitialStateTest {
 
   @Test
   void restartWithMoreMembersReportsHowToAddThem() {
-    try (TurnCluster cluster = new TurnCluster(List.of("n1"))) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
       cluster.result(cluster.start("n1", new Rows()).ready());
       assertThat(cluster.start("n1", new Rows()).events())
           .noneMatch(event -> event.text().contains("balsa members add"));
-      List<String> three = THREE.stream().map(TurnCluster::member).toList();
+      List<String> three = THREE.stream().map(SingleThreadCluster::member).toList();
       assertThat(cluster.start("n1", new Rows(), builder -> builder.members(three)).events())
           .filteredOn(event -> event.text().contains("balsa members add"))
           .hasSize(1);
@@ -102,7 +102,7 @@ class InitialStateTest {
 
   @Test
   void founderThatLosesItsDiskGetsTheInitialState() {
-    try (TurnCluster cluster = new TurnCluster(THREE)) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(THREE)) {
       THREE.forEach(id -> cluster.start(id, rows(1000, true, 1)));
       cluster.result(cluster.node("n1").propose(command("row")));
       assertRows(cluster, 1001);
@@ -115,7 +115,7 @@ class InitialStateTest {
 
   @Test
   void foundersWithDifferentDigestsStartNoCluster() {
-    try (TurnCluster cluster = new TurnCluster(THREE)) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(THREE)) {
       THREE.forEach(id -> cluster.start(id, rows(id.equals("n1") ? 1000 : 0, true, 1)));
       cluster.settle();
       assertThat(cluster.states()).containsOnly(NodeStatus.State.WAITING);

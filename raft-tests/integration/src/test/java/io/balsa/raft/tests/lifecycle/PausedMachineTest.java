@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PausedMachineTest {
   private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
 
-  private final TurnEnvironment environment = new TurnEnvironment();
+  private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
 

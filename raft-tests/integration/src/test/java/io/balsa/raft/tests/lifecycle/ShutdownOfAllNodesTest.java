@@ -6,7 +6,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +14,8 @@ class ShutdownOfAllNodesTest {
   /** The last node cannot commit the end of a session, but no caller waits for that. */
   @Test
   void lastLeaderReportsNoLostCommand() {
-    try (TurnCluster cluster = new TurnCluster(TurnCluster.THREE)) {
-      TurnCluster.THREE.forEach(id -> cluster.start(id, new Rows()));
+    try (SingleThreadCluster cluster = new SingleThreadCluster(SingleThreadCluster.THREE)) {
+      SingleThreadCluster.THREE.forEach(id -> cluster.start(id, new Rows()));
       cluster.makeLeader("n1");
       RaftNode<Rows> leader = cluster.node("n1");
       Session session = cluster.result(leader.openSession(Duration.ofMinutes(1)));

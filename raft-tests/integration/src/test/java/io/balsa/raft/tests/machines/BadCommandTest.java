@@ -5,7 +5,7 @@ import static io.balsa.raft.status.NodeStatus.State.FAILED;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.status.NodeStatus.State.OUTDATED;
 import static io.balsa.raft.tests.support.Rows.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +17,7 @@ import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state machine can reject a command, and an operator can skip one that stops all nodes. */
 class BadCommandTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   private static final class Fragile extends Rows {
     @Override
@@ -127,7 +127,7 @@ class BadCommandTest {
   @Test
   void databaseNeedNotStoreTheIndexOfARejection() {
     Rows.Table disk = new Rows.Table();
-    try (TurnCluster alone = new TurnCluster(List.of("n1"))) {
+    try (SingleThreadCluster alone = new SingleThreadCluster(List.of("n1"))) {
       RaftNode<Rows> node = alone.start("n1", Rows.on(disk).rejecting("invalid"));
       alone.result(node.propose(command("row")));
       alone.runUntil(node.propose(command("invalid"))::isCompletedExceptionally);

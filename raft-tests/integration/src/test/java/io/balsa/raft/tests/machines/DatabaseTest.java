@@ -1,7 +1,7 @@
 package io.balsa.raft.tests.machines;
 
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
-import static io.balsa.raft.tests.support.TurnCluster.member;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.status.NodeStatus;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -116,7 +116,7 @@ class DatabaseTest {
   }
 
   private final Map<String, Database> databases = new TreeMap<>();
-  private TurnCluster cluster = new TurnCluster(List.of("n1"));
+  private SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"));
 
   @AfterEach
   void eachWriterWasClosedOnce() {
@@ -171,7 +171,7 @@ class DatabaseTest {
   // ---- slow and simultaneous snapshots
 
   private void startThree(UnaryOperator<RaftNode.Builder<Database>> options) {
-    cluster = new TurnCluster(THREE);
+    cluster = new SingleThreadCluster(THREE);
     THREE.forEach(id -> start(id, options));
     cluster.makeLeader("n1");
     write(1);
@@ -379,7 +379,7 @@ class DatabaseTest {
     UnaryOperator<RaftNode.Builder<Database>> options =
         builder ->
             (retained == null ? builder : builder.retainedLog(retained)).snapshotThreshold(10_000);
-    cluster = new TurnCluster(THREE);
+    cluster = new SingleThreadCluster(THREE);
     THREE.forEach(id -> start(id, options));
     cluster.makeLeader("n1");
     write(150);
@@ -404,7 +404,7 @@ class DatabaseTest {
 
   @Test
   void barrierWaitsForTheCommandsOfOtherNodes() {
-    cluster = new TurnCluster(THREE);
+    cluster = new SingleThreadCluster(THREE);
     THREE.forEach(this::start);
     cluster.makeLeader("n1");
     cluster.network.cut("n3", "n1");

@@ -1,7 +1,7 @@
 package io.balsa.raft.tests.machines;
 
 import static io.balsa.raft.status.NodeStatus.State.OK;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -13,7 +13,7 @@ import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.TypedStateMachine;
 import io.balsa.raft.jackson.JsonCodec;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The second release of a service adds a field to its command, its result and its snapshot. */
 class JsonUpgradeTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   // docs/guides/upgrading.md begins
   /** The second release. The first one had no price. */

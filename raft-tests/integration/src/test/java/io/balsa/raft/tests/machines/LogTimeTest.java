@@ -7,8 +7,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ class LogTimeTest {
   private static final byte[] NOTHING = {3};
   private static final long TIMER_SECONDS = 60;
 
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final Path dir = TestStorage.newDisk();
@@ -60,8 +60,8 @@ class LogTimeTest {
     for (String id : IDS) {
       start(id);
     }
-    turns.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
-    setAt = turns.nanoTime();
+    scheduler.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
+    setAt = scheduler.nanoTime();
   }
 
   private void start(String id) throws IOException {
@@ -70,7 +70,7 @@ class LogTimeTest {
             .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
             .storage(TestStorage.open(dir.resolve(id), 1 << 20))
             .transport(network.transport())
-            .environment(turns)
+            .environment(scheduler)
             .start());
   }
 
@@ -84,17 +84,17 @@ class LogTimeTest {
   }
 
   private void await(CompletableFuture<?> request) {
-    turns.runUntil(request::isDone);
+    scheduler.runUntil(request::isDone);
     request.join();
   }
 
   private void runFor(long millis) {
-    long end = turns.nanoTime() + Duration.ofMillis(millis).toNanos();
-    turns.runUntil(() -> hasFired || turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + Duration.ofMillis(millis).toNanos();
+    scheduler.runUntil(() -> hasFired || scheduler.nanoTime() >= end);
   }
 
   private long seconds() {
-    return Duration.ofNanos(turns.nanoTime() - setAt).toSeconds();
+    return Duration.ofNanos(scheduler.nanoTime() - setAt).toSeconds();
   }
 
   private long secondsUntilTimerWith(Runnable disturbance) {
@@ -161,7 +161,7 @@ class LogTimeTest {
   void shortPausesDelayNoTimer() {
     Runnable pause =
         () -> {
-          turns.pause(Duration.ofMillis(450));
+          scheduler.pause(Duration.ofMillis(450));
           runFor(50);
         };
     assertThat(secondsUntilTimerWith(pause)).isBetween(TIMER_SECONDS - 1, TIMER_SECONDS + 2);
@@ -170,14 +170,14 @@ class LogTimeTest {
   /** Otherwise, a session would expire earlier after a keep-alive than its client assumes. */
   @Test
   void commandAfterAPauseHasTheTimeAfterThePause() {
-    turns.pause(Duration.ofMillis(900));
-    long sentAt = turns.nanoTime();
+    scheduler.pause(Duration.ofMillis(900));
+    long sentAt = scheduler.nanoTime();
     await(leader().proposeAtMostOnce(NOTHING));
     Duration first = logTime;
     runFor(200);
     await(leader().proposeAtMostOnce(NOTHING));
     assertThat(logTime.minus(first))
-        .isLessThanOrEqualTo(Duration.ofNanos(turns.nanoTime() - sentAt));
+        .isLessThanOrEqualTo(Duration.ofNanos(scheduler.nanoTime() - sentAt));
   }
 
   /** The clocks of two processors differ. Otherwise, locks and promises would end too early. */
@@ -189,9 +189,9 @@ class LogTimeTest {
     String id = leader.status().id().value();
     IDS.stream().filter(other -> !other.equals(id)).forEach(other -> network.cut(id, other));
     for (int i = 0; i < 20; i++) {
-      turns.pause(Duration.ofMillis(-100));
+      scheduler.pause(Duration.ofMillis(-100));
       runFor(10);
-      turns.pause(Duration.ofMillis(100));
+      scheduler.pause(Duration.ofMillis(100));
       runFor(10);
     }
     assertThat(leader.status().role()).as("no election timeout has passed").isEqualTo(Role.LEADER);

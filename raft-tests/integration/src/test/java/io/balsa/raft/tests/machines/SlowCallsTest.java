@@ -7,7 +7,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.status.NodeEvent;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ class SlowCallsTest {
   private static final Duration SLOW = Duration.ofMillis(50);
   private static final Duration BLOCKED = Duration.ofSeconds(3);
 
-  @AutoClose private final TurnCluster cluster = new TurnCluster(List.of("n1"));
+  @AutoClose private final SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"));
   private RaftNode<Machine> node;
   private long appliedIndex = StateMachine.IN_MEMORY;
 

@@ -4,7 +4,7 @@ import static io.balsa.raft.status.NodeStatus.State.DIVERGED;
 import static io.balsa.raft.status.NodeStatus.State.FAILED;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.tests.support.Rows.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * one throws at it.
  */
 class StoppedClusterTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   private enum Fix {
     NONE,

@@ -3,7 +3,7 @@ package io.balsa.raft.tests.machines;
 import static io.balsa.raft.status.NodeStatus.State.OK;
 import static io.balsa.raft.status.NodeStatus.State.OUTDATED;
 import static io.balsa.raft.tests.support.Rows.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +24,7 @@ import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader refuses a command that it does not know, instead of suspending all replicas. */
 class UnknownCommandTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   /** The commands of the release that the nodes run. */
   static final class Old {

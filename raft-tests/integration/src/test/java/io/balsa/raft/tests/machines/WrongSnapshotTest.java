@@ -2,13 +2,13 @@ package io.balsa.raft.tests.machines;
 
 import static io.balsa.raft.status.NodeStatus.State.DIVERGED;
 import static io.balsa.raft.status.NodeStatus.State.OK;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Follows the runbooks "Wrong snapshots" and "Wrong digest". */
 class WrongSnapshotTest {
-  @AutoClose private final TurnCluster cluster = new TurnCluster(THREE);
+  @AutoClose private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   /** The nodes share one thread here, so the test says which commands overtake a writer. */
   private int depositsDuringSnapshot;

@@ -7,9 +7,9 @@ import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.tests.support.ForwardingTransport;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.tests.support.TurnCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
  * A node restarts before its peer notices the end of the old connection, and promotes a learner.
  */
 class PromotionAfterRestartTest {
-  private static final Member THIRD = Member.parse(TurnCluster.member("n3"));
+  private static final Member THIRD = Member.parse(SingleThreadCluster.member("n3"));
 
-  private final TurnCluster cluster = new TurnCluster(List.of("n1", "n2"));
+  private final SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1", "n2"));
 
   /** Keeps its connections open after the end of its process, as after a power loss. */
   private final class VanishingTransport extends ForwardingTransport {

@@ -1,7 +1,7 @@
 package io.balsa.raft.tests.recovery;
 
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
-import static io.balsa.raft.tests.support.TurnCluster.member;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,9 +10,9 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.internal.InspectedGroup;
 import io.balsa.raft.storage.internal.Inspection;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.tests.support.TurnCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * still catching up, and must join, or it was removed, and must stay out.
  */
 class UnnamedNodeTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   @BeforeEach
   void start() {

@@ -8,9 +8,9 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ class CutOffFollowerTest {
   private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final TurnEnvironment environment = new TurnEnvironment();
+  private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final Map<String, RaftNode<Counter>> nodes = new TreeMap<>();
   private String leader;

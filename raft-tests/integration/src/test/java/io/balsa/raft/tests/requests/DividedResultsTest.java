@@ -8,8 +8,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ class DividedResultsTest {
   private static final List<String> MEMBERS =
       List.of("n1=memory:1", "n2=memory:2", "n3=memory:3", "n4=memory:4");
 
-  private final TurnEnvironment environment = new TurnEnvironment();
+  private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
   private final MemoryNetwork network = new MemoryNetwork();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
 

@@ -1,10 +1,10 @@
 package io.balsa.raft.tests.requests;
 
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +14,7 @@ class FirstSessionTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void firstProposeOnceSurvivesTheLossOfTheLeader(boolean leaderHasAppended) {
-    try (TurnCluster cluster = new TurnCluster(THREE)) {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(THREE)) {
       THREE.forEach(id -> cluster.start(id, new Rows()));
       cluster.makeLeader("n1");
       cluster.settle();

@@ -12,8 +12,8 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.tests.requests.LargeResultsProcess.Flood;
 import io.balsa.raft.tests.support.ForwardingTransport;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LargeResultsTest {
   private static final byte[] EMPTY = {};
 
-  private final TurnEnvironment turns = new TurnEnvironment();
-  private final int limit = (int) (2 * turns.limits().proposedBytes());
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
+  private final int limit = (int) (2 * scheduler.limits().proposedBytes());
   private final Deque<Runnable> callbacks = new ArrayDeque<>();
   private final ForwardingTransport transport =
       new ForwardingTransport(new MemoryNetwork().transport());
@@ -63,9 +63,9 @@ class LargeResultsTest {
             .storage(TestStorage.inMemory())
             .transport(transport)
             .callbackExecutor(callbacks::add)
-            .environment(turns)
+            .environment(scheduler)
             .start();
-    turns.runUntil(() -> node.status().ready().ok());
+    scheduler.runUntil(() -> node.status().ready().ok());
     runCallbacks();
   }
 
@@ -89,7 +89,7 @@ class LargeResultsTest {
     Stream.generate(() -> request).limit(10).forEach(this::send);
     if (request instanceof ClientRequest.Read read
         && read.consistency() instanceof ClientRequest.Awaited) {
-      turns.runUntilIdle();
+      scheduler.runUntilIdle();
       send(new ClientRequest.Command(EMPTY));
     }
     results =
@@ -103,7 +103,7 @@ class LargeResultsTest {
           return result;
         };
 
-    turns.runUntil(kept::isDone);
+    scheduler.runUntil(kept::isDone);
 
     assertThat(kept).isCompletedWithValue(0L);
   }
@@ -149,11 +149,11 @@ class LargeResultsTest {
             .configure(group -> group.callbackExecutor(callbacks::add))
             .storage(TestStorage.openHost(TestStorage.newDisk().resolve("h1"), 1 << 20))
             .transport(new MemoryNetwork().transport())
-            .environment(turns)
+            .environment(scheduler)
             .start()) {
       RaftNode<?> busy = host.createGroup("busy", "h1=memory:1");
       RaftNode<?> quiet = host.createGroup("quiet", "h1=memory:1");
-      turns.runUntil(() -> busy.status().ready().ok() && quiet.status().ready().ok());
+      scheduler.runUntil(() -> busy.status().ready().ok() && quiet.status().ready().ok());
       runCallbacks();
       node = busy;
       List<CompletableFuture<?>> backlog = execute(Flood.COMMANDS, 32, limit / 16);
@@ -185,12 +185,12 @@ class LargeResultsTest {
     int expected = callbacks.size() + requests;
     List<CompletableFuture<?>> started =
         Stream.<CompletableFuture<?>>generate(() -> flood.start(node, 0)).limit(requests).toList();
-    turns.runUntil(() -> callbacks.size() == expected);
+    scheduler.runUntil(() -> callbacks.size() == expected);
     return started;
   }
 
   private void runCallbacks() {
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
     while (!callbacks.isEmpty()) {
       callbacks.remove().run();
     }

@@ -1,7 +1,7 @@
 package io.balsa.raft.tests.requests;
 
 import static io.balsa.raft.tests.requests.Recorder.command;
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.status.NodeStatus;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session repeats its requests soon enough, and not too often. */
 class RetriesTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
   private Runnable work = () -> {};
 
   @BeforeEach

@@ -1,13 +1,13 @@
 package io.balsa.raft.tests.requests;
 
-import static io.balsa.raft.tests.support.TurnCluster.THREE;
+import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.tests.support.Rows;
-import io.balsa.raft.tests.support.TurnCluster;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A command that waits in its session counts like one that the event loop has. */
 class WaitingCommandsTest {
-  private final TurnCluster cluster = new TurnCluster(THREE);
+  private final SingleThreadCluster cluster = new SingleThreadCluster(THREE);
 
   @BeforeEach
   void start() {

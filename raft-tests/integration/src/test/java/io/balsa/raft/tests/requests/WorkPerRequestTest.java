@@ -11,8 +11,8 @@ import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.Operation;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
 import io.balsa.raft.tests.support.CountingTransport;
+import io.balsa.raft.tests.support.SingleThreadEnvironment;
 import io.balsa.raft.tests.support.TestCluster;
-import io.balsa.raft.tests.support.TurnEnvironment;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ class WorkPerRequestTest {
     READ
   }
 
-  private final TurnEnvironment environment = new TurnEnvironment();
+  private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
   private final AtomicLong messages = new AtomicLong();
   private final AtomicLong sentBytes = new AtomicLong();
   private final AtomicLong largest = new AtomicLong();

@@ -23,12 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** Nodes that take turns on the thread of the test, in simulated time. */
-public final class TurnCluster implements AutoCloseable {
+public final class SingleThreadCluster implements AutoCloseable {
   public static final List<String> THREE = List.of("n1", "n2", "n3");
   private static final long SEGMENT_BYTES = 1 << 20;
 
   public final MemoryNetwork network = new MemoryNetwork();
-  private final TurnEnvironment turns = new TurnEnvironment();
+  private final SingleThreadEnvironment scheduler = new SingleThreadEnvironment();
   private List<String> founders;
   private final Map<String, Path> directories = new HashMap<>();
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class TurnCluster implements AutoCloseable {
   /** Checks each configuration. A node would only log the error, so the test gets it later. */
   private final class CheckedEnvironment extends ForwardingEnvironment {
     CheckedEnvironment() {
-      super(turns);
+      super(scheduler);
     }
 
     @Override
@@ -53,7 +53,7 @@ public final class TurnCluster implements AutoCloseable {
     }
   }
 
-  public TurnCluster(List<String> founders) {
+  public SingleThreadCluster(List<String> founders) {
     this.founders = founders;
   }
 
@@ -76,7 +76,7 @@ public final class TurnCluster implements AutoCloseable {
     stop(id);
     RaftNode.Builder<M> builder = RaftNode.builder(id, machine);
     if (founders.contains(id)) {
-      builder.members(founders.stream().map(TurnCluster::member).toList());
+      builder.members(founders.stream().map(SingleThreadCluster::member).toList());
     } else {
       builder.joinExistingCluster(id + ":1");
     }
@@ -145,7 +145,7 @@ public final class TurnCluster implements AutoCloseable {
   }
 
   public void runUntil(BooleanSupplier condition) {
-    turns.runUntil(() -> violation != null || condition.getAsBoolean());
+    scheduler.runUntil(() -> violation != null || condition.getAsBoolean());
     if (violation != null) {
       throw violation;
     }
@@ -157,18 +157,18 @@ public final class TurnCluster implements AutoCloseable {
   }
 
   public void runFor(Duration time) {
-    long end = turns.nanoTime() + time.toNanos();
-    runUntil(() -> turns.nanoTime() >= end);
+    long end = scheduler.nanoTime() + time.toNanos();
+    runUntil(() -> scheduler.nanoTime() >= end);
   }
 
   /** Lets time pass in which no node works. */
   public void pause(Duration time) {
-    turns.pause(time);
+    scheduler.pause(time);
   }
 
   /** Lets the nodes work without letting time pass. */
   public void runUntilIdle() {
-    turns.runUntilIdle();
+    scheduler.runUntilIdle();
   }
 
   public Path directory(String id) {

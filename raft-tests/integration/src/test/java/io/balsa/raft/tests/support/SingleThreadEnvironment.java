@@ -19,18 +19,18 @@ import java.util.random.RandomGenerator;
  * Calls the poll methods of all runners on one thread, in the order of their wake-ups. Time passes
  * only while no runner is due, so each run does the same work.
  */
-public final class TurnEnvironment implements Environment {
+public final class SingleThreadEnvironment implements Environment {
   private static final long STEP_NANOS = 10_000_000;
   private static final int MAX_STEPS = 10_000;
   private static final long SEGMENT_BYTES = 8 << 20;
 
-  private final Deque<TurnRunner> due = new ArrayDeque<>();
-  private final List<TurnRunner> periodic = new ArrayList<>();
+  private final Deque<ScheduledRunner> due = new ArrayDeque<>();
+  private final List<ScheduledRunner> periodic = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private final AtomicLong polls = new AtomicLong();
   private long now;
 
-  private final class TurnRunner implements Runner {
+  private final class ScheduledRunner implements Runner {
     private Runnable poll = () -> {};
     private boolean isDue;
     private boolean isRunning;
@@ -78,12 +78,12 @@ public final class TurnEnvironment implements Environment {
   public void runUntil(BooleanSupplier condition) {
     int steps = 0;
     while (!condition.getAsBoolean()) {
-      TurnRunner next = takeDue();
+      ScheduledRunner next = takeDue();
       if (next != null) {
         next.run();
       } else if (steps++ < MAX_STEPS) {
         now += STEP_NANOS;
-        periodic.forEach(TurnRunner::wake);
+        periodic.forEach(ScheduledRunner::wake);
       } else {
         throw new AssertionError("the nodes do not reach the expected state");
       }
@@ -91,9 +91,9 @@ public final class TurnEnvironment implements Environment {
   }
 
   /** Skips a runner whose poll waits in {@link #runUntil}, because its thread is blocked. */
-  private TurnRunner takeDue() {
-    TurnRunner first = due.peek();
-    TurnRunner next =
+  private ScheduledRunner takeDue() {
+    ScheduledRunner first = due.peek();
+    ScheduledRunner next =
         first == null || !first.isRunning
             ? first
             : due.stream().filter(runner -> !runner.isRunning).findFirst().orElse(null);
@@ -113,7 +113,7 @@ public final class TurnEnvironment implements Environment {
 
   @Override
   public Runner runner(String name, long periodNanos) {
-    TurnRunner runner = new TurnRunner();
+    ScheduledRunner runner = new ScheduledRunner();
     if (periodNanos > 0) {
       periodic.add(runner);
     }
