@@ -21,7 +21,8 @@ class ScheduledJobTest {
       if (grant == null) {
         return; // another process sends the invoices
       }
-      grant.limit(Duration.ofHours(6)); // if the job hangs, another process can run the next one
+      grant.setTimeLimit(
+          Duration.ofHours(6)); // if the job hangs, another process can run the next one
       try {
         send(grant.token());
       } finally {

@@ -97,8 +97,9 @@ public final class LocalCoordination {
   }
 
   /**
-   * Lets time pass in the cluster and in all processes. {@linkplain Grant#limit Time limits} of
-   * grants and {@linkplain Lifetime lifetimes} of map entries can expire. The sessions stay open.
+   * Lets time pass in the cluster and in all processes. {@linkplain Grant#setTimeLimit Time limits}
+   * of grants and {@linkplain Lifetime lifetimes} of map entries can expire. The sessions stay
+   * open.
    *
    * @param duration the time, not negative
    */

@@ -9,6 +9,6 @@ import java.util.List;
  *     election/reports}
  * @param waiting the number of requests that have no result yet
  * @param lost the number of locks that the process has lost since it started, because its session
- *     with the cluster ended, or because their {@linkplain Grant#limit time limit} was over
+ *     with the cluster ended, or because their {@linkplain Grant#setTimeLimit time limit} was over
  */
 public record LockStatistics(List<String> held, int waiting, long lost) {}

@@ -68,7 +68,7 @@ class GrantTest {
   @Test
   void limitEndsTheGrantAlthoughItsTimerIsEarly() throws Exception {
     FaultyAccess access = new FaultyAccess(ann.sender().access());
-    acquire(new Coordination(access, MINUTE)).limit(MINUTE);
+    acquire(new Coordination(access, MINUTE)).setTimeLimit(MINUTE);
     access.now += MINUTE.minus(MILLISECOND).toNanos();
     access.passTime();
     assertThat(losses).isEmpty();
@@ -154,7 +154,7 @@ class GrantTest {
     Coordination paused = connect("nanoTime", arguments -> pause.get());
     Grant.Task task =
         grant -> {
-          grant.limit(MINUTE);
+          grant.setTimeLimit(MINUTE);
           pause.set(MINUTE.toNanos());
         };
 
@@ -180,7 +180,7 @@ class GrantTest {
     List<Object> calls = new ArrayList<>();
     Grant grant = acquire(connect("setOverdue", arguments -> calls.add(arguments[1])));
     grant.onLost(() -> calls.add("action"));
-    grant.limit(MINUTE);
+    grant.setTimeLimit(MINUTE);
 
     cluster.advance(MINUTE);
 
@@ -264,19 +264,20 @@ class GrantTest {
   @Test
   void grantEndsAtItsLimit() throws Exception {
     Grant grant = acquire(ann);
-    assertThat(grant.limit(MINUTE)).isTrue();
+    assertThat(grant.setTimeLimit(MINUTE)).isTrue();
     cluster.advance(MINUTE.minus(MILLISECOND));
     assertThat(grant.isValid()).isTrue();
-    assertThat(grant.limit(MINUTE)).as("extended").isTrue();
+    assertThat(grant.setTimeLimit(MINUTE)).as("extended").isTrue();
     cluster.advance(MINUTE.minus(MILLISECOND));
     assertThat(grant.isValid()).isTrue();
     assertThat(acquire(bob)).isNull();
     cluster.advance(MILLISECOND);
     assertThat(grant.isValid()).isFalse();
     assertThat(losses).containsExactly("lost " + grant.token());
-    assertThat(grant.limit(MINUTE)).as("too late").isFalse();
+    assertThat(grant.setTimeLimit(MINUTE)).as("too late").isFalse();
     assertThat(acquire(bob).token()).isGreaterThan(grant.token());
-    assertThatThrownBy(() -> grant.limit(Duration.ZERO)).hasMessageContaining("365 days: PT0S");
+    assertThatThrownBy(() -> grant.setTimeLimit(Duration.ZERO))
+        .hasMessageContaining("365 days: PT0S");
   }
 
   @Test
@@ -290,7 +291,7 @@ class GrantTest {
           cluster.advance(MINUTE);
           wasFree.add(next.isDone());
         });
-    grant.limit(MINUTE);
+    grant.setTimeLimit(MINUTE);
     cluster.advance(MINUTE);
     assertThat(wasFree).containsExactly(false, true);
   }
@@ -360,7 +361,7 @@ class GrantTest {
     assertThat(bob.lockStatistics()).isEqualTo(new LockStatistics(List.of("lock/a"), 0, 0));
     cluster.loseSession(bob);
     next.join().close(); // too late
-    ann.lock("a").acquire().limit(MINUTE);
+    ann.lock("a").acquire().setTimeLimit(MINUTE);
     cluster.advance(MINUTE);
     assertThat(ann.lockStatistics()).isEqualTo(new LockStatistics(List.of(), 0, 1));
     assertThat(bob.lockStatistics()).isEqualTo(new LockStatistics(List.of(), 0, 1));
@@ -369,7 +370,7 @@ class GrantTest {
   @Test
   void limitOfClosedGrantHasNoEffect() throws Exception {
     Grant first = acquire(ann);
-    first.limit(MINUTE);
+    first.setTimeLimit(MINUTE);
     first.close();
     Grant second = acquire(ann);
     cluster.advance(MINUTE);

@@ -109,7 +109,7 @@ final class ClusterLockProvider implements ExtensibleLockProvider, SmartLifecycl
       return Optional.empty();
     }
     try {
-      return grant.limit(task.getLockAtMostFor())
+      return grant.setTimeLimit(task.getLockAtMostFor())
           ? Optional.of(new TaskLock(task, grant, grant.interruptOnLoss(), endOfTask(grant)))
           : Optional.empty();
     } catch (RuntimeException e) { // for example, the time limit is out of range

@@ -67,7 +67,7 @@ final class ClusterLockRegistry implements ExpirableLockRegistry, RenewableLockR
   /** Implements the method that {@link RenewableLockRegistry} has since Spring Integration 7. */
   public void renewLock(Object key, Duration timeToLive) {
     Grant grant = coordination.lock(key.toString()).grantOfCurrentThread();
-    if (!grant.limit(timeToLive)) {
+    if (!grant.setTimeLimit(timeToLive)) {
       grant.check();
     }
   }

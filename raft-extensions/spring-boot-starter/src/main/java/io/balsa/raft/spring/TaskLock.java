@@ -37,7 +37,7 @@ final class TaskLock extends AbstractSimpleLock {
 
   @Override
   protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-    return grant.limit(extended.getLockAtMostFor())
+    return grant.setTimeLimit(extended.getLockAtMostFor())
         ? Optional.of(new TaskLock(extended, grant, endInterrupts, onEnd))
         : Optional.empty();
   }

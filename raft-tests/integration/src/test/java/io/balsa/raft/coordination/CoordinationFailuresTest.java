@@ -118,7 +118,7 @@ class CoordinationFailuresTest {
     RaftNode<?> node = nodes.get(one);
     Grant.Task ignores =
         grant -> {
-          grant.limit(Duration.ofMillis(1));
+          grant.setTimeLimit(Duration.ofMillis(1));
           Await.until(
               "the node reports the task",
               () -> {
@@ -145,7 +145,7 @@ class CoordinationFailuresTest {
     file.reading.join();
     CompletableFuture<Void> nextAction = new CompletableFuture<>();
     elected.join().onLost(() -> nextAction.complete(null));
-    elected.join().limit(Duration.ofMillis(1));
+    elected.join().setTimeLimit(Duration.ofMillis(1));
     file.interrupted.join();
     nextAction.join();
     Await.until(
