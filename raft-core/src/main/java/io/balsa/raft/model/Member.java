@@ -84,6 +84,7 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
    * @param known the incarnation, or null
    * @return the member
    */
+  @Unstable
   public Member withIncarnation(@Nullable UUID known) {
     return new Member(id, address, known, priority);
   }

@@ -8,6 +8,7 @@
  * <pre>{@code
  * RaftNode.builder("n1", stateMachine)
  *     .members("n1=host1:7000", "n2=host2:7000", "n3=host3:7000")
+ *     .bootstrapUntil(lastDay) // from your configuration; a new cluster needs this permission
  *     .storage(FileStorage.open(directory, new MyLogStorage()))
  *     .transport(NetworkTransport.of(new MyNetwork("host1:7000")))
  *     .start();

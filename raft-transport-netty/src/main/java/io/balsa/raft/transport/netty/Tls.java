@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty;
 
 import io.balsa.raft.internal.support.Secrets;
+import io.balsa.raft.model.Unstable;
 import io.balsa.raft.spi.Principal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ public final class Tls {
    *
    * @return the name
    */
+  @Unstable
   public String clusterName() {
     return clusterName;
   }
@@ -66,6 +68,7 @@ public final class Tls {
    *
    * @return the file, or null if {@link #keyManagers()} supplies the certificate
    */
+  @Unstable
   public @Nullable Path certificateChain() {
     return certificateChain;
   }
@@ -75,6 +78,7 @@ public final class Tls {
    *
    * @return the file, or null if {@link #keyManagers()} supplies the key
    */
+  @Unstable
   public @Nullable Path privateKey() {
     return privateKey;
   }
@@ -84,6 +88,7 @@ public final class Tls {
    *
    * @return the file, or null if {@link #trustManagers()} decides whom to trust
    */
+  @Unstable
   public @Nullable Path trustedAuthorities() {
     return trustedAuthorities;
   }
@@ -94,6 +99,7 @@ public final class Tls {
    *
    * @return the source, or null if they come from PEM files
    */
+  @Unstable
   public @Nullable Supplier<KeyManager[]> keyManagers() {
     return keyManagers;
   }
@@ -103,6 +109,7 @@ public final class Tls {
    *
    * @return the source, or null if the authorities come from a PEM file
    */
+  @Unstable
   public @Nullable Supplier<TrustManager[]> trustManagers() {
     return trustManagers;
   }
@@ -112,6 +119,7 @@ public final class Tls {
    *
    * @return the function, by default {@link IdentityMapper#RAFT_URI}
    */
+  @Unstable
   public IdentityMapper identities() {
     return identities;
   }
@@ -121,6 +129,7 @@ public final class Tls {
    *
    * @return the authorizer, by default {@link Authorizer#DEFAULT}
    */
+  @Unstable
   public Authorizer authorizer() {
     return authorizer;
   }
