@@ -283,6 +283,7 @@ class FutureOutcomesTest {
       if (nodes.size() > 1) {
         network.cut("n1", "n2"); // otherwise, n2 could hand over its leadership
         nodes.get(1).close();
+        node.snapshot().join(); // queues behind any packet of n2 that has overtaken the cut
         Await.until("no leader", () -> node.status().leader() == null);
         FastEnvironment.await(1);
       }
