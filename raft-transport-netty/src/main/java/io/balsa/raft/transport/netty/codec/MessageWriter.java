@@ -2,6 +2,8 @@ package io.balsa.raft.transport.netty.codec;
 
 import com.google.protobuf.CodedOutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * Writes protobuf fields into a buffer, from the last field to the first. So the length of a
@@ -19,8 +21,18 @@ final class MessageWriter {
   /** The wire type of bytes, strings and messages. */
   static final int LENGTH_DELIMITED = 2;
 
+  /** The size from which an array is worth a part of its own, in bytes. */
+  private static final int MIN_SHARED_BYTES = 8 << 10;
+
+  /** The finished parts of the output: shared arrays, and the slices of the buffer between them. */
+  private final Deque<ByteBuffer> parts = new ArrayDeque<>(0);
+
+  private int partBytes;
   private ByteBuffer buffer;
+
+  // The range of the buffer that precedes the finished parts.
   private int start;
+  private int limit;
 
   /** Creates a writer with its own buffer. */
   MessageWriter() {
@@ -31,26 +43,34 @@ final class MessageWriter {
   MessageWriter(ByteBuffer buffer) {
     this.buffer = buffer;
     this.start = buffer.capacity();
+    this.limit = start;
   }
 
   /** Returns the number of bytes written so far. */
   int size() {
-    return buffer.capacity() - start;
+    return limit - start + partBytes;
   }
 
-  /** Returns everything written so far, without a copy. */
+  /** Returns everything written since the last {@link #sharedData}, without a copy. */
   ByteBuffer written() {
-    return buffer.slice(start, size());
+    return buffer.slice(start, limit - start);
+  }
+
+  /** Ends the writing, and returns the whole output in order, without a copy. */
+  ByteBuffer[] finish() {
+    parts.addFirst(written());
+    return parts.toArray(ByteBuffer[]::new);
   }
 
   private void reserve(int count) {
     if (count > start) {
-      int size = size();
+      int size = limit - start;
       int more = Math.max(buffer.capacity(), Math.addExact(size, count) + 64);
       ByteBuffer larger = ByteBuffer.allocate(Math.addExact(size, more));
       larger.put(more, buffer, start, size);
       buffer = larger;
       start = more;
+      limit = more + size;
     }
     start -= count;
   }
@@ -101,6 +121,23 @@ final class MessageWriter {
       bytes(data);
       head(field, end);
     }
+  }
+
+  /**
+   * Writes a field like {@link #data}, but refers to a large array instead of copying it. The array
+   * must never change. This saves the leader one copy of a large command for each follower.
+   */
+  void sharedData(int field, byte[] data) {
+    if (data.length < MIN_SHARED_BYTES) {
+      data(field, data);
+      return;
+    }
+    int end = size();
+    parts.addFirst(written());
+    parts.addFirst(ByteBuffer.wrap(data));
+    partBytes = end + data.length;
+    limit = start;
+    head(field, end);
   }
 
   /**

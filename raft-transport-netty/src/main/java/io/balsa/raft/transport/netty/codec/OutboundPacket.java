@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * A packet on its way to a connection. Entries, proposals and outcomes are encoded when the
- * connection sends them, so that their data is copied once. All other packets are encoded in
- * advance.
+ * connection sends them, so that their data is copied at most once. All other packets are encoded
+ * in advance.
  */
 public final class OutboundPacket {
   /** The size of the length field before a packet, in bytes. */
@@ -109,14 +109,14 @@ public final class OutboundPacket {
   /**
    * Encodes packets with their length fields. The result needs no release.
    *
-   * @param buffer holds the result, unless it is too small
+   * @param buffer holds the result, except for large entries, unless it is too small
    */
   public static ByteBuf encode(List<OutboundPacket> packets, ByteBuffer buffer) {
     MessageWriter out = new MessageWriter(buffer);
     for (int i = packets.size() - 1; i >= 0; i--) {
       packets.get(i).writeTo(out);
     }
-    return Unpooled.wrappedBuffer(out.written());
+    return Unpooled.wrappedBuffer(out.finish());
   }
 
   private void writeTo(MessageWriter out) {
@@ -173,7 +173,7 @@ public final class OutboundPacket {
   private static void writeItem(MessageWriter out, Object item) {
     if (item instanceof Entry e) {
       out.number(PeerFields.ENTRY_TIME, e.time());
-      out.data(PeerFields.ENTRY_DATA, e.data());
+      out.sharedData(PeerFields.ENTRY_DATA, e.data());
       out.number(PeerFields.ENTRY_TYPE, e.type().code());
       out.number(PeerFields.ENTRY_TERM, e.term());
     } else if (item instanceof Packet.Proposal p) {

@@ -23,11 +23,14 @@ import io.balsa.raft.transport.netty.records.RandomRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +128,35 @@ class CodecTest {
         .isInstanceOf(MalformedDataException.class)
         .hasMessageContaining("entry type 127")
         .hasMessageContaining("upgrade this node");
+  }
+
+  /** Large entries bypass the buffer, which may have to grow between two of them. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 1 << 20})
+  void encodesLargeEntriesBetweenSmallOnes(int bufferBytes) throws IOException {
+    Random random = new Random(1);
+    List<Entry> entries = new ArrayList<>();
+    for (int size : new int[] {70_000, 3, 8191, 8192, 20_000, 0, 5000, 9000}) {
+      byte[] data = new byte[size];
+      random.nextBytes(data);
+      entries.add(new Entry(1, entries.size() + 1, EntryType.COMMAND, data));
+    }
+    Packet packet =
+        new Packet.Raft(
+            new io.balsa.raft.core.Message.AppendEntries(1, 2, LogPosition.ZERO, 3, entries, true));
+    List<OutboundPacket> batch =
+        List.of(new OutboundPacket(1, packet), new OutboundPacket(2, packet));
+
+    ByteBuf encoded = OutboundPacket.encode(batch, ByteBuffer.allocate(bufferBytes));
+
+    for (long channel = 1; channel <= batch.size(); channel++) {
+      byte[] message = new byte[encoded.readInt()];
+      encoded.readBytes(message);
+      PacketDecoder.Decoded decoded = PacketBytes.decode(message);
+      assertThat(decoded.channel()).isEqualTo(channel);
+      assertThat(RandomRecords.text(decoded.packet())).isEqualTo(RandomRecords.text(packet));
+    }
+    assertThat(encoded.isReadable()).isFalse();
   }
 
   /** Indexes are not on the wire: to send others than the next ones would be to renumber them. */
