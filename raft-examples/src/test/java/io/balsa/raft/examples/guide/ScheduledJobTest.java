@@ -21,8 +21,7 @@ class ScheduledJobTest {
       if (grant == null) {
         return; // another process sends the invoices
       }
-      grant.setTimeLimit(
-          Duration.ofHours(6)); // if the job hangs, another process can run the next one
+      grant.setTimeLimit(Duration.ofHours(6)); // if this job hangs, the next one can still run
       try {
         send(grant.token());
       } finally {
