@@ -98,6 +98,11 @@ final class LargeResultsProcess implements StateMachine {
     /** Starts all requests at once, and waits for their ends. The callers take turns. */
     List<Outcome> run(List<? extends RaftGroup> callers, int requests) {
       long next = executed(callers.get(0)) + 1;
+      RaftGroup waker = callers.get(0).withTimeout(LargeResultsIT.MINUTE);
+      if (this == WAITING_QUERIES) {
+        // A full queue refuses a new session, but an open session repeats its commands.
+        waker.propose(request(SMALL, 0)).join();
+      }
       List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
       for (int i = 0; i < requests; i++) {
         outcomes.add(Outcome.of(start(callers.get(i % callers.size()), next)));
@@ -105,7 +110,6 @@ final class LargeResultsProcess implements StateMachine {
       if (this == WAITING_QUERIES) {
         // These reads follow the queries. They can meet a full queue of requests.
         callers.forEach(caller -> Outcome.of(caller.read(request(SMALL, 0))).join());
-        RaftGroup waker = callers.get(0).withTimeout(LargeResultsIT.MINUTE);
         assertThat(Outcome.of(waker.propose(request(LARGE, 0))).join())
             .as("the command that wakes the queries")
             .isNotEqualTo(Outcome.NOT_EXECUTED);
