@@ -7,6 +7,7 @@ import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.testkit.schedule.RunStatistics;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -127,7 +128,7 @@ final class SeedRun<M extends StateMachine> {
     int before = cluster.clients().responseCount();
     await(
         "a leader commits a request within 10 election timeouts",
-        ELECTIONS * electionTimeout + uncommitted() * SLOWEST_ENTRY,
+        ELECTIONS * electionTimeout + entriesToReplicate() * SLOWEST_ENTRY,
         () -> hasNewResponse(before));
     BackgroundGroups groups = cluster.backgroundGroups();
     groups.stop();
@@ -212,18 +213,24 @@ final class SeedRun<M extends StateMachine> {
         .anyMatch(peer -> peer.reason().contains("an older process"));
   }
 
-  /** Returns the number of entries to replicate before a leader can commit its first one. */
-  private long uncommitted() {
-    long last = 0;
-    long committed = 0;
-    for (SimulatedHost<M> host : cluster.hosts()) {
-      if (host.isUp()) {
-        NodeStatus status = host.process().node().status();
-        last = Math.max(last, status.lastIndex());
-        committed = Math.max(committed, status.commitIndex());
-      }
+  /**
+   * Returns the number of entries to replicate before a leader can commit its first one. While a
+   * host is down, the majority may need a follower that also lacks committed entries.
+   */
+  private long entriesToReplicate() {
+    List<NodeStatus> longestLogFirst =
+        cluster.hosts().stream()
+            .filter(SimulatedHost::isUp)
+            .map(host -> host.process().node().status())
+            .sorted(Comparator.comparingLong(NodeStatus::lastIndex).reversed())
+            .toList();
+    if (longestLogFirst.isEmpty()) {
+      return 0;
     }
-    return last - committed;
+    int majority = Math.min(cluster.hosts().size() / 2 + 1, longestLogFirst.size());
+    long onMajority = longestLogFirst.get(majority - 1).lastIndex();
+    long committed = longestLogFirst.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
+    return longestLogFirst.get(0).lastIndex() - Math.min(committed, onMajority);
   }
 
   /** A restarting node may still refuse requests, so each call sends new ones. */
