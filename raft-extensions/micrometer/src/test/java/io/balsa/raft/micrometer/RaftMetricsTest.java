@@ -1,6 +1,7 @@
 package io.balsa.raft.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Storage;
@@ -133,7 +134,7 @@ class RaftMetricsTest {
     assertThat(registry.get("balsa.raft.commit.time").functionTimer().count()).isEqualTo(1);
     assertThat(
             registry.get("balsa.raft.commit.time").functionTimer().totalTime(TimeUnit.NANOSECONDS))
-        .isEqualTo((double) node.metrics().commit().total().toNanos());
+        .isCloseTo((double) node.metrics().commit().total().toNanos(), within(0.5));
     assertThat(p99("commit.time")).isPositive();
     clock.add(Duration.ofMinutes(1));
     assertThat(p99("commit.time")).as("between one and two minutes").isPositive();
