@@ -3,11 +3,13 @@ package io.balsa.raft.testkit.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.testkit.schedule.RunParameters;
 import io.balsa.raft.testkit.schedule.RunStatistics;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -215,7 +217,7 @@ final class SeedRun<M extends StateMachine> {
 
   /**
    * Returns the number of entries to replicate before a leader can commit its first one. While a
-   * host is down, the majority may need a follower that also lacks committed entries.
+   * host is down, the quorum may need a voter that also lacks committed entries.
    */
   private long entriesToReplicate() {
     List<NodeStatus> longestLogFirst =
@@ -227,10 +229,16 @@ final class SeedRun<M extends StateMachine> {
     if (longestLogFirst.isEmpty()) {
       return 0;
     }
-    int majority = Math.min(cluster.hosts().size() / 2 + 1, longestLogFirst.size());
-    long onMajority = longestLogFirst.get(majority - 1).lastIndex();
+    NodeStatus longest = longestLogFirst.get(0);
     long committed = longestLogFirst.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
-    return longestLogFirst.get(0).lastIndex() - Math.min(committed, onMajority);
+    Set<NodeId> quorum = new HashSet<>();
+    for (NodeStatus node : longestLogFirst) {
+      quorum.add(node.id());
+      if (longest.configuration().hasQuorum(quorum::contains)) {
+        return longest.lastIndex() - Math.min(committed, node.lastIndex());
+      }
+    }
+    return longest.lastIndex() - committed;
   }
 
   /** A restarting node may still refuse requests, so each call sends new ones. */
