@@ -1,6 +1,7 @@
 package io.balsa.raft.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -73,7 +74,7 @@ class HostMetricsTest {
     assertThat(commands()).isEqualTo(1);
     assertThat(
             registry.get("balsa.host.commit.time").functionTimer().totalTime(TimeUnit.NANOSECONDS))
-        .isEqualTo((double) deleted.metrics().commit().total().toNanos());
+        .isCloseTo((double) deleted.metrics().commit().total().toNanos(), within(0.5));
     propose(deleted);
     host.deleteGroup("deleted");
     propose(startGroup("next", "h1=memory:1"));
