@@ -20,6 +20,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # for the comparison with the latest release
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -27,7 +28,9 @@ jobs:
           cache: maven
       - run: sudo apt-get -qq update && sudo apt-get -qq install -y strace
       - run: sudo sysctl kernel.yama.ptrace_scope=0 # lets strace attach to a node
+      - run: .ci/check-null-marked
       - run: mvn -B -ntp verify -Pfull
+      - run: .ci/check-api
       - run: raft-tests/integration/mutants.sh --check
       - if: failure()
         uses: actions/upload-artifact@v4

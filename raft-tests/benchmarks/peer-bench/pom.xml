@@ -35,6 +35,7 @@
     <ratis.version>3.3.0</ratis.version>
     <sofajraft.version>1.4.1</sofajraft.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jspecify.version>1.0.0</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
@@ -44,6 +45,12 @@
       <artifactId>slf4j-simple</artifactId>
       <version>${slf4j.version}</version>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>${jspecify.version}</version>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 

@@ -109,9 +109,15 @@ class DocumentationTest {
         .isEmpty();
   }
 
+  /** The changelog also names what has been removed. */
   @Test
   void classesAndTheirMembersExist() {
-    assertThat(wrong(CLASS, (page, name) -> hasMember(name.group(1), name.group(2)))).isEmpty();
+    assertThat(
+            wrong(
+                CLASS,
+                (page, name) ->
+                    page.endsWith("CHANGELOG.md") || hasMember(name.group(1), name.group(2))))
+        .isEmpty();
   }
 
   private static boolean hasMember(String type, String member) {

@@ -105,6 +105,28 @@ class PublicApiTest {
     assertThat(mentions().filter(m -> m.type().isEquivalentTo(Optional.class))).isEmpty();
   }
 
+  /** The changelog names a break as {@code `Outer.Type`} or {@code `Outer.Type.member`}. */
+  @Test
+  void eachListedBreakHasAnUpgradeStep() throws IOException {
+    String steps =
+        Pattern.compile("(?ms)^### Upgrade steps$.*?(?=^#{1,3} |\\z)")
+            .matcher(Files.readString(ROOT.resolve("CHANGELOG.md")))
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group();
+    String profile = Files.readString(ROOT.resolve("pom.xml")).split("<id>api</id>", 2)[1];
+    Stream<String> breaks =
+        Pattern.compile("<exclude>\\s*(?!@io\\.balsa\\.raft\\.model\\.Unstable<)([^<(]+)")
+            .matcher(profile.substring(0, profile.indexOf("</profile>")))
+            .results()
+            .map(exclude -> exclude.group(1).strip().replaceFirst("^([a-z]\\w*\\.)+(?=[A-Z])", ""))
+            .map(name -> name.replaceAll("[$#]", "."));
+    assertThat(breaks.filter(name -> !steps.contains("`" + name + "`")))
+        .as("breaks in pom.xml that \"Upgrade steps\" in CHANGELOG.md does not name")
+        .isEmpty();
+  }
+
   /**
    * A type in a public signature.
    *
