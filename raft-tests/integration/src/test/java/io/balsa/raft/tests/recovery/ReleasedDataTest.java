@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.model.Member;
@@ -16,30 +17,43 @@ import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
+import io.balsa.raft.tests.released.ReleaseFiles;
+import io.balsa.raft.tests.released.Sample;
 import io.balsa.raft.tests.support.FastEnvironment;
 import io.balsa.raft.tests.support.ForwardingEnvironment;
 import io.balsa.raft.tests.support.WithLimits;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens the data directories and the backup of each release. Never change the file of a published
- * release. {@code -Dreleased.record=0.2.0} writes a file.
+ * Opens the data directories and the backups of each release. The file of a {@link Sample} also has
+ * the text that its release has read in it, which the present code must repeat.
+ *
+ * <p>{@code -Dreleased.record=0.2.0} writes the files of a new release, and never replaces a file.
  */
 class ReleasedDataTest {
-  private static final Path RELEASES = Path.of("src/test/resources/releases");
+  private static final String SUFFIX = ".zip";
+  private static final String EXPECTED = "expected.txt";
+  private static final int SESSION_KINDS = 6;
+  private static final int COORDINATION_TYPES = 7;
+
+  /** The types of the first release. Its files lack later types. */
+  private static final List<EntryType> FIRST_ENTRY_TYPES =
+      List.copyOf(EnumSet.range(EntryType.COMMAND, EntryType.TIMER));
+
   private static final String MEMBER = "n1=localhost:7001";
 
   /** Small log files keep the recorded data small. */
@@ -76,32 +90,81 @@ class ReleasedDataTest {
   }
 
   static List<Path> releases() throws IOException {
-    try (Stream<Path> files = Files.list(RELEASES)) {
-      return files.sorted().toList();
-    }
+    return ReleaseFiles.withSuffix(SUFFIX);
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void opensDataOfRelease(Path release) throws IOException {
-    try (FileSystem zip = FileSystems.newFileSystem(release)) {
-      copy(zip.getPath("/"), directory);
-    }
+    ReleaseFiles.extract(release, directory);
     assertOpens();
   }
 
   @Test
   void opensDataOfThisBuild() throws IOException {
     write();
-    String version = System.getProperty("released.record");
-    if (version != null) {
-      Path file = RELEASES.resolve(version + ".zip");
-      Files.deleteIfExists(file);
-      try (FileSystem zip = FileSystems.newFileSystem(file, Map.of("create", "true"))) {
-        copy(directory, zip.getPath("/"));
+    ReleaseFiles.recordIfAsked(directory, SUFFIX);
+    assertOpens();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void readsSampleAsItsReleaseDid(Sample sample) throws IOException {
+    for (Path release : ReleaseFiles.withSuffix(sample.suffix())) {
+      Path copy = directory.resolve(release.getFileName());
+      ReleaseFiles.extract(release, copy);
+      List<String> expected = Files.readAllLines(copy.resolve(EXPECTED));
+      assertHasContent(sample, expected, FIRST_ENTRY_TYPES);
+      assertSameLines(expected, sample.describe(copy), release);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void opensSampleOfThisBuild(Sample sample, @TempDir Path scratch) throws IOException {
+    sample.write(directory, scratch.resolve("written"));
+    ReleaseFiles.copy(directory, scratch.resolve("opened"));
+    List<String> lines = sample.describe(scratch.resolve("opened"));
+    assertHasContent(sample, lines, List.of(EntryType.values()));
+    Files.write(directory.resolve(EXPECTED), lines);
+    ReleaseFiles.recordIfAsked(directory, sample.suffix());
+  }
+
+  @Test
+  void filesOfReleasesAreCompleteAndUnchanged() throws IOException {
+    ReleaseFiles.assertComplete(
+        Stream.concat(Stream.of(SUFFIX), Stream.of(Sample.values()).map(Sample::suffix)).toList());
+  }
+
+  /** Guards against a sample that has lost what it was written for. */
+  private static void assertHasContent(Sample sample, List<String> lines, List<EntryType> types) {
+    List<String> parts = new ArrayList<>(List.of("final catalog: \\{Containers=.*", "restore"));
+    if (sample == Sample.RECOVERED) {
+      parts.add(".* NO_OP at 0: recovered from the loss of a majority");
+    }
+    if (sample != Sample.BACKUP) {
+      types.forEach(type -> parts.add("\\d+@\\d+ " + type + " at .*"));
+      for (int kind = 1; kind <= SESSION_KINDS; kind++) {
+        parts.add(".* SESSION at \\d+: 0" + kind + ".*");
+      }
+      for (int type = 1; type <= COORDINATION_TYPES; type++) {
+        parts.add("apply b2c49e1107d5a36f0" + type + ".*");
       }
     }
-    assertOpens();
+    assertThat(parts)
+        .filteredOn(part -> lines.stream().noneMatch(Pattern.compile(part).asMatchPredicate()))
+        .as("missing in %s", sample)
+        .isEmpty();
+  }
+
+  /** Reports only the first difference, because a sample has thousands of lines. */
+  private static void assertSameLines(List<String> expected, List<String> actual, Path release) {
+    for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
+      assertThat(actual.get(i))
+          .as("line %d of %s in %s", i + 1, EXPECTED, release)
+          .isEqualTo(expected.get(i));
+    }
+    assertThat(actual.size()).as("lines for %s", release).isEqualTo(expected.size());
   }
 
   private void write() throws IOException {
@@ -168,18 +231,5 @@ class ReleasedDataTest {
         .configure(group -> group.requestTimeout(Duration.ofMinutes(2)))
         .environment(SMALL)
         .start();
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Path target = to.resolve(from.relativize(file).toString());
-        if (Files.isDirectory(file)) {
-          Files.createDirectories(target);
-        } else {
-          Files.copy(file, target);
-        }
-      }
-    }
   }
 }
