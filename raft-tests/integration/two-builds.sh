@@ -1,32 +1,28 @@
 #!/usr/bin/env bash
-# Upgrades a cluster from another build to this one, node by node and under load, and downgrades it
-# again. The argument is a commit or tag, usually that of the last release:
+# Upgrades a cluster from the released build to this one, node by node and under load, goes back, and
+# upgrades it again. TwoBuilds.java lists the checks.
 #
-#   raft-tests/integration/two-builds.sh v0.1.0
+#   raft-tests/integration/two-builds.sh [COMMIT]    by default released.commit of pom.xml
 #
-# Exit code 0 if nodes of both builds work together, 3 if one of them refuses the other and names the
-# versions, 1 otherwise. Everything is in target/two-builds.
+# Exit code 0 if the test passes. Logs and data are in target/two-builds.
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-commit="$(git rev-parse --verify --short "${1:?the argument is a commit or tag}^{commit}")"
-work="$PWD/target/two-builds"
-other="$work/$commit"
+cd -P "$(dirname "${BASH_SOURCE[0]}")/../.."
+tests=raft-tests/integration
+work=$PWD/target/two-builds
 
-compile() { # DIRECTORY MODULE
-  (cd "$1" && mvn -q -Dspotless.check.skip=true -pl "$2" -am \
-    test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath) >&2
-}
+released=$(.ci/released "$@")
+mvn -B -q -pl $tests -am test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath >&2
+new=$(<$tests/target/classpath)
+old=$(tr : '\n' <<<"$new" | grep /slf4j-simple-) # the library has no logger of its own
+for module in "$released"/{raft-storage,raft-transport-netty,raft-extensions/{coordination,jackson}}; do
+  old+=:$module/target/classes:$(<"$module/target/classpath")
+done
 
-if [ ! -e "$other/raft-examples/target/classpath" ]; then
-  rm -rf "$other"
-  mkdir -p "$other"
-  git archive "$commit" | tar -x -C "$other"
-  compile "$other" raft-examples
-fi
-compile . raft-tests/integration
-classes="raft-examples/target/classes"
-data="$work/cluster-$$"
-mkdir "$data"
-exec java -cp "raft-tests/integration/target/test-classes:$(cat raft-tests/integration/target/classpath)" \
-  io.balsa.raft.examples.demo.TwoBuilds "$data" "$1" \
-  "$other/$classes:$(cat "$other/raft-examples/target/classpath")"
+# Both builds run the same class files, as an application of that release would after an upgrade.
+rm -rf "$work"
+mkdir -p "$work/application"
+cp raft-examples/src/main/resources/simplelogger.properties "$work/application"
+javac --release 17 -encoding UTF-8 -cp "$old" -d "$work/application" $tests/src/test/java/io/balsa/raft/tests/builds/*.java
+
+exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$tests/target/test-classes:$new" \
+  io.balsa.raft.examples.demo.TwoBuilds "$work" "$released" "$work/application:$old" "$PWD" "$work/application:$new"
