@@ -32,3 +32,23 @@ jobs:
         with:
           name: mutants-${{ matrix.shard }}
           path: raft-tests/integration/target/mutants/*.txt
+
+  two-builds:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the released commit is built from the history
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: raft-tests/integration/two-builds.sh
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: two-builds
+          path: target/two-builds/*/*/log.txt
