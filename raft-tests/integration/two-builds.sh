@@ -14,8 +14,8 @@ released=$(.ci/released "$@")
 mvn -B -q -pl $tests -am test-compile dependency:build-classpath -Dmdep.outputFile=target/classpath >&2
 new=$(<$tests/target/classpath)
 old=$(tr : '\n' <<<"$new" | grep /slf4j-simple-) # the library has no logger of its own
-for module in "$released"/{raft-storage,raft-transport-netty,raft-extensions/{coordination,jackson}}; do
-  old+=:$module/target/classes:$(<"$module/target/classpath")
+for module in "$released"/raft-{core,storage,transport-netty,coordination,jackson}; do
+  old+=:$module.jar:$(<"$module.classpath")
 done
 
 # Both builds run the same class files, as an application of that release would after an upgrade.
