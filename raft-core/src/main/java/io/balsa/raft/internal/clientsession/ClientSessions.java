@@ -141,7 +141,7 @@ public final class ClientSessions {
     return create(checkTimeout(timeout), null).openForCaller(deadline);
   }
 
-  private ClientSession create(Duration timeout, ClientSession predecessor) {
+  ClientSession create(Duration timeout, ClientSession predecessor) {
     ClientSession session = new ClientSession(timeout, secrets.nextLong() >>> 1, predecessor, this);
     sessions.add(session);
     RaftException why = ended == null ? refusal : ended;

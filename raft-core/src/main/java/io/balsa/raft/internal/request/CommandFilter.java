@@ -5,13 +5,17 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.UnknownCommandException;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.settings.NodeSettings;
+import io.balsa.raft.internal.support.LogFormat;
+import io.balsa.raft.internal.support.StateModule;
 import io.balsa.raft.internal.support.ThreadState;
 import io.balsa.raft.internal.support.Throwables;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Keeps the commands that fail {@link StateMachine#checkKnown} out of the leader's log, where they
- * would suspend every replica with the same release. Confined to the event loop.
+ * would suspend every replica with the same release. The same goes for commands of a log format
+ * that is not active, which only the leader may know. Confined to the event loop.
  *
  * <p>A refusal speaks only for this attempt: an earlier leader with a later release may have
  * appended the same command. The caller's session knows whether an earlier attempt had an unknown
@@ -27,7 +31,15 @@ public final class CommandFilter {
   /** Whether the state machine overrides the check. Each check copies the command of a session. */
   private final boolean hasCheck;
 
-  public CommandFilter(NodeSettings settings, boolean hasCheck, Measurements measurements) {
+  /** Returns the refusal of a command of a log format, or null if the format is active. */
+  private final IntFunction<NotExecutedException> formatRefusal;
+
+  public CommandFilter(
+      NodeSettings settings,
+      boolean hasCheck,
+      IntFunction<NotExecutedException> formatRefusal,
+      Measurements measurements) {
+    this.formatRefusal = formatRefusal;
     this.hasCheck = hasCheck;
     this.settings = settings;
     this.measurements = measurements;
@@ -54,12 +66,26 @@ public final class CommandFilter {
 
   private boolean refuseIfUnknown(Proposal proposal) {
     byte[] command = proposal.wholeCommand();
-    String reason = command == null ? null : check(command);
-    if (reason != null) {
-      measurements.failed(reason);
-      proposal.failed(NotExecutedException.permanent(reason));
+    NotExecutedException refusal = command == null ? null : refusal(command);
+    if (refusal != null) {
+      if (refusal.isPermanent()) {
+        measurements.failed(refusal.getMessage());
+      }
+      proposal.failed(refusal);
     }
-    return reason != null;
+    return refusal != null;
+  }
+
+  private NotExecutedException refusal(byte[] command) {
+    String reason = check(command);
+    if (reason != null) {
+      return NotExecutedException.permanent(reason);
+    }
+    int format = LogFormat.FIRST;
+    for (StateModule module : settings.modules()) {
+      format = Math.max(format, module.formatOf(command));
+    }
+    return formatRefusal.apply(format);
   }
 
   /** Returns the reason to refuse a command, or null. */

@@ -34,4 +34,27 @@ public interface StateModule {
    * @param sessions the ids of the sessions
    */
   void endSessions(CommandContext context, List<Long> sessions);
+
+  /**
+   * Returns the {@link LogFormat} that the leader should activate for this module. Thread-safe.
+   *
+   * @return the same number in each call
+   */
+  int wantedFormat();
+
+  /**
+   * Returns the {@link LogFormat} that must be active before a command may enter the log.
+   * Thread-safe, and quick.
+   *
+   * @param command any command, also one of the application
+   * @return {@link LogFormat#FIRST} for a command of another module
+   */
+  int formatOf(byte[] command);
+
+  /**
+   * Reports the active {@link LogFormat}, after its activation and before each restore.
+   *
+   * @param format the format of the following commands
+   */
+  void useFormat(int format);
 }

@@ -19,8 +19,10 @@ final class ChangeLog {
   /** A page ends with the entry that reaches this size. */
   private static final int PAGE_BYTES = 1 << 20;
 
-  /** The log keeps one removal, with a key of up to 1,000 bytes, for this much data of the map. */
+  /** The log keeps one removal for this much data of the map, and fewer if their keys are long. */
   private static final int BYTES_PER_REMOVAL = 1 << 10;
+
+  private static final int BYTES_PER_REMOVED_CHARACTER = 16;
 
   private record Position(long index, String key) implements Comparable<Position> {
     @Override
@@ -32,6 +34,7 @@ final class ChangeLog {
   private final NavigableMap<Position, @Nullable Entry> changes = new TreeMap<>();
   private final Queue<Position> removals = new ArrayDeque<>(0);
   private long bytes;
+  private long removedCharacters;
 
   /** Removals up to this index may be missing. */
   private long forgottenIndex;
@@ -50,10 +53,13 @@ final class ChangeLog {
     changes.put(position, after);
     if (after == null) {
       removals.add(position);
+      removedCharacters += key.length();
     } else {
       bytes += MapTable.memory(key, after.value());
     }
-    while (removals.size() > bytes / BYTES_PER_REMOVAL) {
+    while (removals.size() > bytes / BYTES_PER_REMOVAL
+        || removedCharacters > bytes / BYTES_PER_REMOVED_CHARACTER) {
+      removedCharacters -= removals.element().key.length();
       forgottenIndex = removals.element().index;
       changes.remove(removals.remove(), null); // the same log entry may have added the key again
     }

@@ -1,13 +1,11 @@
 package io.balsa.raft.coordination;
 
 import static io.balsa.raft.coordination.DependentFuture.map;
-import static io.balsa.raft.coordination.DependentFuture.unwrap;
+import static java.util.Objects.requireNonNull;
 
-import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.client.RaftClient;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -48,30 +46,14 @@ final class ClientAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-    DependentFuture<R> result = new DependentFuture<>();
     CompletableFuture<byte[]> response =
         client.withTimeout(LONGEST_WAIT).readWhen(topic, query.encode());
-    result
-        .dependOn(response)
-        .thenApply(query::decodeResult)
-        .exceptionallyCompose(
-            failure ->
-                unwrap(failure) instanceof NotExecutedException refusal && refusal.isOverload()
-                    ? result.dependOn(readOnce(query, refusal))
-                    : CompletableFuture.failedFuture(failure))
-        .whenComplete(result::finish);
-    return result;
+    return map(response, result -> requireNonNull(query.decodeResult(result)));
   }
 
   @Override
   public Object clusterId() {
     return client.token().clusterId();
-  }
-
-  /** If too many queries wait, runs the query once. Without a result, the caller tries again. */
-  private <R> CompletableFuture<R> readOnce(
-      CoordinationQuery<R> query, NotExecutedException refusal) {
-    return map(read(query), value -> Optional.ofNullable(value).orElseThrow(() -> refusal));
   }
 
   @Override

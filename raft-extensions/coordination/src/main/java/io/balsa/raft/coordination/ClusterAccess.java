@@ -4,6 +4,7 @@ import io.balsa.raft.Session;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,16 @@ interface ClusterAccess {
    */
   default CompletableFuture<byte[]> proposeAsAdmin(byte[] command) {
     return propose(command);
+  }
+
+  /** Runs an action that proposes commands, and keeps all callbacks away from it. */
+  default <T> T withoutCallbacks(Supplier<T> action) {
+    return action.get(); // a node or client runs them on its own threads
+  }
+
+  /** Returns how many queries of this process may wait on a node at the same time. */
+  default int waitingPlaces() {
+    return 256;
   }
 
   /** Returns the name of this process for the listing of locks. */

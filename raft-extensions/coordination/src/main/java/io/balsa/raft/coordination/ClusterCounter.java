@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.RaftNode;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -8,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
  * of the range.
  *
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
- * {@link RaftNode#read}.
+ * {@link RaftNode#read}. Additions keep their order with the other writes of this process, and
+ * locks protect them, as described in {@link ClusterMap}.
  */
 public final class ClusterCounter {
   private final RequestSender sender;
@@ -27,7 +29,8 @@ public final class ClusterCounter {
    */
   public CompletableFuture<Long> add(long delta) {
     return DependentFuture.map(
-        sender.execute(new CoordinationCommand.Add(name, delta)), CoordinationResult::value);
+        sender.write(new CoordinationCommand.Add(name, delta), List.of()),
+        CoordinationResult::value);
   }
 
   /**

@@ -13,16 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A small replicated map, for example for settings, feature flags and the addresses of processes.
- * All maps of a cluster can hold 64 MiB in total, and each entry counts 250 extra bytes. A map
- * without entries needs no memory.
+ * All maps of a cluster can hold 64 MiB in total. Each entry counts 250 extra bytes, or 350 with a
+ * lifetime, and each map 250. A map without entries needs no memory.
  *
  * <p>Thread-safe. No method blocks. The futures fail like those of {@link RaftNode#propose} and
  * {@link RaftNode#read}. A {@link NotExecutedException} also reports a write that needs more memory
  * than the maps have left.
  *
- * <p>A process's writes run in the order of their calls, except that lock requests and writes with
- * {@link Lifetime#ofProcess()} use a separate session, and are not ordered with the other writes.
- * So wait for a write's result before you release the lock that protects it.
+ * <p>A process's writes to maps and counters run in the order of their calls, with any {@link
+ * Lifetime}. A write that begins while the process holds a lock takes effect before the next holder
+ * gets the lock, or never, so a release waits for the earlier writes. A write that begins after the
+ * loss fails with a {@link GrantLostException} if its thread is the one of {@link ClusterLock#run},
+ * {@link Election#whenElected} or {@link ClusterLock#asLock}. On other threads, and against a
+ * {@linkplain Coordination#revoke revocation}, use {@link MapUpdate#ifHeld}.
  */
 public final class ClusterMap {
   private final RequestSender sender;

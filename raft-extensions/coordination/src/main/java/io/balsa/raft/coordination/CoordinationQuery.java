@@ -11,8 +11,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,6 +195,41 @@ sealed interface CoordinationQuery<R> {
     }
   }
 
+  /** Waits for changes of any topic; see {@link RecentTopics#after}. */
+  record AwaitTopics(long position) implements CoordinationQuery<RecentTopics.Changes> {
+    @Override
+    public RecentTopics.@Nullable Changes execute(CoordinationState state) {
+      return state.topics().after(position);
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+      out.writeByte(8);
+      out.writeLong(position);
+    }
+
+    @Override
+    public void writeResult(RecentTopics.Changes changes, DataOutputStream out) throws IOException {
+      Set<Integer> topics = changes.topics();
+      out.writeLong(changes.position());
+      out.writeInt(topics == null ? -1 : topics.size());
+      for (int topic : topics == null ? Set.<Integer>of() : topics) {
+        out.writeInt(topic);
+      }
+    }
+
+    @Override
+    public RecentTopics.Changes readResult(DataInputStream in) throws IOException {
+      long latest = in.readLong();
+      int count = in.readInt();
+      Set<Integer> topics = new HashSet<>();
+      for (int i = 0; i < count; i++) {
+        topics.add(in.readInt());
+      }
+      return new RecentTopics.Changes(latest, count < 0 ? null : topics);
+    }
+  }
+
   /** Reads a counter. */
   record GetCounter(String name) implements OfLong {
     @Override
@@ -271,6 +308,7 @@ sealed interface CoordinationQuery<R> {
       case 5 -> new CountClaims(in.readUTF(), in.readLong());
       case 6 -> new LastRevocation();
       case 7 -> new ListLocks(in.readUTF(), in.readLong());
+      case 8 -> new AwaitTopics(in.readLong());
       default -> throw new IOException("unknown type " + type);
     };
   }

@@ -22,7 +22,9 @@ record CoordinationResult(Status status, long value) {
     /** Another claim has the lock, or the map entry has another version than the expected one. */
     CONFLICT,
     /** The value is the number of the {@link Limit} that refuses the command. */
-    FULL
+    FULL,
+    /** A claim of an {@link CoordinationCommand.IfHeld} does not have its lock. */
+    NOT_HELD
   }
 
   /**
@@ -30,9 +32,12 @@ record CoordinationResult(Status status, long value) {
    * heap would let the states of the nodes diverge.
    */
   enum Limit {
-    CLAIMS(1_000_000, "locks and waiting requests", "release locks"),
-    MAP_BYTES(64 << 20, "bytes in maps", "remove entries"),
-    COUNTERS(1_000_000, "counters", "use fewer names");
+    CLAIMS(48 << 20, "locks and waiting requests", "release locks"),
+    MAP_BYTES(64 << 20, "maps", "remove entries"),
+    COUNTERS(64 << 20, "counters", "use fewer names");
+
+    /** The first log format limits the number of claims and of counters in place of their bytes. */
+    static final int MAX_COUNT = 1_000_000;
 
     private final int max;
     private final String resource;
@@ -78,7 +83,7 @@ record CoordinationResult(Status status, long value) {
     Limit limit = LIMITS[(int) value];
     return String.format(
         Locale.ROOT,
-        "the cluster has reached its limit of %,d %s; %s",
+        "the cluster has reached its limit of %,d bytes in %s; %s",
         limit.max,
         limit.resource,
         limit.remedy);

@@ -265,7 +265,25 @@ final class ImmutableTree<K extends Comparable<K>, V> implements Iterable<Map.En
   /** Iterates over the keys in ascending order. */
   @Override
   public Iterator<Map.Entry<K, V>> iterator() {
-    return new Ascending<>(root);
+    Ascending<K, V> all = new Ascending<>();
+    all.descend(root);
+    return all;
+  }
+
+  /** Iterates in ascending order over the keys that are not lower than the given one. */
+  Iterable<Map.Entry<K, V>> from(K lowest) {
+    return () -> {
+      Ascending<K, V> rest = new Ascending<>();
+      for (Node<K, V> node = root; node != null; ) {
+        if (node.key.compareTo(lowest) < 0) {
+          node = node.right;
+        } else {
+          rest.path.push(node);
+          node = node.left;
+        }
+      }
+      return rest;
+    };
   }
 
   /**
@@ -273,10 +291,6 @@ final class ImmutableTree<K extends Comparable<K>, V> implements Iterable<Map.En
    */
   private static final class Ascending<K, V> implements Iterator<Map.Entry<K, V>> {
     private final Deque<Node<K, V>> path = new ArrayDeque<>();
-
-    Ascending(@Nullable Node<K, V> root) {
-      descend(root);
-    }
 
     private void descend(@Nullable Node<K, V> from) {
       for (Node<K, V> node = from; node != null; node = node.left) {

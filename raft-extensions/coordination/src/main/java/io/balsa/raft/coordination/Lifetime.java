@@ -50,6 +50,9 @@ public final class Lifetime {
    * not notice that, and writes a removed entry again only after the loss of its session. To remove
    * the entry forever, remove it through the same {@code Coordination}.
    *
+   * <p>An entry is not written again if its write needed a grant that has been lost since: that of
+   * a task or an owner on the writing thread, or that of {@link MapUpdate#ifHeld}.
+   *
    * @return the lifetime
    */
   public static Lifetime ofProcess() {

@@ -5,6 +5,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,12 +62,19 @@ public final class LocalCoordination {
   /** The tasks of processes and the commands of the state machine, by the time and a number. */
   private final Map<List<Long>, Runnable> timers = new TreeMap<>(LocalCoordination::compare);
 
+  /**
+   * The completions that wait until their thread has left {@link ClusterAccess#withoutCallbacks}.
+   */
+  private final ThreadLocal<@Nullable List<Runnable>> deferred = new ThreadLocal<>();
+
   private long lastTimer;
   private long lastIndex;
   private Duration time = Duration.ZERO;
 
   /** Creates a cluster with an empty state. */
-  public LocalCoordination() {}
+  public LocalCoordination() {
+    state.useFormat(LogFormat.LATEST);
+  }
 
   private static int compare(List<Long> a, List<Long> b) {
     int order = a.get(0).compareTo(b.get(0));
@@ -160,7 +169,12 @@ public final class LocalCoordination {
             return completion != null && completions.add(completion);
           });
     }
-    completions.forEach(Runnable::run);
+    List<Runnable> later = deferred.get();
+    if (later == null) {
+      completions.forEach(Runnable::run);
+    } else {
+      later.addAll(completions);
+    }
     return result;
   }
 
@@ -222,6 +236,18 @@ public final class LocalCoordination {
     @Override
     public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
       return await(topic, query);
+    }
+
+    @Override
+    public <T> T withoutCallbacks(Supplier<T> action) {
+      List<Runnable> completions = new ArrayList<>();
+      deferred.set(completions);
+      try {
+        return action.get();
+      } finally {
+        deferred.remove();
+        completions.forEach(Runnable::run);
+      }
     }
 
     @Override

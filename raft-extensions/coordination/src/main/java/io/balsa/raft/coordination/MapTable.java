@@ -1,11 +1,14 @@
 package io.balsa.raft.coordination;
 
+import static io.balsa.raft.coordination.CoordinationCommand.heapBytesOf;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Limit;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import io.balsa.raft.coordination.MapChanges.Cursor;
+import io.balsa.raft.internal.support.LogFormat;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,6 +29,11 @@ final class MapTable {
   /** The approximate memory of an entry without its key and value, in bytes. */
   private static final int OVERHEAD = 250;
 
+  /** The additional memory of an entry that expires, and that of a map itself. */
+  private static final int LIFETIME_OVERHEAD = 100;
+
+  private static final int MAP_OVERHEAD = 250;
+
   /**
    * An entry.
    *
@@ -33,7 +41,11 @@ final class MapTable {
    * @param session the session with which the entry ends, or 0
    * @param expiry the log time in milliseconds at which the entry ends, or 0
    */
-  record Entry(String value, long version, long session, long expiry) {}
+  record Entry(String value, long version, long session, long expiry) {
+    private boolean expires() {
+      return session != 0 || expiry != 0;
+    }
+  }
 
   /**
    * A map.
@@ -45,11 +57,31 @@ final class MapTable {
     private static final Table EMPTY = new Table(0, ImmutableTree.empty(), new ChangeLog(0));
   }
 
+  private final RecentTopics topics;
   private volatile ImmutableTree<String, Table> maps = ImmutableTree.empty();
   private final NavigableSet<Expiry<String>> bySession = new TreeSet<>();
   private final NavigableSet<Expiry<String>> byExpiry = new TreeSet<>();
   private long bytes;
   private long digest;
+
+  /** Whether {@link #bytes} follows the heap. The first log format counts less. */
+  private boolean countsHeap;
+
+  MapTable(RecentTopics topics) {
+    this.topics = topics;
+  }
+
+  void useFormat(int format) {
+    if (countsHeap != (format >= LogFormat.GRANTS_AND_MEMORY)) {
+      countsHeap = !countsHeap;
+      bytes = 0;
+      for (Map.Entry<String, Table> map : maps) {
+        map.getValue()
+            .entries
+            .forEach(e -> bytes += memory(map.getKey(), e.getKey(), e.getValue()));
+      }
+    }
+  }
 
   /** Returns the topic of the queries that wait for a change of a map. */
   static String topic(String map) {
@@ -85,35 +117,43 @@ final class MapTable {
       if (!change.accepts(version)) {
         return new CoordinationResult(Status.CONFLICT, version);
       }
-      growth += change.value() == null ? 0 : memory(write.map(), change.key(), change.value());
-      growth -= before == null ? 0 : memory(write.map(), change.key(), before.value);
+      growth += memory(write.map(), change.key(), entry(context, change));
+      growth -= memory(write.map(), change.key(), before);
     }
-    if (bytes + growth > Limit.MAP_BYTES.max()) {
+    int mapCount = maps.size() + (entries.size() == 0 ? 1 : 0);
+    long ofMaps = countsHeap ? (long) MAP_OVERHEAD * mapCount : 0;
+    if (growth > 0 && bytes + ofMaps + growth > Limit.MAP_BYTES.max()) {
       return CoordinationResult.full(Limit.MAP_BYTES);
     }
-    write.changes().forEach(change -> execute(context, write.map(), change));
+    write.changes().forEach(c -> put(context, write.map(), c.key(), entry(context, c)));
     return CoordinationResult.done(context.index());
   }
 
   /** An entry with a lifetime, or the only one of its map, has a copy of the name of the map. */
-  private static long memory(String map, String key, String value) {
-    return map.length() + memory(key, value);
+  private long memory(String map, String key, @Nullable Entry entry) {
+    if (entry == null) {
+      return 0;
+    } else if (!countsHeap) {
+      return map.length() + memory(key, entry.value);
+    }
+    long ofValue = Math.max(CoordinationCommand.bytesOf(entry.value), heapBytesOf(entry.value));
+    long ofObjects = OVERHEAD + (entry.expires() ? LIFETIME_OVERHEAD : 0);
+    return ofObjects + heapBytesOf(map) + heapBytesOf(key) + ofValue;
   }
 
   static long memory(String key, String value) {
     return OVERHEAD + key.length() + CoordinationCommand.bytesOf(value);
   }
 
-  private void execute(CommandContext context, String map, Change change) {
+  /** Returns the entry that a change writes, or null for a removal. */
+  private static @Nullable Entry entry(CommandContext context, Change change) {
     if (change.value() == null) {
-      put(context, map, change.key(), null);
-      return;
+      return null;
     }
     long millis = change.lifetime().millis();
     long expiry = millis > 0 ? context.logTime().toMillis() + millis : 0;
     long session = change.lifetime().isOfProcess() ? context.session() : 0;
-    Entry entry = new Entry(change.value(), context.index(), session, expiry);
-    put(context, map, change.key(), entry);
+    return new Entry(change.value(), context.index(), session, expiry);
   }
 
   /** Replaces an entry, or removes it if the new one is null. */
@@ -124,7 +164,7 @@ final class MapTable {
       return;
     }
     if (before != null) {
-      bytes -= memory(map, key, before.value);
+      bytes -= memory(map, key, before);
       digest -= hash(map, key, before);
       bySession.remove(new Expiry<>(before.session, map, key));
       byExpiry.remove(new Expiry<>(before.expiry, map, key));
@@ -139,11 +179,11 @@ final class MapTable {
         entries.size() == 0
             ? maps.without(map)
             : maps.with(map, new Table(context.index(), entries, changes));
-    context.changed(topic(map));
+    topics.changed(context, topic(map));
   }
 
   private void index(String map, String key, Entry entry) {
-    bytes += memory(map, key, entry.value);
+    bytes += memory(map, key, entry);
     digest += hash(map, key, entry);
     if (entry.session != 0) {
       bySession.add(new Expiry<>(entry.session, map, key));

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.coordination.CoordinationCommand.Change;
+import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ public final class MapUpdate {
   private final RequestSender sender;
   private final String map;
   private final List<Change> changes = new ArrayList<>();
+  private final List<Grant> grants = new ArrayList<>();
 
   MapUpdate(RequestSender sender, String map) {
     this.sender = sender;
@@ -114,6 +116,27 @@ public final class MapUpdate {
     return add(new Change(key, null, checked(version), Lifetime.UNLIMITED));
   }
 
+  /**
+   * Makes this update depend on a grant. The cluster applies the update only if the grant still has
+   * its lock at that moment, so not after it was closed, lost or revoked. After several calls, the
+   * update needs all of the grants.
+   *
+   * <p>Such an update has at most 256 KiB. A cluster refuses it with a {@link
+   * io.balsa.raft.NotExecutedException} until all its members have a release that knows it.
+   *
+   * @param grant a grant of the same {@link Coordination}. Without it, the future of {@link
+   *     #execute} fails with a {@link GrantLostException}, and nothing has changed.
+   * @return this
+   * @throws IllegalArgumentException if the grant belongs to another {@code Coordination}
+   */
+  public MapUpdate ifHeld(Grant grant) {
+    if (grant.claim.access() != sender.access()) {
+      throw new IllegalArgumentException(grant + " belongs to another Coordination than the map");
+    }
+    grants.add(grant);
+    return this;
+  }
+
   private static long checked(long version) {
     if (version < 1) {
       throw new IllegalArgumentException("the version of an entry must be positive: " + version);
@@ -132,7 +155,7 @@ public final class MapUpdate {
    * @return the version of all new entries, or null if an entry was not as expected. The future
    *     fails as described in {@link ClusterMap}.
    * @throws IllegalArgumentException if the update has no changes, more than 1,000, or two of the
-   *     same key
+   *     same key, or if it is too large
    */
   public CompletableFuture<@Nullable Long> execute() {
     return DependentFuture.map(
@@ -140,6 +163,11 @@ public final class MapUpdate {
   }
 
   CompletableFuture<CoordinationResult> send() {
-    return sender.write(new Write(map, changes));
+    Write write = new Write(map, changes);
+    if (grants.isEmpty()) {
+      return sender.write(write, List.of());
+    }
+    return sender.write(
+        new IfHeld(grants.stream().map(g -> g.claim.held()).toList(), write), grants);
   }
 }

@@ -41,10 +41,15 @@ final class ProcessEntries {
    * The latest acknowledged write of an entry.
    *
    * @param cluster the cluster to which the version belongs
+   * @param grants the grants under which the entry was written
    * @param restored the latest restoration, or null
    */
   private record LatestWrite(
-      @Nullable String value, Object cluster, long version, @Nullable Restored restored) {}
+      @Nullable String value,
+      Object cluster,
+      long version,
+      List<Grant> grants,
+      @Nullable Restored restored) {}
 
   private record Restored(long version, GrantSession session) {}
 
@@ -125,7 +130,7 @@ final class ProcessEntries {
   }
 
   /** Records the changes of this process. */
-  void written(Write write, long version) {
+  void written(Write write, long version, List<Grant> grants) {
     Object cluster = sender.access().clusterId();
     for (Change change : write.changes()) {
       Key key = new Key(write.map(), change.key());
@@ -135,7 +140,7 @@ final class ProcessEntries {
         if (before != null && before.cluster.equals(cluster) && before.version > version) {
           continue;
         } else if (change.lifetime().isOfProcess()) {
-          entries.put(key, new LatestWrite(change.value(), cluster, version, null));
+          entries.put(key, new LatestWrite(change.value(), cluster, version, grants, null));
         } else {
           entries.remove(key);
         }
@@ -215,7 +220,10 @@ final class ProcessEntries {
 
   private CompletableFuture<@Nullable Void> restore(Key key, long expected, GrantSession open) {
     LatestWrite latest = entries.get(key);
-    if (latest == null) {
+    if (latest != null && latest.grants.stream().anyMatch(Grant::isLost)) {
+      replace(key, latest, null); // the key may belong to the next holder
+      return CompletableFuture.completedFuture(null);
+    } else if (latest == null) {
       return CompletableFuture.completedFuture(null);
     }
     addWriter(open);
@@ -230,7 +238,8 @@ final class ProcessEntries {
               if (!replace(
                   key,
                   latest,
-                  new LatestWrite(latest.value, latest.cluster, latest.version, restored))) {
+                  new LatestWrite(
+                      latest.value, latest.cluster, latest.version, latest.grants, restored))) {
                 undo(key, restored);
               }
               return CompletableFuture.completedFuture(null);

@@ -46,8 +46,14 @@ final class ReentrantAdapter implements Lock {
   private boolean own(@Nullable Grant grant) {
     if (grant != null) {
       ownerships().put(name, new Ownership(grant));
+      lock.threadGrants().add(grant);
     }
     return grant != null;
+  }
+
+  private void disown(Ownership ownership) {
+    ownerships().remove(name);
+    lock.threadGrants().remove(ownership.grant);
   }
 
   /** Returns false if this thread does not have the lock. */
@@ -107,7 +113,7 @@ final class ReentrantAdapter implements Lock {
       ownership.depth++;
       return true;
     }
-    ownerships().remove(name);
+    disown(ownership);
     ownership.grant.closeInBackground();
     return false;
   }
@@ -130,7 +136,7 @@ final class ReentrantAdapter implements Lock {
     Ownership ownership = ownership();
     boolean wasExclusive = ownership.grant.claim.isExclusive(); // also during a shutdown
     if (--ownership.depth == 0) {
-      ownerships().remove(name);
+      disown(ownership);
       ownership.grant.close();
     }
     if (!wasExclusive) {

@@ -6,9 +6,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for futures with a latch, because {@code get} runs other tasks in a fork-join pool. Such a
- * task could wait for the same lock. The caller, further down the same stack, would then get the
- * lock, but never continue to release it.
+ * Waits for futures with a latch, because {@code get} of a plain future runs other tasks in a
+ * fork-join pool. Such a task could wait for the same lock. The caller, further down the same
+ * stack, would then get the lock, but never continue to release it.
  */
 final class Waits {
   private Waits() {}

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** A watch reads its whole map again only if it must, because a large map takes seconds. */
 class MapTableTest {
-  private final MapTable table = new MapTable();
+  private final MapTable table = new MapTable(new RecentTopics());
   private long index;
 
   private void write(String map, String prefix, int keys, String value) {

@@ -52,6 +52,12 @@ final class SimulatedAccess implements ClusterAccess {
     return access.readWhen(topic, query);
   }
 
+  /** So few that the workloads also wait without a place. */
+  @Override
+  public int waitingPlaces() {
+    return 1;
+  }
+
   @Override
   public boolean isUpToDate() {
     return access.isUpToDate();

@@ -1,0 +1,184 @@
+package io.balsa.raft.coordination;
+
+import static java.util.Objects.requireNonNull;
+
+import io.balsa.raft.ClosedException;
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
+import io.balsa.raft.coordination.CoordinationCommand.Write;
+import io.balsa.raft.coordination.CoordinationResult.Status;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write to a map or counter, from its call until its outcome. {@link OrderedWrites} decides when
+ * it is sent, and in which session.
+ */
+final class PendingWrite {
+  /** The approximate memory of the objects around a command, in bytes. */
+  private static final int OVERHEAD = 400;
+
+  final DependentFuture<CoordinationResult> result = new DependentFuture<>();
+
+  private final RequestSender sender;
+  private final byte[] command;
+
+  /** Null for a counter. */
+  private final @Nullable Write changes;
+
+  /** The grants without which the write must not begin. */
+  private final List<Grant> grants;
+
+  private final boolean endsWithProcess;
+
+  /** The session of the holder that has begun the write, or else the one that has taken it. */
+  private @Nullable GrantSession session;
+
+  /** A thread for which other requests wait, so that it must not run callbacks. */
+  private volatile @Nullable Thread busyThread;
+
+  PendingWrite(RequestSender sender, CoordinationCommand command, List<Grant> grants) {
+    this.sender = sender;
+    this.command = CoordinationCommand.CODEC.encode(command);
+    this.grants = grants;
+    CoordinationCommand inner = command instanceof IfHeld ifHeld ? ifHeld.write() : command;
+    changes = inner instanceof Write write ? write : null;
+    endsWithProcess = changes != null && changes.endsWithProcess();
+    if (command instanceof IfHeld && this.command.length > IfHeld.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "an update with ifHeld must have at most %d bytes: %d"
+              .formatted(IfHeld.MAX_BYTES, this.command.length));
+    }
+  }
+
+  /**
+   * Ties the write to the session in which this process holds locks, if it holds any.
+   *
+   * @return the failure of the write if one of its grants has ended, otherwise null
+   */
+  @Nullable GrantLostException bindToHolder(@Nullable GrantSession latest) {
+    for (Grant grant : grants) {
+      if (!grant.claim.isExclusive()) {
+        return grant.lostException(null);
+      }
+      session = grant.claim.session();
+    }
+    if (session == null && latest != null && latest.hasGrants()) {
+      session = latest;
+    }
+    return null;
+  }
+
+  boolean isOfHolder() {
+    return session != null;
+  }
+
+  boolean needsSession() {
+    return isOfHolder() || endsWithProcess;
+  }
+
+  /** Counts the command twice, because its changes are kept as objects, too. */
+  long memory() {
+    return OVERHEAD + 2L * command.length;
+  }
+
+  /** Passes the write to its holder's session, or to the given one, or else to the implicit one. */
+  CompletableFuture<byte[]> propose(@Nullable GrantSession open) {
+    session = isOfHolder() ? session : open;
+    if (session == null) {
+      return sender.access().propose(command);
+    }
+    if (endsWithProcess) {
+      sender.processEntries().writing(session, result);
+    }
+    return session.write(command, endsWithProcess);
+  }
+
+  /** Runs {@code onExecuted} before the result completes, if the cluster has executed the write. */
+  void completeWith(CompletableFuture<byte[]> response, Runnable onExecuted) {
+    sender
+        .guard(result)
+        .whenComplete(
+            result.dependOn(response),
+            (bytes, failure) -> {
+              if (failure != null) {
+                onFailure(failure);
+              } else {
+                onExecuted.run();
+                onResponse(bytes);
+              }
+            });
+  }
+
+  private void onResponse(byte[] response) {
+    CoordinationResult outcome;
+    try {
+      outcome = requireNonNull(CoordinationCommand.CODEC.decodeResult(response)).checkLimit();
+    } catch (RuntimeException e) {
+      fail(e);
+      return;
+    }
+    if (outcome.status() == Status.NOT_HELD) {
+      fail(new GrantLostException("this process had lost its grant when the update arrived"));
+      return;
+    }
+    if (changes != null && outcome.status() == Status.DONE) {
+      sender.processEntries().written(changes, outcome.value(), grants);
+    }
+    restoreIfSessionHasEnded();
+    finish(() -> result.complete(outcome));
+  }
+
+  private void onFailure(Throwable failure) {
+    boolean isUnknown = failure instanceof RaftException e && e.mayBeExecuted();
+    if (isUnknown && endsWithProcess && changes != null && session != null) {
+      sender.processEntries().mayBeWritten(changes);
+      if (!sender.isClosed()) {
+        session.close(); // else the cluster might keep an entry that this process does not know
+      }
+    }
+    restoreIfSessionHasEnded();
+    if (failure instanceof ClosedException && session != null && !sender.isClosed()) {
+      fail(new NotExecutedException("the session of this process ended before the write"));
+    } else {
+      fail(failure);
+    }
+  }
+
+  /** The session may have ended before the write was recorded. */
+  private void restoreIfSessionHasEnded() {
+    if (endsWithProcess && changes != null && session != null && !session.isOpen()) {
+      sender.restore(changes);
+    }
+  }
+
+  /** Fails the write because of the failure of another request that it has waited for. */
+  void failUnsent(Throwable cause) {
+    boolean isUnknown = cause instanceof RaftException e && e.mayBeExecuted();
+    fail(
+        isUnknown
+            ? new NotExecutedException("earlier writes have no result: " + cause.getMessage())
+            : cause);
+  }
+
+  void fail(Throwable failure) {
+    finish(() -> result.completeExceptionally(failure));
+  }
+
+  /** Runs a step of this write. If that completes it, its callbacks run on another thread. */
+  void withCallbacksElsewhere(Runnable step) {
+    busyThread = Thread.currentThread();
+    step.run();
+    busyThread = null;
+  }
+
+  private void finish(Runnable completion) {
+    if (Thread.currentThread() == busyThread) {
+      sender.access().offload(completion);
+    } else {
+      completion.run();
+    }
+  }
+}
