@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.util.function.BiFunction;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import java.time.Duration;
@@ -25,6 +26,11 @@ final class FaultyAccess implements ClusterAccess {
   Runnable duringCommand = () -> {};
   Executor elsewhere = Runnable::run;
   Runnable beforeLoss = () -> {};
+int queries;
+int waitingQueries;
+
+/** Returns the failure of a query, which waits or not, or null to run it. */
+BiFunction<CoordinationQuery<?>, Boolean, RuntimeException> refusal = (query, waits) -> null;
 
   /** Delays the response to the next command. */
   CompletableFuture<Void> response = CompletableFuture.completedFuture(null);
@@ -95,12 +101,20 @@ final class FaultyAccess implements ClusterAccess {
 
   @Override
   public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
-    return cluster.read(query);
+    queries++;
+RuntimeException refused = refusal.apply(query, false);
+return refused == null ? cluster.read(query) : CompletableFuture.failedFuture(refused);
   }
 
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
-    return cluster.readWhen(topic, query);
+    queries++;
+RuntimeException refused = refusal.apply(query, true);
+if (refused != null) { return CompletableFuture.failedFuture(refused); }
+CompletableFuture<R> result = cluster.readWhen(topic, query);
+waitingQueries++;
+result.whenComplete((value, thrown) -> waitingQueries--);
+return result;
   }
 
   private final class FaultySession implements Session {

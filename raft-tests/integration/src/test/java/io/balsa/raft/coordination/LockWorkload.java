@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
  *   <li>The valid grants of all processes are never more than the permits, and the cluster knows
  *       each of them.
  *   <li>The tokens of a lock rise from holder to holder.
+ *   <li>No write of a former holder lands; see {@link HolderWrites}.
  *   <li>When all processes have released their grants, no claim is left, although the sessions are
  *       still open.
  * </ul>
@@ -39,8 +40,7 @@ public final class LockWorkload
     TRY,
     CANCEL,
     RELEASE,
-    RELEASE_LATER,
-    READ
+    RELEASE_LATER, WRITE, WRITE_AND_RELEASE, READ
   }
 
   /** A request of one process. */
@@ -48,6 +48,7 @@ public final class LockWorkload
 
   private Map<RaftNode<CoordinationState>, Process> processes = new LinkedHashMap<>();
   private Map<Integer, Long> highestTokens = new HashMap<>();
+private HolderWrites writes = new HolderWrites();
 
   /** The locks of one process. */
   private final class Process {
@@ -93,9 +94,19 @@ public final class LockWorkload
             grant.claim.end(KEPT.toMillis(), 0);
           }
         }
-        case READ -> {}
-      }
-    }
+        case WRITE -> write(request.lock);
+case WRITE_AND_RELEASE -> {
+write(request.lock);
+write(request.lock);
+execute(new Request(Action.RELEASE, request.lock));
+}
+case READ -> {} } }
+
+private void write(int lock) {
+Grant grant = grants.get(lock);
+boolean isExclusive = lock != SEMAPHORE && grant != null && grant.isValid();
+writes.write(coordination, lock, isExclusive ? grant : null);
+}
 
     private void request(int lock, CompletableFuture<Grant> request) {
       CompletableFuture<Grant> before = requests.put(lock, request);
@@ -119,7 +130,7 @@ public final class LockWorkload
       if (lock != SEMAPHORE && grant.isValid() && grant.token() < highest) {
         failure = "lock %d has token %d after token %d".formatted(lock, grant.token(), highest);
       }
-      highestTokens.merge(lock, grant.token(), Math::max);
+      highestTokens.merge(lock, grant.token(), Math::max); writes.onGrant(lock, grant.token());
       Grant before = grants.put(lock, grant);
       if (before != null) {
         before.closeInBackground();
@@ -189,7 +200,7 @@ public final class LockWorkload
     return node.read(state -> tokens(state, lock))
         .thenApply(
             tokens -> {
-              before.retainAll(validTokens(lock));
+              tokens.forEach(token -> writes.onGrant(lock, token)); before.retainAll(validTokens(lock));
               if (!tokens.containsAll(before)) {
                 throw new AssertionError(
                     "lock %d: tokens %s are valid, but the cluster has granted %s"
@@ -246,7 +257,7 @@ public final class LockWorkload
 
   /** A delayed task can change the state again, so it runs after the check. */
   @Override
-  public boolean hasSettled(CoordinationState state) {
+  public boolean hasSettled(CoordinationState state) { writes.check(state);
     boolean hasSettled =
         state.locks().locks().size() == 0
             && processes.values().stream().allMatch(Process::hasSettled);
@@ -263,8 +274,7 @@ public final class LockWorkload
   @Override
   public Boolean initial() {
     processes = new LinkedHashMap<>();
-    highestTokens = new HashMap<>();
-    failure = null;
+    highestTokens = new HashMap<>(); writes = new HolderWrites(); failure = null;
     return true;
   }
 

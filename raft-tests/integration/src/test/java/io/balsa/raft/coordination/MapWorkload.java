@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
  *       and its twin in one update, so both are always equal. The version of a key never falls.
  *   <li>The copies of all processes become equal to the map.
  *   <li>An entry with the lifetime of a process exists as long as the process.
+ *   <li>All this also holds while a process has a lock, so that its writes change their session.
  * </ul>
  */
 public final class MapWorkload
@@ -55,7 +56,9 @@ public final class MapWorkload
     private final CompletableFuture<Map<String, String>> copy;
     private final Map<String, String> watched = new TreeMap<>();
     private final Map<String, Long> versions = new TreeMap<>();
-    private boolean isRegistered;
+    private final ClusterLock lock;
+private CompletableFuture<Grant> grant;
+private boolean isRegistered;
 
     /** Whether the process runs at the end of the faults. */
     private boolean survivesFaults;
@@ -64,7 +67,7 @@ public final class MapWorkload
       this.node = node;
       access = new SimulatedAccess(node);
       Coordination coordination = access.open();
-      map = coordination.map(MAP);
+      map = coordination.map(MAP); lock = coordination.lock(name);
       copy = map.localCopy();
       map.watch(this::onChanges);
       coordination
@@ -73,7 +76,17 @@ public final class MapWorkload
           .thenRun(() -> isRegistered = true);
     }
 
-    private void onChanges(Map<String, MapEntry> changes) {
+    private void takeOrReleaseLock() {
+if (grant == null) {
+grant = lock.acquireAsync();
+} else {
+grant.cancel(false);
+grant.thenAccept(Grant::closeInBackground);
+grant = null;
+}
+}
+
+private void onChanges(Map<String, MapEntry> changes) {
       changes.forEach(
           (key, entry) -> {
             watched.compute(key, (k, old) -> entry == null ? null : entry.value());
@@ -146,7 +159,9 @@ public final class MapWorkload
   @Override
   public CompletableFuture<String> execute(RaftNode<CoordinationState> node, Request request) {
     runDelayedTasks();
-    ClusterMap map = processes.computeIfAbsent(node, Process::new).map;
+    Process process = processes.computeIfAbsent(node, Process::new);
+if (request.action == Action.LIST) { process.takeOrReleaseLock(); }
+ClusterMap map = process.map;
     String key = request.key;
     return switch (request.action) {
       case GET -> map.get(key).thenApply(MapWorkload::value);
@@ -197,7 +212,9 @@ public final class MapWorkload
 
   @Override
   public void end(RaftNode<CoordinationState> node) {
-    processes.computeIfAbsent(node, Process::new).survivesFaults = true;
+    Process process = processes.computeIfAbsent(node, Process::new);
+process.survivesFaults = true;
+if (process.grant != null) { process.takeOrReleaseLock(); }
   }
 
   @Override

@@ -1,0 +1,114 @@
+package io.balsa.raft.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.coordination.CoordinationQuery.AwaitTopics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Waiting costs no queries, however many requests and watches a process has. */
+class WaitingReadsTest {
+  private final LocalCoordination cluster = new LocalCoordination();
+  private final Coordination bob = cluster.connect();
+  private final FaultyAccess access = new FaultyAccess(cluster.connect().sender().access());
+  private final Coordination ann = new Coordination(access, Duration.ofMinutes(1));
+
+  private List<Map<String, String>> copies(int count) {
+    return IntStream.range(0, count).mapToObj(i -> ann.map("m" + i).localCopy().join()).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 20_000})
+  void queueCostsAFewQueriesForEachHandover(int waiters) throws InterruptedException {
+    Grant first = bob.lock("a").acquire();
+    List<Integer> served = new ArrayList<>();
+    for (int i = 0; i < waiters; i++) {
+      int number = i;
+      ann.lock("a").runAsync(grant -> CompletableFuture.completedFuture(served.add(number)));
+    }
+    int before = access.queries;
+    access.passTime();
+    assertThat(access.queries).as("while nothing happens").isEqualTo(before);
+    assertThat(access.waitingQueries).isLessThanOrEqualTo(access.waitingPlaces() + 1);
+    first.close();
+    assertThat(served).hasSize(waiters).isSorted();
+    assertThat(access.queries - before).isLessThanOrEqualTo(3 * waiters);
+  }
+
+  @Test
+  void changeWakesOnlyItsWatch() {
+    List<Map<String, String>> copies = copies(3_000);
+    assertThat(access.waitingQueries).isLessThanOrEqualTo(access.waitingPlaces() + 1);
+    int before = access.queries;
+    access.passTime();
+    assertThat(access.queries).isEqualTo(before);
+    for (int i : new int[] {0, 2_999, 1_500, 0}) {
+      bob.map("m" + i).put("k", "v" + before).join();
+      assertThat(copies.get(i)).containsEntry("k", "v" + before);
+      assertThat(access.queries - before).isLessThanOrEqualTo(5);
+      before = access.queries;
+    }
+  }
+
+  @Test
+  void checksAllQueriesAfterMoreChangesThanANodeRemembers() throws InterruptedException {
+    List<Map<String, String>> copies = copies(300);
+    bob.map("m299").put("k", "v", Lifetime.ofProcess()).join();
+    for (int i = 0; i < RecentTopics.CAPACITY; i++) {
+      bob.map("other" + i).put("k", "v", Lifetime.ofProcess()).join();
+    }
+    assertThat(copies.get(299)).hasSize(1);
+    bob.close(); // removes the entries in one step, in the order of their maps
+    assertThat(copies.get(299)).isEmpty();
+  }
+
+  @Test
+  void pollsANodeOfAnEarlierRelease() {
+    access.refusal = (query, waits) -> query instanceof AwaitTopics ? NotExecutedException.permanent("unknown") : null;
+    assertFollowsByPolling();
+  }
+
+  @Test
+  void pollsANodeWithoutFreePlaces() {
+    access.refusal = (query, waits) -> waits ? NotExecutedException.overload("full") : null;
+    assertFollowsByPolling();
+  }
+
+  private void assertFollowsByPolling() {
+    copiesWithoutWaiting(300);
+    CompletableFuture<Map<String, String>> copy = ann.map("m").localCopy();
+    access.passTime();
+    bob.map("m").put("k", "v").join();
+    access.passTime();
+    assertThat(copy.getNow(Map.of())).containsEntry("k", "v");
+  }
+
+  private void copiesWithoutWaiting(int count) {
+    IntStream.range(0, count).forEach(i -> ann.map("m" + i).localCopy());
+  }
+
+  @Test
+  void processHasALimitForItsRequests() throws InterruptedException {
+    Grant held = ann.lock("held").acquire();
+    bob.lock("a").acquire();
+    for (int i = 1; i < Claims.MAX; i++) {
+      ann.lock("a").acquireAsync();
+    }
+    assertThatThrownBy(ann.lock("b")::acquire)
+        .isInstanceOf(NotExecutedException.class)
+        .hasMessageContaining("50000 locks");
+    assertThat(bob.lock("b").tryRunAsync(grant -> CompletableFuture.completedFuture(0)).join())
+        .isTrue();
+    held.close();
+    assertThat(ann.lock("b").acquire().isValid()).isTrue();
+  }
+}

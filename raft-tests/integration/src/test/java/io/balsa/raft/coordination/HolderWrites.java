@@ -1,0 +1,67 @@
+package io.balsa.raft.coordination;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * The writes of a {@link LockWorkload}. Each has a key of its own, so the final state tells which
+ * of them have landed, even without a result. Versions and tokens are both log indexes.
+ *
+ * <ul>
+ *   <li>A write that began under a valid grant has landed before the next grant of its lock.
+ *   <li>The writes of a process have landed in the order of their calls.
+ * </ul>
+ */
+final class HolderWrites {
+  private static final String MAP = "writes";
+
+  /** A write; the token is 0 if it began without a grant. */
+  private record Begun(Coordination process, int lock, long token) {}
+
+  private final List<Begun> writes = new ArrayList<>();
+  private final Map<Integer, NavigableSet<Long>> tokens = new HashMap<>();
+
+  void onGrant(int lock, long token) {
+    tokens.computeIfAbsent(lock, none -> new TreeSet<>()).add(token);
+  }
+
+  /** Writes under an exclusive grant, or without one for null. The kinds of writes take turns. */
+  void write(Coordination process, int lock, Grant grant) {
+    int number = writes.size();
+    writes.add(new Begun(process, lock, grant == null ? 0 : grant.token()));
+    MapUpdate update = process.map(MAP).update().put("w" + number, "");
+    if (number % 5 == 0) {
+      update.put("of process " + number % 3, "", Lifetime.ofProcess());
+    } else if (number % 5 == 1 && grant != null) {
+      update.ifHeld(grant);
+    }
+    update.execute();
+  }
+
+  void check(CoordinationState state) {
+    Map<Coordination, Long> latest = new HashMap<>();
+    for (int number = 0; number < writes.size(); number++) {
+      Begun write = writes.get(number);
+      MapTable.Entry entry = state.maps().entries(MAP).get("w" + number);
+      if (entry == null) {
+        continue;
+      }
+      Long next = write.token == 0 ? null : tokens.get(write.lock).higher(write.token);
+      if (next != null && next < entry.version()) {
+        throw new AssertionError(
+            "a write under token %d of lock %d has landed at index %d, after the grant of token %d"
+                .formatted(write.token, write.lock, entry.version(), next));
+      }
+      Long before = latest.put(write.process, entry.version());
+      if (before != null && before > entry.version()) {
+        throw new AssertionError(
+            "write %d has landed at index %d, before an earlier one of its process at index %d"
+                .formatted(number, entry.version(), before));
+      }
+    }
+  }
+}
