@@ -62,4 +62,9 @@ public final class Departures {
   public UUID movedCluster(String group) {
     return moved.get(group);
   }
+
+  /** Returns whether no group has ever left. */
+  public boolean isEmpty() {
+    return tombstones.isEmpty() && deletedNames.isEmpty() && moved.isEmpty();
+  }
 }

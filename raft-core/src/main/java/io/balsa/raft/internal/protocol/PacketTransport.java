@@ -101,12 +101,13 @@ public interface PacketTransport extends Transport {
   }
 
   /**
-   * Returns whether it is certain that no other machine can reach this process. A node with such a
-   * transport needs no permission to bootstrap.
+   * Returns whether it is certain that a cluster of this process involves no other machine. Such a
+   * cluster needs no permission to bootstrap.
    *
+   * @param members the members of the cluster
    * @return by default false
    */
-  default boolean isLocal() {
+  default boolean isLocal(Collection<Member> members) {
     return false;
   }
 

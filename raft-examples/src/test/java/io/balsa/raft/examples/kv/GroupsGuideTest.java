@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +23,13 @@ class GroupsGuideTest {
   void createsAGroupThatAClientReaches() throws IOException {
     NettyTransport transport = NettyTransport.insecure("127.0.0.1:0");
     List<String> members = List.of("h1=" + transport.address());
+    LocalDate firstDay = LocalDate.MAX;
     // docs/guides/multi-raft.md begins
     RaftHost<KeyValueStore> host =
         RaftHost.builder("h1", name -> new KeyValueStore())
             .storage(FileHostStorage.open(directory))
             .transport(transport)
+            .bootstrapUntil(firstDay) // from your configuration; for example tomorrow
             .start();
 
     // On one fixed member. The members are for example h1=h1:7001, h2=h2:7001 and h3=h3:7001:

@@ -1,6 +1,5 @@
 package io.balsa.raft.coordination;
 
-import java.util.function.BiFunction;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.Session;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.function.BiFunction;
 
 /** Loses a response on request. The cluster learns of the end of a session later. */
 final class FaultyAccess implements ClusterAccess {
@@ -26,11 +26,11 @@ final class FaultyAccess implements ClusterAccess {
   Runnable duringCommand = () -> {};
   Executor elsewhere = Runnable::run;
   Runnable beforeLoss = () -> {};
-int queries;
-int waitingQueries;
+  int queries;
+  int waitingQueries;
 
-/** Returns the failure of a query, which waits or not, or null to run it. */
-BiFunction<CoordinationQuery<?>, Boolean, RuntimeException> refusal = (query, waits) -> null;
+  /** Returns the failure of a query, which waits or not, or null to run it. */
+  BiFunction<CoordinationQuery<?>, Boolean, RuntimeException> refusal = (query, waits) -> null;
 
   /** Delays the response to the next command. */
   CompletableFuture<Void> response = CompletableFuture.completedFuture(null);
@@ -102,19 +102,21 @@ BiFunction<CoordinationQuery<?>, Boolean, RuntimeException> refusal = (query, wa
   @Override
   public <R> CompletableFuture<R> read(CoordinationQuery<R> query) {
     queries++;
-RuntimeException refused = refusal.apply(query, false);
-return refused == null ? cluster.read(query) : CompletableFuture.failedFuture(refused);
+    RuntimeException refused = refusal.apply(query, false);
+    return refused == null ? cluster.read(query) : CompletableFuture.failedFuture(refused);
   }
 
   @Override
   public <R> CompletableFuture<R> readWhen(String topic, CoordinationQuery<R> query) {
     queries++;
-RuntimeException refused = refusal.apply(query, true);
-if (refused != null) { return CompletableFuture.failedFuture(refused); }
-CompletableFuture<R> result = cluster.readWhen(topic, query);
-waitingQueries++;
-result.whenComplete((value, thrown) -> waitingQueries--);
-return result;
+    RuntimeException refused = refusal.apply(query, true);
+    if (refused != null) {
+      return CompletableFuture.failedFuture(refused);
+    }
+    CompletableFuture<R> result = cluster.readWhen(topic, query);
+    waitingQueries++;
+    result.whenComplete((value, thrown) -> waitingQueries--);
+    return result;
   }
 
   private final class FaultySession implements Session {

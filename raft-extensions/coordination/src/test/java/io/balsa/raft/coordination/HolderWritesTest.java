@@ -99,7 +99,9 @@ class HolderWritesTest {
     List.of("a", "b", "c", "d").forEach(key -> update.put(key, "v".repeat(65_000)));
     assertThat(update.execute().join()).isPositive();
     update.put("e", "v".repeat(65_000));
-    assertThatIllegalArgumentException().isThrownBy(update::execute).withMessageContaining("262144");
+    assertThatIllegalArgumentException()
+        .isThrownBy(update::execute)
+        .withMessageContaining("262144");
   }
 
   @Test
@@ -184,8 +186,7 @@ class HolderWritesTest {
     assertThat(bob.lock("a").tryAcquire()).isNotNull();
   }
 
-  private static void assertWaitsForItself(
-      ThrowingCallable call) {
+  private static void assertWaitsForItself(ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("wait for itself");

@@ -44,6 +44,9 @@ class ImmutableTreeTest {
       assertThat(tree.size()).isEqualTo(expected.size());
       assertThat(invariantsHold(tree)).as("after %d operations", i + 1).isTrue();
       if (i % 100 == 0) {
+        assertThat(tree.from(key))
+            .extracting(Map.Entry::getKey)
+            .containsExactlyElementsOf(new TreeMap<>(expected).tailMap(key).keySet());
         versions.add(new Version(tree, new TreeMap<>(expected)));
       }
     }

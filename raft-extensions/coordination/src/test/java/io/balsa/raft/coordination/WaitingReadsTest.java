@@ -73,7 +73,9 @@ class WaitingReadsTest {
 
   @Test
   void pollsANodeOfAnEarlierRelease() {
-    access.refusal = (query, waits) -> query instanceof AwaitTopics ? NotExecutedException.permanent("unknown") : null;
+    access.refusal =
+        (query, waits) ->
+            query instanceof AwaitTopics ? NotExecutedException.permanent("unknown") : null;
     assertFollowsByPolling();
   }
 

@@ -152,7 +152,7 @@ public final class MemoryNetwork {
     }
 
     @Override
-    public boolean isLocal() {
+    public boolean isLocal(Collection<Member> members) {
       return true;
     }
 

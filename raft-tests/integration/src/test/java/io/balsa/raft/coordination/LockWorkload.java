@@ -40,7 +40,10 @@ public final class LockWorkload
     TRY,
     CANCEL,
     RELEASE,
-    RELEASE_LATER, WRITE, WRITE_AND_RELEASE, READ
+    RELEASE_LATER,
+    WRITE,
+    WRITE_AND_RELEASE,
+    READ
   }
 
   /** A request of one process. */
@@ -48,7 +51,7 @@ public final class LockWorkload
 
   private Map<RaftNode<CoordinationState>, Process> processes = new LinkedHashMap<>();
   private Map<Integer, Long> highestTokens = new HashMap<>();
-private HolderWrites writes = new HolderWrites();
+  private HolderWrites writes = new HolderWrites();
 
   /** The locks of one process. */
   private final class Process {
@@ -95,18 +98,20 @@ private HolderWrites writes = new HolderWrites();
           }
         }
         case WRITE -> write(request.lock);
-case WRITE_AND_RELEASE -> {
-write(request.lock);
-write(request.lock);
-execute(new Request(Action.RELEASE, request.lock));
-}
-case READ -> {} } }
+        case WRITE_AND_RELEASE -> {
+          write(request.lock);
+          write(request.lock);
+          execute(new Request(Action.RELEASE, request.lock));
+        }
+        case READ -> {}
+      }
+    }
 
-private void write(int lock) {
-Grant grant = grants.get(lock);
-boolean isExclusive = lock != SEMAPHORE && grant != null && grant.isValid();
-writes.write(coordination, lock, isExclusive ? grant : null);
-}
+    private void write(int lock) {
+      Grant grant = grants.get(lock);
+      boolean isExclusive = lock != SEMAPHORE && grant != null && grant.isValid();
+      writes.write(coordination, lock, isExclusive ? grant : null);
+    }
 
     private void request(int lock, CompletableFuture<Grant> request) {
       CompletableFuture<Grant> before = requests.put(lock, request);
@@ -130,7 +135,8 @@ writes.write(coordination, lock, isExclusive ? grant : null);
       if (lock != SEMAPHORE && grant.isValid() && grant.token() < highest) {
         failure = "lock %d has token %d after token %d".formatted(lock, grant.token(), highest);
       }
-      highestTokens.merge(lock, grant.token(), Math::max); writes.onGrant(lock, grant.token());
+      highestTokens.merge(lock, grant.token(), Math::max);
+      writes.onGrant(lock, grant.token());
       Grant before = grants.put(lock, grant);
       if (before != null) {
         before.closeInBackground();
@@ -197,10 +203,11 @@ writes.write(coordination, lock, isExclusive ? grant : null);
     if (before.size() > (lock == SEMAPHORE ? PERMITS : 1)) {
       throw new AssertionError("lock %d has the holders %s".formatted(lock, before));
     }
-    return node.read(state -> tokens(state, lock))
+    return node.read(state -> { writes.check(state); return tokens(state, lock); })
         .thenApply(
             tokens -> {
-              tokens.forEach(token -> writes.onGrant(lock, token)); before.retainAll(validTokens(lock));
+              tokens.forEach(token -> writes.onGrant(lock, token));
+              before.retainAll(validTokens(lock));
               if (!tokens.containsAll(before)) {
                 throw new AssertionError(
                     "lock %d: tokens %s are valid, but the cluster has granted %s"
@@ -257,7 +264,7 @@ writes.write(coordination, lock, isExclusive ? grant : null);
 
   /** A delayed task can change the state again, so it runs after the check. */
   @Override
-  public boolean hasSettled(CoordinationState state) { writes.check(state);
+  public boolean hasSettled(CoordinationState state) {
     boolean hasSettled =
         state.locks().locks().size() == 0
             && processes.values().stream().allMatch(Process::hasSettled);
@@ -274,7 +281,9 @@ writes.write(coordination, lock, isExclusive ? grant : null);
   @Override
   public Boolean initial() {
     processes = new LinkedHashMap<>();
-    highestTokens = new HashMap<>(); writes = new HolderWrites(); failure = null;
+    highestTokens = new HashMap<>();
+    writes = new HolderWrites();
+    failure = null;
     return true;
   }
 

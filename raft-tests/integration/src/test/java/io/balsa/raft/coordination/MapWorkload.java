@@ -57,8 +57,8 @@ public final class MapWorkload
     private final Map<String, String> watched = new TreeMap<>();
     private final Map<String, Long> versions = new TreeMap<>();
     private final ClusterLock lock;
-private CompletableFuture<Grant> grant;
-private boolean isRegistered;
+    private CompletableFuture<Grant> grant;
+    private boolean isRegistered;
 
     /** Whether the process runs at the end of the faults. */
     private boolean survivesFaults;
@@ -67,7 +67,8 @@ private boolean isRegistered;
       this.node = node;
       access = new SimulatedAccess(node);
       Coordination coordination = access.open();
-      map = coordination.map(MAP); lock = coordination.lock(name);
+      map = coordination.map(MAP);
+      lock = coordination.lock(name);
       copy = map.localCopy();
       map.watch(this::onChanges);
       coordination
@@ -77,16 +78,16 @@ private boolean isRegistered;
     }
 
     private void takeOrReleaseLock() {
-if (grant == null) {
-grant = lock.acquireAsync();
-} else {
-grant.cancel(false);
-grant.thenAccept(Grant::closeInBackground);
-grant = null;
-}
-}
+      if (grant == null) {
+        grant = lock.acquireAsync();
+      } else {
+        grant.cancel(false);
+        grant.thenAccept(Grant::closeInBackground);
+        grant = null;
+      }
+    }
 
-private void onChanges(Map<String, MapEntry> changes) {
+    private void onChanges(Map<String, MapEntry> changes) {
       changes.forEach(
           (key, entry) -> {
             watched.compute(key, (k, old) -> entry == null ? null : entry.value());
@@ -160,8 +161,10 @@ private void onChanges(Map<String, MapEntry> changes) {
   public CompletableFuture<String> execute(RaftNode<CoordinationState> node, Request request) {
     runDelayedTasks();
     Process process = processes.computeIfAbsent(node, Process::new);
-if (request.action == Action.LIST) { process.takeOrReleaseLock(); }
-ClusterMap map = process.map;
+    if (request.action == Action.LIST) {
+      process.takeOrReleaseLock();
+    }
+    ClusterMap map = process.map;
     String key = request.key;
     return switch (request.action) {
       case GET -> map.get(key).thenApply(MapWorkload::value);
@@ -213,8 +216,10 @@ ClusterMap map = process.map;
   @Override
   public void end(RaftNode<CoordinationState> node) {
     Process process = processes.computeIfAbsent(node, Process::new);
-process.survivesFaults = true;
-if (process.grant != null) { process.takeOrReleaseLock(); }
+    process.survivesFaults = true;
+    if (process.grant != null) {
+      process.takeOrReleaseLock();
+    }
   }
 
   @Override

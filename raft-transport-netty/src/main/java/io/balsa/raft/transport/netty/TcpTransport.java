@@ -12,6 +12,7 @@ import io.balsa.raft.transport.netty.internal.NameLookup;
 import io.balsa.raft.transport.netty.internal.NettyNetwork;
 import io.balsa.raft.transport.netty.internal.Reactor;
 import io.balsa.raft.transport.netty.tls.Security;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -73,8 +74,15 @@ final class TcpTransport extends ReactorTransport implements NettyTransport {
   }
 
   @Override
-  public boolean isLocal() {
-    return network.isLoopback();
+  public boolean isLocal(Collection<Member> members) {
+    return network.isLoopback() && members.stream().allMatch(TcpTransport::hasLoopbackAddress);
+  }
+
+  /** Resolves no name, because that of a machine in a real cluster often resolves to loopback. */
+  private static boolean hasLoopbackAddress(Member member) {
+    String host = HostPort.parse(member.address()).host();
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    return literal == null ? host.equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
   }
 
   @Override

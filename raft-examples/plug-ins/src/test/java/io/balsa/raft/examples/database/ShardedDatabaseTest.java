@@ -124,7 +124,7 @@ class ShardedDatabaseTest {
         try {
           host.createGroup(group.name(), group.members());
         } catch (IllegalStateException e) {
-          // The replica has moved or failed. The other groups and the repair need this host.
+          // The host is empty, or the replica has moved or failed. Repairs need it to run.
           LOG.warn("starting without group {}", group.name(), e);
         }
       }

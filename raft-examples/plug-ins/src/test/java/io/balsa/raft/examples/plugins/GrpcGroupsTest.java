@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,6 +79,7 @@ class GrpcGroupsTest {
         RaftHost.builder(host, group -> new ByteCounter())
             .storage(FileHostStorage.open(directory.resolve(host)))
             .transport(NetworkTransport.of(new GrpcNetwork(addresses.get(host))))
+            .bootstrapUntil(LocalDate.MAX)
             .configure(group -> group.requestTimeout(Duration.ofMinutes(2)))
             .onOpen((group, node) -> opening(host, group).complete(node))
             .start());

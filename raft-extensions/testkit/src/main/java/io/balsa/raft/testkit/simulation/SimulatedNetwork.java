@@ -320,7 +320,7 @@ final class SimulatedNetwork<M extends StateMachine> {
     }
 
     @Override
-    public boolean isLocal() {
+    public boolean isLocal(Collection<Member> members) {
       return true;
     }
 

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 final class BuildProcess {
   /** The errors that report an unsupported version. Each build must keep these words. */
   private static final Pattern REFUSAL =
-      Pattern.compile("supports the protocol versions|supports at most|reads only format");
+      Pattern.compile(
+          "supports the protocol versions|supports at most|reads only format|log format \\d+, which this node lacks");
 
   /** A failed workload or a rejected frame. Some commands are malformed on purpose. */
   private static final Pattern FAILURE =

@@ -12,6 +12,8 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Transport;
+import io.balsa.raft.internal.protocol.PacketTransport;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
 import io.balsa.raft.storage.TestStorage;
@@ -19,8 +21,12 @@ import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.tests.support.SingleThreadCluster;
+import io.balsa.raft.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +51,7 @@ class BootstrapPermissionTest {
   private Transport reachableTransport() {
     return new ForwardingTransport(cluster.network.transport()) {
       @Override
-      public boolean isLocal() {
+      public boolean isLocal(Collection<Member> members) {
         return false;
       }
     };
@@ -227,15 +233,62 @@ class BootstrapPermissionTest {
     assertThat(cluster.states()).containsOnly(WAITING);
   }
 
-  /** A host has no date, because the call itself says that the group is wanted. */
+  @ParameterizedTest
+  @CsvSource({"1970-02-01, true", "1970-02-02, false", "1971-01-02, false", "9999-12-31, true"})
+  void dateFarAheadIsATypingError(LocalDate lastDay, boolean bootstraps) {
+    THREE.forEach(id -> start(id, lastDay));
+    cluster.settle();
+    assertThat(cluster.states()).containsOnly(bootstraps ? OK : WAITING);
+    assertThat(cluster.health("n1").problem().contains("more than 31 days ahead"))
+        .isNotEqualTo(bootstraps);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "localhost:1, true",
+    "127.0.0.2:1, true",
+    "[::1]:1, true",
+    "host2:1, false",
+    "192.0.2.1:1, false"
+  })
+  void loopbackNeedsNoDateOnlyIfAllMembersAreThere(String other, boolean isLocal)
+      throws IOException {
+    try (PacketTransport transport = PacketTransport.of(NettyTransport.insecure("localhost:0"))) {
+      List<Member> members = List.of(Member.parse("n1=localhost:2"), Member.parse("n2=" + other));
+      assertThat(transport.isLocal(members)).isEqualTo(isLocal);
+    }
+  }
+
+  private RaftHost.Builder<Rows> host(Path directory) throws IOException {
+    return RaftHost.builder("h1", group -> new Rows())
+        .storage(FileHostStorage.open(directory))
+        .transport(reachableTransport());
+  }
+
   @Test
-  void hostCreatesAGroupWithoutADate() throws Exception {
-    try (RaftHost<Rows> host =
-        RaftHost.builder("h1", group -> new Rows())
-            .storage(FileHostStorage.open(TestStorage.newDisk().resolve("h1")))
-            .transport(reachableTransport())
-            .start()) {
-      Await.result(host.createGroup("orders", List.of(member("h1"))).ready());
+  void onlyAHostWithoutDataNeedsADate() throws Exception {
+    Path directory = TestStorage.newDisk().resolve("h1");
+    List<String> members = List.of(member("h1"));
+    try (RaftHost<Rows> host = host(directory).start()) {
+      assertThatThrownBy(() -> host.createGroup("orders", members))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessageContainingAll("has no data", "restart this host with bootstrapUntil");
+      assertThat(host.groups()).isEmpty();
+    }
+    try (RaftHost<Rows> host = host(directory).bootstrapUntil(LocalDate.MAX).start()) {
+      Await.result(host.createGroup("orders", members).ready());
+    }
+    try (RaftHost<Rows> host = host(directory).bootstrapUntil(EXPIRED).start()) {
+      Await.result(host.createGroup("orders", members).ready());
+      host.deleteGroup("orders");
+      Await.result(host.createGroup("users", members).ready());
+    }
+  }
+
+  @Test
+  void newNameNeedsNoDate() throws Exception {
+    try (RaftHost<Rows> host = host(TestStorage.newDisk().resolve("h1")).start()) {
+      Await.result(host.createGroupWithNewName("tenant", List.of(member("h1"))).ready());
     }
   }
 }

@@ -29,8 +29,8 @@ public class ForwardingTransport implements PacketTransport {
   }
 
   @Override
-  public boolean isLocal() {
-    return real.isLocal();
+  public boolean isLocal(Collection<Member> members) {
+    return real.isLocal(members);
   }
 
   @Override

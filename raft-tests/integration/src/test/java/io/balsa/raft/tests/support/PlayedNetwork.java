@@ -21,7 +21,7 @@ public final class PlayedNetwork implements PacketTransport {
   }
 
   @Override
-  public boolean isLocal() {
+  public boolean isLocal(Collection<Member> members) {
     return true;
   }
 
