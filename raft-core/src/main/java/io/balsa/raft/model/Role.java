@@ -15,6 +15,6 @@ public enum Role {
   CANDIDATE,
   /** The node replicates its log to the other nodes. */
   LEADER,
-  /** The node has stopped permanently, because an invariant of Raft was violated. */
+  /** The node was closed, has failed, or waits for its storage; its health says which. */
   STOPPED
 }

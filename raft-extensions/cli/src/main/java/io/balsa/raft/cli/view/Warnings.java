@@ -9,7 +9,7 @@ final class Warnings {
   private Warnings() {}
 
   static List<NodeStatus.Problem> missingVoters(NodeStatus.Health health) {
-    return health.problems().stream()
+    return health.conditionDetails().stream()
         .filter(problem -> problem.condition() == Condition.VOTER_MISSING)
         .toList();
   }
@@ -17,7 +17,7 @@ final class Warnings {
   /** Describes the other warnings, or returns an empty string. */
   static String others(NodeStatus.Health health) {
     List<NodeStatus.Problem> others =
-        health.problems().stream()
+        health.conditionDetails().stream()
             .filter(problem -> problem.condition() != Condition.VOTER_MISSING)
             .toList();
     return new NodeStatus.Health(health.state(), health.reason(), others).warning();

@@ -338,7 +338,7 @@ class QuiescentGroupTest {
     network.problems = List.of(new Problem(Condition.CONNECTIONS, "test"));
     runFor(1);
     assertThat(waiting.status().health().state()).isEqualTo(NodeStatus.State.WAITING);
-    assertThat(waiting.status().health().problems()).isEqualTo(network.problems);
+    assertThat(waiting.status().health().conditionDetails()).isEqualTo(network.problems);
   }
 
   @Test
@@ -348,7 +348,7 @@ class QuiescentGroupTest {
       scheduler.runUntil(node::isQuiescent);
       network.problems = problems;
       runFor(3);
-      assertThat(node.status().health().problems()).isEqualTo(problems);
+      assertThat(node.status().health().conditionDetails()).isEqualTo(problems);
     }
   }
 

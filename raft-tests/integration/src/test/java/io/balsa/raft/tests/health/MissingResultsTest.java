@@ -275,7 +275,7 @@ class MissingResultsTest {
       leader.transferLeadership(nodes.get((nodes.indexOf(leader) + 1) % 3).status().id().value());
       runFor(3000);
       assertThat(leader.status().health().conditions()).containsExactly(Condition.TASK_FAILED);
-      assertThat(leader.status().health().problems().toString()).contains("join()");
+      assertThat(leader.status().health().conditionDetails().toString()).contains("join()");
     } finally {
       released.complete(null);
     }

@@ -64,8 +64,14 @@ class ReleasedMessagesTest {
 
   private static List<String> missing(List<String> stored, Map<String, Object> present) {
     List<String> missing = new ArrayList<>(stored);
+    missing.replaceAll(ReleasedMessagesTest::withPresentNames);
     missing.removeAll(lines(present));
     return missing;
+  }
+
+  /** Names are not sent, so a component may get another name as long as it keeps its meaning. */
+  private static String withPresentNames(String value) {
+    return value.replace(".health.problems", ".health.conditionDetails");
   }
 
   @Test
