@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.internal.support.InvalidInputException;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -23,7 +24,7 @@ public record ReadToken(UUID clusterId, long index) {
   public ReadToken {
     Objects.requireNonNull(clusterId, "clusterId");
     if (index < 0) {
-      throw new IllegalArgumentException("index of a token must not be negative: " + index);
+      throw new InvalidInputException("index of a token must not be negative: " + index);
     }
   }
 
@@ -42,9 +43,9 @@ public record ReadToken(UUID clusterId, long index) {
             UUID.fromString(text.substring(0, at)), Long.parseLong(text.substring(at + 1)));
       }
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(complaint(text), e);
+      throw new InvalidInputException(complaint(text), e);
     }
-    throw new IllegalArgumentException(complaint(text));
+    throw new InvalidInputException(complaint(text));
   }
 
   private static final int UUID_LENGTH = 36;

@@ -7,6 +7,7 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.support.ApplicationFuture;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.internal.support.InvalidInputException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -167,7 +168,7 @@ public final class ClientSessions {
   CompletableFuture<byte[]> propose(ClientSession session, byte[] bytes, long deadline) {
     String problem = limits.sizeProblem(bytes.length);
     if (problem != null) {
-      throw new IllegalArgumentException(problem);
+      throw new InvalidInputException(problem);
     }
     byte[] copy;
     try {

@@ -14,15 +14,19 @@ import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.LocalCoordination;
+import io.balsa.raft.internal.support.Rejections;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -37,20 +41,28 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.server.ResponseStatusException;
 
 /** A service with a state machine and an HTTP API, which configures nothing. */
 @Tag("slow")
@@ -95,21 +107,45 @@ class StarterTest {
       return node.propose(new byte[Integer.parseInt(bytes)]);
     }
 
-    @GetMapping("/fail/{kind}")
-    CompletableFuture<Void> fail(@PathVariable String kind) throws Exception {
-      RuntimeException failure =
-          switch (kind) {
-            case "refused" -> new NotExecutedException("no leader");
-            case "invalid" -> NotExecutedException.permanent("unknown group");
-            case "rejected" -> new CommandRejectedException("seat is required");
-            default -> new OutcomeUnknownException("no response");
-          };
-      return CompletableFuture.failedFuture(failure);
+    @RequestMapping("/fail/{kind}")
+    CompletableFuture<Void> fail(@PathVariable String kind) {
+      return CompletableFuture.failedFuture(failure(kind));
+    }
+
+    @RequestMapping("/join/{kind}")
+    void join(@PathVariable String kind) {
+      fail(kind).join();
+    }
+
+    private static RuntimeException failure(String kind) {
+      return switch (kind) {
+        case "refused" -> new NotExecutedException("no leader");
+        case "invalid" -> NotExecutedException.permanent("For input string: card 4111");
+        case "rejected" -> new CommandRejectedException("seat is required");
+        case "undecodable" -> Rejections.undecodable(new IOException("card 4111"));
+        case "foreign" -> new IllegalArgumentException("no such order");
+        case "wrapped" -> new IllegalStateException(new NotExecutedException("no leader"));
+        case "translated" ->
+            new ResponseStatusException(
+                HttpStatus.CONFLICT, "sold out", new CommandRejectedException("no seat"));
+        default -> new OutcomeUnknownException("no response");
+      };
+    }
+  }
+
+  /** Stands for a library for error responses. Its name sorts after those of the starter. */
+  @AutoConfiguration
+  @RestControllerAdvice
+  static class OtherLibrary {
+    @ExceptionHandler({NumberFormatException.class, IllegalStateException.class})
+    ResponseEntity<String> handle(RuntimeException failure) {
+      return ResponseEntity.status(HttpStatus.GONE).body(failure.getMessage());
     }
   }
 
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
+  @ImportAutoConfiguration(OtherLibrary.class)
   static class Service {
     @Bean
     Counter counter() {
@@ -144,10 +180,16 @@ class StarterTest {
   }
 
   private static HttpResponse<String> get(String path) throws Exception {
+    return send("GET", path);
+  }
+
+  private static HttpResponse<String> send(String method, String path) throws Exception {
     String port = service.getEnvironment().getProperty("local.server.port");
     return HttpClient.newHttpClient()
         .send(
-            HttpRequest.newBuilder(URI.create("http://localhost:" + port + path)).build(),
+            HttpRequest.newBuilder(URI.create("http://localhost:" + port + path))
+                .method(method, BodyPublishers.noBody())
+                .build(),
             BodyHandlers.ofString());
   }
 
@@ -252,11 +294,42 @@ class StarterTest {
     assertThat(get("/fail/rejected").statusCode()).isEqualTo(400);
     HttpResponse<String> tooLarge = get("/add/" + (80 << 20));
     assertThat(tooLarge.statusCode()).isEqualTo(400);
-    assertThat(tooLarge.body()).contains("command must have at most", "\"executed\":\"no\"");
-    assertThat(get("/add/many").statusCode()).as("a mistake of the service").isEqualTo(500);
+    assertThat(tooLarge.body()).contains("too large", "\"executed\":\"no\"");
     HttpResponse<String> unknown = get("/fail/unknown");
     assertThat(unknown.statusCode()).isEqualTo(504);
     assertThat(unknown.body()).doesNotContain("no response").contains("\"executed\":\"unknown\"");
+  }
+
+  /** The controller may have placed an order before the call that failed. */
+  @Test
+  void invitesNoRepetitionOfARequestThatMayHaveHadAnEffect() throws Exception {
+    for (String method : List.of("POST", "PATCH", "PUT", "DELETE")) {
+      HttpResponse<String> refused = send(method, "/join/refused");
+      assertThat(refused.statusCode()).as(method).isEqualTo(504);
+      assertThat(refused.headers().firstValue("Retry-After")).isEmpty();
+      assertThat(refused.body()).contains("\"executed\":\"unknown\"");
+      HttpResponse<String> rejected = send(method, "/fail/rejected");
+      assertThat(rejected.statusCode()).as(method).isEqualTo(400);
+      assertThat(rejected.body()).contains("\"executed\":\"unknown\"");
+    }
+  }
+
+  @Test
+  void quotesOnlyTheRejectionsOfTheStateMachine() throws Exception {
+    assertThat(get("/fail/rejected").body()).contains("seat is required");
+    assertThat(get("/fail/invalid").body()).doesNotContain("4111");
+    assertThat(get("/fail/undecodable").body()).doesNotContain("4111");
+    assertThat(get("/add/" + (80 << 20)).body()).doesNotContain("heap");
+  }
+
+  @Test
+  void leavesOtherExceptionsToTheirHandlers() throws Exception {
+    assertThat(get("/add/many").statusCode()).isEqualTo(410);
+    for (String path : List.of("/fail/", "/join/")) {
+      assertThat(get(path + "wrapped").statusCode()).as(path).isEqualTo(410);
+      assertThat(get(path + "translated").statusCode()).as(path).isEqualTo(409);
+      assertThat(get(path + "foreign").statusCode()).as(path).isEqualTo(500);
+    }
   }
 
   @Test
