@@ -76,13 +76,13 @@ public interface RaftGroup {
    * machine {@linkplain StateMachine#sessionsEnded learns of its end}, for example to release
    * locks. A cluster has at most 4,096 sessions, and one process at most half of them.
    *
-   * <p>To limit the wait, use {@link #withTimeout} rather than {@code cancel} or {@code orTimeout}
-   * on the future. Those do not stop the request, so this process would keep a session alive that
-   * nobody can close.
+   * <p>If you end the future yourself before it has the session, for example with {@code cancel} or
+   * {@code orTimeout}, the session is closed. A {@code get} that times out does not end the future.
    *
    * @param sessionTimeout the cluster ends the session after this time without a keep-alive: 1
    *     second to 7 days, usually 1 minute. The time does not pass while there is no leader.
-   * @return the session
+   * @return the session. The future fails with a {@link NotExecutedException} if there is no leader
+   *     within the timeout, and at once if this process has its share of the sessions.
    * @throws IllegalArgumentException if the session timeout is out of range
    */
   CompletableFuture<Session> openSession(Duration sessionTimeout);

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A session survives leader changes and restarts of other nodes, but not a restart of this node.
  * After a restart of this node, the application must open another session. The node keeps the
- * session alive as long as the node can reach the cluster. Close a session that you no longer need.
+ * session alive until it has not reached the cluster for two thirds of the session timeout. Close a
+ * session that you no longer need.
  *
  * <p>Thread-safe. No method blocks. The commands of a session run in the order of their calls, as
  * for {@link RaftGroup#propose}.
@@ -65,8 +66,9 @@ public interface Session extends AutoCloseable {
    * that are each wrong by at most 20 %.
    *
    * <p>The method only reads the monotonic clock, so its result is also correct immediately after a
-   * pause of the process. Once the result is false, it stays false, even if the cluster still
-   * accepts commands of the session.
+   * pause of the process. Once the result is false, it stays false, and the session ends in the
+   * cluster, too: pending commands still get their outcomes, and new ones soon fail with a {@link
+   * SessionLostException}.
    *
    * @return true while the session is certainly open
    */

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client opens sessions, keeps them alive and closes them. */
 class DispatcherSessionTest extends DispatcherFixture {
@@ -180,19 +182,17 @@ class DispatcherSessionTest extends DispatcherFixture {
     assertThat(connector.sent).isEmpty();
   }
 
-  /** A session survives a time in which the cluster is overloaded or unreachable. */
+  /** A session survives a short time in which the cluster is overloaded or unreachable. */
   @Test
   void retriesFailedKeepAlive() {
     client.openSession(Duration.ofMinutes(1)).thenAccept(own -> own.propose(new byte[] {1}));
     connect("a");
     respond(new ClientResponse.Opened(7));
     respond(new ClientResponse.Executed(1, new byte[0]));
-    for (int i = 0; i < 20; i++) {
-      advanceAtLeader(Duration.ofSeconds(i == 0 ? 20 : 7));
-      assertKeepAlive();
-      respond(failed(Failure.BUSY));
-      assertThat(connector.sent).as("retried at once").isEmpty();
-    }
+    advanceAtLeader(Duration.ofSeconds(20));
+    assertKeepAlive();
+    respond(failed(Failure.BUSY));
+    assertThat(connector.sent).as("retried at once").isEmpty();
     advanceAtLeader(Duration.ofSeconds(7));
     connector.sent.clear();
     connector.client.onDisconnected("test");
@@ -205,6 +205,23 @@ class DispatcherSessionTest extends DispatcherFixture {
     }
     advanceAtLeader(Duration.ofSeconds(13));
     assertThat(connector.sent).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void closesSessionThatItsCallerDidNotReceive(boolean opensBeforeNextTick) {
+    CompletableFuture<Session> opened = client.openSession(Duration.ofMinutes(1));
+    connect("a");
+    if (opensBeforeNextTick) {
+      opened.cancel(false);
+    } else {
+      opened.complete(null); // as completeOnTimeout does
+      advance(Duration.ofMillis(10));
+    }
+    respond(new ClientResponse.Opened(7));
+    assertThat(idleForSeconds(100))
+        .noneMatch(ClientRequest.KeepAlive.class::isInstance)
+        .anyMatch(ClientRequest.CloseSession.class::isInstance);
   }
 
   /** A state machine that blocks delays all responses, but not the renewal in the log. */

@@ -135,7 +135,7 @@ public final class ClientSessions {
    *
    * @param timeout the timeout of the session
    * @param deadline the value of the monotonic clock at which the future fails
-   * @return the session; the future completes on a thread that must not block
+   * @return the session, in a future for the application
    * @throws IllegalArgumentException if the timeout is less than 1 second or exceeds 7 days
    */
   public CompletableFuture<Session> open(Duration timeout, long deadline) {

@@ -220,4 +220,34 @@ class ClientSessionTest {
     sessions.abandon();
     assertThatThrownBy(() -> lost.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
   }
+
+  @Test
+  void sessionThatHasEndedForItsOwnerEndsInTheCluster() {
+    Session session = sessions.open(Duration.ofSeconds(9), clock.deadline()).join();
+    fault = Fault.LOST_RESPONSE;
+    passDeadline();
+    assertThat(session.isOpen()).isFalse();
+    fault = Fault.NONE;
+    assertThat(requests).contains(ClientRequest.CloseSession.class);
+    requests.clear();
+    passDeadline();
+    assertThat(session.propose(new byte[1]))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(SessionLostException.class);
+    assertThat(requests).isEmpty();
+    assertThat(sessions.isEmpty()).isTrue();
+  }
+
+  @Test
+  void sessionOutlastsAShortOutage() {
+    Session session = sessions.open(Duration.ofSeconds(15), clock.deadline()).join();
+    fault = Fault.LOST_RESPONSE;
+    passDeadline();
+    fault = Fault.NONE;
+    passDeadline();
+    passDeadline();
+    assertThat(session.isOpen()).isTrue();
+    assertThat(requests).doesNotContain(ClientRequest.CloseSession.class);
+  }
 }
