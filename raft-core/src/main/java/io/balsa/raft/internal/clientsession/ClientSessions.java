@@ -35,7 +35,8 @@ public final class ClientSessions {
      *
      * @param request the request
      * @param deadline the value of the monotonic clock at which the future fails
-     * @return a future that completes on a thread that must not block
+     * @return a future that completes on a thread that must not block. If the cluster refuses to
+     *     open a session, the response is a final {@link ClientResponse.Failed}
      */
     CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
 

@@ -140,8 +140,14 @@ public sealed interface ClientResponse {
    *
    * @param failure the kind of failure, which determines the client's options
    * @param reason the reason in words, for the message of the exception
+   * @param isFinal whether the cluster itself has refused the request when it applied its entry. A
+   *     client then does not repeat the request, although a later one may succeed
    */
-  record Failed(Failure failure, String reason) implements ClientResponse {
+  record Failed(Failure failure, String reason, boolean isFinal) implements ClientResponse {
+    /** Creates a failure whose kind alone tells whether the client repeats the request. */
+    public Failed(Failure failure, String reason) {
+      this(failure, reason, false);
+    }
 
     /**
      * Returns the exception with which the request of the client fails.

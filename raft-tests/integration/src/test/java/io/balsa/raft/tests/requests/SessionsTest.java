@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ClosedException;
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.Session;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.internal.Await;
+import io.balsa.raft.tests.support.ServedCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,6 +92,32 @@ class SessionsTest {
             () -> cluster.node(id).status().health().problem().contains("node n1 has 2048"));
       }
       open(cluster.node("n2"));
+    }
+  }
+
+  @Test
+  void clientIsRefusedASessionLongBeforeItsTimeout() throws Exception {
+    try (ServedCluster cluster = new ServedCluster(dir, 1);
+        RaftClient client = cluster.client().requestTimeout(Duration.ofMinutes(2)).open()) {
+      List<CompletableFuture<Session>> share = new ArrayList<>();
+      for (int i = 0; i < 2048; i++) {
+        share.add(client.openSession(Duration.ofHours(1)));
+      }
+      Await.result(CompletableFuture.allOf(share.toArray(new CompletableFuture<?>[0])));
+
+      for (CompletableFuture<?> refused :
+          List.of(client.openSession(MINUTE), client.propose(ServedCluster.bytes(1)))) {
+        assertThat(refused)
+            .failsWithin(Duration.ofSeconds(30))
+            .withThrowableThat()
+            .havingCause()
+            .isInstanceOfSatisfying(
+                NotExecutedException.class, e -> assertThat(e.isPermanent()).isFalse())
+            .withMessageContaining("gets no more");
+      }
+      share.get(0).join().close();
+      Await.until("a session has ended", () -> cluster.node(0).metrics().sessions() < 2048);
+      Await.result(client.propose(ServedCluster.bytes(1)));
     }
   }
 
