@@ -8,6 +8,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.SessionKey;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.session.SessionTableCodec;
@@ -72,7 +73,7 @@ class FormatTest {
   }
 
   private static SessionTable sessions() {
-    SessionTable table = new SessionTable(1000);
+    SessionTable table = new SessionTable(new KeptResults(1000));
     table.apply(
         2,
         SessionEntry.of(new ClientRequest.OpenSession(60_000, 9, "ann", SessionKey.NONE), 0),

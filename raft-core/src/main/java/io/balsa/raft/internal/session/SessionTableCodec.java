@@ -47,8 +47,9 @@ public final class SessionTableCodec {
       out.writeLong(session.completedBelow);
       out.writeLong(session.nextSequence);
     }
-    out.writeInt(table.results.size());
-    for (Map.Entry<SessionTable.Executed, byte[]> e : table.results.entrySet()) {
+    Map<SessionTable.Executed, byte[]> results = table.keptResults();
+    out.writeInt(results.size());
+    for (Map.Entry<SessionTable.Executed, byte[]> e : results.entrySet()) {
       out.writeLong(e.getKey().session());
       out.writeLong(e.getKey().sequence());
       out.writeInt(e.getValue().length);
@@ -57,7 +58,7 @@ public final class SessionTableCodec {
   }
 
   /** Reads a session table. The next byte of the stream is then the first byte after the table. */
-  public static SessionTable read(InputStream image, long maxResultBytes) throws IOException {
+  public static SessionTable read(InputStream image, KeptResults kept) throws IOException {
     DataInputStream in = new DataInputStream(image);
     int version = in.readUnsignedByte();
     if (version != VERSION) {
@@ -66,7 +67,7 @@ public final class SessionTableCodec {
                   + " supports only %s. Start the node with the newer version that it had before")
               .formatted(version, VERSION));
     }
-    SessionTable table = new SessionTable(maxResultBytes);
+    SessionTable table = new SessionTable(kept);
     table.advanceTo(in.readLong());
     int sessions = in.readInt();
     for (int i = 0; i < sessions; i++) {
@@ -78,7 +79,7 @@ public final class SessionTableCodec {
       SessionTable.Executed of = new SessionTable.Executed(in.readLong(), in.readLong());
       byte[] result = new byte[in.readInt()];
       in.readFully(result);
-      table.keep(of, result);
+      table.results.keep(of.session(), of.sequence(), result);
     }
     table.largeCommands.read(in);
     return table;

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.settings;
 
 import io.balsa.raft.internal.clientsession.RequestLimits;
 import io.balsa.raft.internal.environment.Limits;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.internal.support.ResultBudget;
 import java.util.function.IntSupplier;
@@ -24,6 +25,7 @@ import java.util.function.IntSupplier;
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
  * @param unsentResults limits the results that wait for a full send queue, in this process
  * @param callbackResults limits the large results that wait for their callbacks, in this process
+ * @param keptResults has the results that are kept in case a session retries, in this process
  */
 public record Tuning(
     boolean canQuiesce,
@@ -36,7 +38,8 @@ public record Tuning(
     IntSupplier groups,
     RequestLimits sessionCommands,
     ByteBudget unsentResults,
-    ResultBudget callbackResults) {
+    ResultBudget callbackResults,
+    KeptResults keptResults) {
 
   public static Tuning ofNode(Limits limits) {
     return new Tuning(
@@ -50,7 +53,8 @@ public record Tuning(
         () -> 1,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()),
-        new ResultBudget(2 * limits.proposedBytes()));
+        new ResultBudget(2 * limits.proposedBytes()),
+        new KeptResults(limits.applyBytes()));
   }
 
   /** Returns the settings of all groups of a host, which has the given limits as a whole. */
@@ -66,7 +70,8 @@ public record Tuning(
         groups,
         RequestLimits.ofSessions(limits),
         new ByteBudget(limits.proposedBytes()),
-        new ResultBudget(2 * limits.proposedBytes()));
+        new ResultBudget(2 * limits.proposedBytes()),
+        new KeptResults(Math.max(limits.applyBytes(), limits.proposedBytes() / 2)));
   }
 
   private static long retainedOnDisk(Limits limits) {

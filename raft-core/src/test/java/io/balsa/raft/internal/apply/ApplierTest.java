@@ -23,6 +23,7 @@ import io.balsa.raft.internal.monitor.CommitTimes;
 import io.balsa.raft.internal.request.Proposal;
 import io.balsa.raft.internal.request.ReadRequest;
 import io.balsa.raft.internal.request.RequestContext;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.settings.TestSettings;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.support.ByteBudget;
@@ -131,7 +132,13 @@ class ApplierTest {
     private long image(long index) throws IOException {
       ReplicatedStateMachine state =
           new ReplicatedStateMachine(
-              new Numbers(), List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
+              new Numbers(),
+              List.of(),
+              1,
+              Set.of(),
+              new KeptResults(1 << 20),
+              topic -> {},
+              warning -> {});
       for (long i = 1; i <= index; i++) {
         state.apply(entry(i));
       }

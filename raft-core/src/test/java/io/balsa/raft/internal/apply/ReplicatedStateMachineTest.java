@@ -7,6 +7,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
@@ -57,7 +58,7 @@ class ReplicatedStateMachineTest {
           public void restore(InputStream snapshot) {}
         };
     return new ReplicatedStateMachine(
-        machine, List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
+        machine, List.of(), 1, Set.of(), new KeptResults(1 << 20), topic -> {}, warning -> {});
   }
 
   /** Otherwise, all nodes would be blocked together, and all sessions would end. */

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.session.SessionTable;
@@ -60,7 +61,7 @@ final class ClusterModel implements ClientSessions.Access {
 
   private final double commandTime;
   private final SplittableRandom random = new SplittableRandom(1);
-  private final SessionTable table = new SessionTable(64 << 20);
+  private final SessionTable table = new SessionTable(new KeptResults(64 << 20));
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparingDouble(Event::time).thenComparingLong(Event::number));
   private double now;

@@ -7,6 +7,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.session.SessionTable;
@@ -35,7 +36,7 @@ class CommandWindowTest {
   private long index;
   private boolean hasLeader = true;
   private final Deadlines clock = new Deadlines(() -> now, TIMEOUT);
-  private final SessionTable table = new SessionTable(1 << 20);
+  private final SessionTable table = new SessionTable(new KeptResults(1 << 20));
   private final LinkedList<Sent> network = new LinkedList<>();
   private final List<Integer> executed = new ArrayList<>();
   private final List<CompletableFuture<byte[]>> calls = new ArrayList<>();

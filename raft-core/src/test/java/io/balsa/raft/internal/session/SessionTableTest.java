@@ -43,7 +43,8 @@ class SessionTableTest {
   }
 
   private final Journal journal = new Journal();
-  private SessionTable table = new SessionTable(ROOM);
+  private KeptResults results = new KeptResults(ROOM);
+  private SessionTable table = new SessionTable(results);
   private String owner = "ann";
   private long index;
   private long time;
@@ -95,7 +96,8 @@ class SessionTableTest {
     byte[] image = image(table);
     byte[] longer = Arrays.copyOf(image, image.length + 5);
     InputStream in = new ByteArrayInputStream(longer);
-    table = SessionTableCodec.read(in, ROOM);
+    results = new KeptResults(ROOM);
+    table = SessionTableCodec.read(in, results);
     assertThat(in.available()).as("the bytes behind the table are not read").isEqualTo(5);
     assertThat(image(table)).isEqualTo(image);
   }
@@ -184,7 +186,7 @@ class SessionTableTest {
     byte[] image = image(table);
     for (int length = 0; length < image.length; length++) {
       InputStream in = new ByteArrayInputStream(image, 0, length);
-      assertThatThrownBy(() -> SessionTableCodec.read(in, ROOM))
+      assertThatThrownBy(() -> SessionTableCodec.read(in, results))
           .isInstanceOfAny(EOFException.class, IOException.class);
     }
   }
@@ -301,17 +303,18 @@ class SessionTableTest {
     time = 3 * TIMEOUT;
     open(TIMEOUT); // the others have expired
     assertThat(table.sessions).hasSize(1);
-    assertThat(table.resultBytes()).isZero();
+    assertThat(results.bytes()).isZero();
   }
 
   @Test
   void cl07_dropsOldestResultsWithoutRepeatingCommands() {
-    table = new SessionTable(200);
+    results = new KeptResults(200);
+    table = new SessionTable(results);
     SessionKey session = open(TIMEOUT);
     for (int i = 1; i <= 5; i++) {
       execute(session, i, 1, "x");
     }
-    assertThat(table.resultBytes()).isLessThanOrEqualTo(200);
+    assertThat(results.bytes()).isLessThanOrEqualTo(200);
     assertThat(execute(session, 5, 1, "x")).containsExactly(5);
     assertThatThrownBy(() -> execute(session, 1, 1, "x")).isInstanceOf(ResponseLostException.class);
     assertThat(journal.executed).hasSize(5);
@@ -328,9 +331,41 @@ class SessionTableTest {
       table.apply(++index, data, (at, session, command) -> new byte[ROOM / 4]);
     }
 
-    assertThat(table.resultBytes()).isLessThanOrEqualTo(ROOM);
+    assertThat(results.bytes()).isLessThanOrEqualTo(ROOM);
     assertThat(execute(bystander, 1, 1, "x")).containsExactly(1);
     assertThat(execute(flooding, 8, 1, "x")).hasSize(ROOM / 4);
+  }
+
+  @Test
+  void groupsShareTheRoomButNotTheirResults() {
+    results = new KeptResults(200);
+    List<SessionTable> groups = new ArrayList<>();
+    SessionKey session = SessionKey.NONE;
+    for (int group = 0; group < 5; group++) {
+      table = new SessionTable(results);
+      groups.add(table);
+      index = 0; // the sessions of all groups have the same id
+      session = open(TIMEOUT);
+      execute(session, 1, 1, "x");
+    }
+    assertThat(results.bytes()).isLessThanOrEqualTo(200);
+    assertThat(groups)
+        .extracting(group -> group.keptResults().size())
+        .containsExactly(0, 0, 1, 1, 1);
+    table = groups.get(3);
+    assertThat(execute(session, 1, 1, "x")).containsExactly(4);
+  }
+
+  @Test
+  void resultAboveTheRoomDisplacesNoOther() {
+    SessionKey session = open(TIMEOUT);
+    for (int size : List.of(ROOM / 4, ROOM)) {
+      long sequence = size == ROOM ? 2 : 1;
+      byte[] data =
+          SessionEntry.of(new ClientRequest.Propose(session, sequence, 1, new byte[1]), 0);
+      table.apply(++index, data, (at, id, command) -> new byte[size]);
+    }
+    assertThat(execute(session, 1, 1, "x")).hasSize(ROOM / 4);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.session.SessionTable;
 import io.balsa.raft.internal.session.SessionTableCodec;
 import io.balsa.raft.internal.store.LogStore;
@@ -172,7 +173,7 @@ class NewerFormatTest {
   @Test
   void up04_snapshotsHaveTheVersionOfTheirSessionTable() throws IOException {
     ByteArrayOutputStream table = new ByteArrayOutputStream();
-    SessionTableCodec.capture(new SessionTable(1000)).writeTo(table);
+    SessionTableCodec.capture(new SessionTable(new KeptResults(1000))).writeTo(table);
     assertThat(table.toByteArray()[0]).isEqualTo((byte) SnapshotFormat.VERSION);
   }
 }

@@ -6,6 +6,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.apply.ReplicatedStateMachine;
+import io.balsa.raft.internal.session.KeptResults;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
@@ -72,7 +73,13 @@ public class ApplyBenchmark {
     machine = new Constant(resultBytes);
     replicated =
         new ReplicatedStateMachine(
-            new Constant(resultBytes), List.of(), 1, Set.of(), 1 << 20, topic -> {}, warning -> {});
+            new Constant(resultBytes),
+            List.of(),
+            1,
+            Set.of(),
+            new KeptResults(1 << 20),
+            topic -> {},
+            warning -> {});
   }
 
   @Benchmark

@@ -14,6 +14,7 @@ import io.balsa.raft.internal.protocol.ClientRequest.Propose;
 import io.balsa.raft.internal.protocol.ClientRequest.SessionRequest;
 import io.balsa.raft.internal.protocol.Packet.Checkpoint;
 import io.balsa.raft.internal.protocol.SessionKey;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.internal.session.SessionEntry;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.LogPosition;
@@ -83,7 +84,7 @@ public class RandomLog implements StateMachine {
             Decorators.withState(List.of(machine)),
             LAST_VERSION,
             Set.of(),
-            RESULT_ROOM,
+            new KeptResults(RESULT_ROOM),
             events::add,
             events::add);
   }

@@ -2,6 +2,7 @@ package io.balsa.raft.internal.apply;
 
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.session.KeptResults;
 import io.balsa.raft.model.SnapshotMetadata;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,7 @@ public final class ReplicatedStates {
         Decorators.withState(List.of(machine)),
         version,
         Set.of(),
-        RESULT_BYTES,
+        new KeptResults(RESULT_BYTES),
         topic -> {},
         warning -> {});
   }

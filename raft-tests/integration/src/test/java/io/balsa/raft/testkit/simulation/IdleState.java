@@ -88,8 +88,8 @@ final class IdleState {
           "StalenessTracker.points",
           // replicated sessions; those of ended clients expire with the next session request
           "ClientSessions.sessions", // of propose
-          "SessionTable.results",
-          "SessionTable.largeResults",
+          "KeptResults.results",
+          "KeptResults.largeResults",
           "LargeCommands.commands",
           "SessionTable.sessions",
           "SessionQuota.sessions",
