@@ -2,12 +2,15 @@ package io.balsa.raft.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.protocol.ClientRequest;
+import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.codec.ClientCodec;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
 import io.balsa.raft.transport.netty.codec.MalformedDataException;
+import io.balsa.raft.transport.netty.codec.ResponseParts;
 import io.balsa.raft.transport.netty.codec.Welcome;
 import io.balsa.raft.transport.netty.internal.MessageStream;
 import io.balsa.raft.transport.netty.internal.OutboundHandshake;
@@ -36,10 +39,15 @@ final class HostConnection implements MessageStream.Handler {
   /** Unacknowledged responses count towards the node's memory for all clients. */
   private static final int ACKNOWLEDGEMENT_BYTES = 16 << 10;
 
+  /** A result that fills the heap would end the whole client, instead of one request. */
+  private static final long MAX_RESULT_BYTES =
+      Math.min(Limits.MAX_COMMAND_BYTES, Runtime.getRuntime().maxMemory() / 4);
+
   private final String address;
   private final Map<String, HostConnection> all;
   private final MessageStream stream;
   private final ClientCodec codec = new ClientCodec();
+  private final ResponseParts parts = new ResponseParts(MAX_RESULT_BYTES);
   private final Map<Long, ResponseReceiver> channels = new LinkedHashMap<>();
 
   /** The channels that wait until the connection is writable. They take turns. */
@@ -84,7 +92,10 @@ final class HostConnection implements MessageStream.Handler {
   @Override
   public void onMessage(ByteBuf message) throws MalformedDataException {
     ClientMessage.Response received = ClientCodec.decodeResponse(message);
-    tell(received.channel(), receiver -> receiver.onResponse(received.id(), received.response()));
+    ClientResponse response = parts.add(received);
+    if (response != null) {
+      tell(received.channel(), receiver -> receiver.onResponse(received.id(), response));
+    }
   }
 
   @Override
@@ -168,7 +179,8 @@ final class HostConnection implements MessageStream.Handler {
     }
 
     void send(long messageId, ClientRequest request, String toGroup) {
-      var message = new ClientMessage.Request(messageId, request, channel, toGroup);
+      var message =
+          new ClientMessage.Request(messageId, request, channel, toGroup, MAX_RESULT_BYTES);
       connection().stream.send(connection().codec.encode(message));
     }
 

@@ -12,8 +12,8 @@ package io.balsa.raft.internal.environment;
  *     one batch for the state machine; a single larger entry is allowed
  * @param messagesInFlight the maximum number of unacknowledged messages with entries for each
  *     follower
- * @param commandBytes the maximum size of a command in one entry, and of a result that is sent to
- *     another node. Larger commands are stored in parts
+ * @param commandBytes the maximum size of a command in one entry, and of a result in one packet.
+ *     Larger ones are divided into parts
  * @param snapshotThresholdBytes the default of {@link
  *     io.balsa.raft.RaftNode.Builder#snapshotThreshold}
  * @param fsyncBytes the maximum size of the entries that share an fsync. Writing this many bytes

@@ -28,13 +28,18 @@ public interface Completion {
 
   void failed(RaftException why);
 
-  /** Sends the outcome to the node that has forwarded the request. */
-  record Remote(NodeId origin, long id, OutcomeBatcher outcomes) implements Completion {
+  /**
+   * Sends the outcome to the node that has forwarded the request.
+   *
+   * @param maxResultBytes see {@link Packet.Proposal#maxResultBytes}
+   */
+  record Remote(NodeId origin, long id, long maxResultBytes, OutcomeBatcher outcomes)
+      implements Completion {
     private static final int MAX_REASON = 300;
 
     @Override
     public void executed(long index, byte[] response) {
-      outcomes.executed(origin, id, index, response);
+      outcomes.executed(origin, id, index, response, maxResultBytes);
     }
 
     /** The origin sends a command that was not executed to the next leader. */

@@ -2,12 +2,14 @@ package io.balsa.raft.internal.event;
 
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.link.Link;
+import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
 import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,10 @@ import java.util.Queue;
  * <p>A burst of large results can exceed the send queue. Its packets then wait here in their order,
  * within a budget. If a packet is lost, the other node repeats the request or reports an unknown
  * outcome.
+ *
+ * <p>A result that is too large for one packet is sent in parts, which wait in the same queue. So
+ * the response to a repetition of its command, which may say that the result was not kept, cannot
+ * overtake them.
  */
 public final class OutcomeBatcher {
   private final Link link;
@@ -29,7 +35,7 @@ public final class OutcomeBatcher {
   /** The batches that still take outcomes. */
   private final Map<NodeId, Batch> byOrigin = new HashMap<>();
 
-  /** The batches that the link has refused. No queue is empty. */
+  /** The batches that wait for room in the link. No queue is empty. */
   private final Map<NodeId, Queue<Batch>> unsent = new HashMap<>();
 
   private volatile boolean hasOutcomes;
@@ -40,20 +46,53 @@ public final class OutcomeBatcher {
     this.limits = limits;
   }
 
-  /** The result is included unless it is larger than the largest command. */
-  void executed(NodeId origin, long id, long index, byte[] response) {
-    boolean fits = response.length <= limits.commandBytes();
-    add(
-        origin,
-        fits
-            ? Packet.Outcome.executed(id, index, response)
-            : Packet.Outcome.failed(id, Failure.RESPONSE_LOST, tooLarge(index, response)));
+  /**
+   * Sends the result of a command, or else the reason why it is lost.
+   *
+   * @param maxResultBytes see {@link Packet.Proposal#maxResultBytes}
+   */
+  void executed(NodeId origin, long id, long index, byte[] response, long maxResultBytes) {
+    if (response.length <= limits.commandBytes()) {
+      add(origin, Packet.Outcome.executed(id, index, response));
+    } else if (response.length > maxResultBytes) {
+      long most = Math.max(limits.commandBytes(), maxResultBytes);
+      lose(origin, id, index, response, "node %s accepts at most %d bytes".formatted(origin, most));
+    } else if (!addInParts(origin, id, index, response)) {
+      lose(origin, id, index, response, "too many large results wait on the leader");
+    }
   }
 
-  private String tooLarge(long index, byte[] response) {
-    return ("the command was executed at index %d, but its result has %d bytes; the leader sends"
-            + " at most %d bytes to another node")
-        .formatted(index, response.length, limits.commandBytes());
+  private void lose(NodeId origin, long id, long index, byte[] response, String why) {
+    String reason =
+        "the command was executed at index %d, but its result has %d bytes, and %s"
+            .formatted(index, response.length, why);
+    add(origin, Packet.Outcome.failed(id, Failure.RESPONSE_LOST, reason));
+  }
+
+  /** Takes the budget for all parts at once, because some of them would be of no use. */
+  private boolean addInParts(NodeId origin, long id, long index, byte[] response) {
+    if (!budget.take(response.length)) {
+      return false;
+    }
+    int partBytes = Math.min(ClientRequest.Propose.PART_BYTES, limits.commandBytes());
+    List<Batch> parts = new ArrayList<>();
+    for (int offset = 0; offset < response.length; offset += partBytes) {
+      byte[] part =
+          Arrays.copyOfRange(response, offset, Math.min(response.length, offset + partBytes));
+      Batch batch = new Batch();
+      batch.outcomes.add(new Packet.Outcome(id, null, index, part, offset, response.length));
+      batch.bytes = part.length;
+      parts.add(batch);
+    }
+    synchronized (this) {
+      Batch earlier = byOrigin.remove(origin);
+      if (earlier != null) {
+        send(origin, earlier);
+      }
+      unsent.computeIfAbsent(origin, first -> new ArrayDeque<>()).addAll(parts);
+      hasOutcomes = true;
+    }
+    return true;
   }
 
   public synchronized void add(NodeId origin, Packet.Outcome outcome) {
@@ -87,7 +126,8 @@ public final class OutcomeBatcher {
   }
 
   private void send(NodeId origin, Batch batch) {
-    if ((unsent.containsKey(origin) || !trySend(origin, batch)) && budget.take(batch.bytes)) {
+    if ((unsent.containsKey(origin) || !trySend(origin, batch))
+        && budget.takeReserved(batch.bytes)) {
       unsent.computeIfAbsent(origin, first -> new ArrayDeque<>()).add(batch);
     }
   }

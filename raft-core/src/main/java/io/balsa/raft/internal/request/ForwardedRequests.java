@@ -9,6 +9,8 @@ import io.balsa.raft.internal.link.Link;
 import io.balsa.raft.internal.monitor.Measurements;
 import io.balsa.raft.internal.protocol.Failure;
 import io.balsa.raft.internal.protocol.Packet;
+import io.balsa.raft.internal.session.SessionResponse;
+import io.balsa.raft.internal.support.ByteBudget;
 import io.balsa.raft.model.NodeId;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -35,14 +37,29 @@ public final class ForwardedRequests {
 
   private final Link link;
   private final long batchBytes;
+  private final long maxResultBytes;
+  private final IncompleteResults incomplete;
   private final Measurements measurements;
   private final Map<Long, Sent> sent = new LinkedHashMap<>();
   private long lastId;
 
+  /**
+   * Creates the requests of a node.
+   *
+   * @param maxCommandBytes the size of the largest command, which a result may have too
+   * @param results limits the results that arrive in parts
+   */
   public ForwardedRequests(
-      Link link, long batchBytes, RandomGenerator random, Measurements measurements) {
+      Link link,
+      long batchBytes,
+      int maxCommandBytes,
+      ByteBudget results,
+      RandomGenerator random,
+      Measurements measurements) {
     this.link = link;
     this.batchBytes = batchBytes;
+    maxResultBytes = (long) maxCommandBytes + SessionResponse.OVERHEAD;
+    incomplete = new IncompleteResults(results);
     this.measurements = measurements;
     lastId = random.nextLong(FIRST_IDS);
   }
@@ -88,7 +105,7 @@ public final class ForwardedRequests {
     List<Packet.Proposal> packets = new ArrayList<>(batch.size());
     long id = lastId;
     for (Proposal proposal : batch) {
-      packets.add(new Packet.Proposal(++id, proposal.type, proposal.command));
+      packets.add(new Packet.Proposal(++id, proposal.type, proposal.command, maxResultBytes));
     }
     if (!link.send(leader, new Packet.Proposals(packets))) {
       return false;
@@ -105,11 +122,14 @@ public final class ForwardedRequests {
    */
   public List<Proposal> settle(List<Packet.Outcome> outcomes) {
     List<Proposal> retryable = new ArrayList<>();
-    for (Packet.Outcome outcome : outcomes) {
-      Sent of = sent.remove(outcome.id());
+    for (Packet.Outcome received : outcomes) {
+      boolean isPart = received.resultBytes() != 0 && sent.containsKey(received.id());
+      Packet.Outcome outcome = isPart ? incomplete.add(received) : received;
+      Sent of = outcome == null ? null : sent.remove(outcome.id());
       if (of == null) {
-        continue; // it has timed out
+        continue; // it has timed out, or further parts follow
       }
+      incomplete.remove(outcome.id());
       if (outcome.failure() == null) {
         if (of.request instanceof Proposal proposal && proposal.isResult(outcome.response())) {
           measurements.executedBy(of.leader, proposal.startedAt, outcome.index());
@@ -172,9 +192,11 @@ public final class ForwardedRequests {
 
   private int abandon(Predicate<Sent> which, String reason) {
     int count = sent.size();
-    for (Iterator<Sent> i = sent.values().iterator(); i.hasNext(); ) {
-      Sent s = i.next();
+    for (Iterator<Map.Entry<Long, Sent>> i = sent.entrySet().iterator(); i.hasNext(); ) {
+      Map.Entry<Long, Sent> entry = i.next();
+      Sent s = entry.getValue();
       if (which.test(s)) {
+        incomplete.remove(entry.getKey());
         i.remove();
         s.request.failed(
             new OutcomeUnknownException(

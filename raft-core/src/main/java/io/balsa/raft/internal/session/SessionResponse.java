@@ -9,6 +9,9 @@ import java.util.Arrays;
 
 /** The response of the session table to a request: a status and its data. */
 public final class SessionResponse {
+  /** The bytes that a response has in addition to its data. */
+  public static final int OVERHEAD = 1;
+
   private static final byte EXECUTED = 0;
   private static final byte DONE = 1;
   private static final byte OPENED = 2;

@@ -23,7 +23,8 @@ import java.util.function.IntSupplier;
  *     groups together
  * @param groups returns the number of groups that share the storage; does not block
  * @param sessionCommands limits the commands in the sessions of all nodes of this process
- * @param unsentResults limits the results that wait for a full send queue, in this process
+ * @param resultsInTransit limits the results that wait for a full send queue, and those of which
+ *     only some parts have arrived, in this process
  * @param callbackResults limits the large results that wait for their callbacks, in this process
  * @param keptResults has the results that are kept in case a session retries, in this process
  */
@@ -37,7 +38,7 @@ public record Tuning(
     long retainedOnDisk,
     IntSupplier groups,
     RequestLimits sessionCommands,
-    ByteBudget unsentResults,
+    ByteBudget resultsInTransit,
     ResultBudget callbackResults,
     KeptResults keptResults) {
 
@@ -52,7 +53,7 @@ public record Tuning(
         retainedOnDisk(limits),
         () -> 1,
         RequestLimits.ofSessions(limits),
-        new ByteBudget(limits.proposedBytes()),
+        new ByteBudget(2L * limits.largeCommandBytes()),
         new ResultBudget(2 * limits.proposedBytes()),
         new KeptResults(limits.applyBytes()));
   }
@@ -69,7 +70,7 @@ public record Tuning(
         retainedOnDisk(limits),
         groups,
         RequestLimits.ofSessions(limits),
-        new ByteBudget(limits.proposedBytes()),
+        new ByteBudget(2L * limits.largeCommandBytes()),
         new ResultBudget(2 * limits.proposedBytes()),
         new KeptResults(Math.max(limits.applyBytes(), limits.proposedBytes() / 2)));
   }

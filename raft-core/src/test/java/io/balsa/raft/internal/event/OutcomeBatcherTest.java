@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.fakes.KeptPackets;
@@ -22,7 +23,7 @@ class OutcomeBatcherTest {
   private final OutcomeBatcher outcomes = new OutcomeBatcher(link, LIMITS, new ByteBudget(5000));
 
   private void executed(int id, int bytes) {
-    outcomes.executed(ORIGIN, id, 10 + id, new byte[bytes]);
+    outcomes.executed(ORIGIN, id, 10 + id, new byte[bytes], 0);
   }
 
   @Test
@@ -60,6 +61,27 @@ class OutcomeBatcherTest {
     assertThat(outcome.failure()).isEqualTo(Failure.RESPONSE_LOST);
     assertThat(new String(outcome.response(), StandardCharsets.UTF_8))
         .contains("index 11", "2001 bytes", "2000 bytes");
+  }
+
+  @Test
+  void sendsAllPartsOfAResultOrNone() {
+    link.room = 1;
+    outcomes.executed(ORIGIN, 1, 11, new byte[4500], 4500);
+    outcomes.executed(ORIGIN, 2, 12, new byte[4500], 4500);
+    outcomes.send();
+    link.room = Integer.MAX_VALUE;
+    outcomes.send();
+    outcomes.executed(ORIGIN, 3, 13, new byte[2001], 4500);
+    outcomes.send();
+    assertThat(link.outcomes().stream().flatMap(List::stream))
+        .extracting(Packet.Outcome::id, Packet.Outcome::failure, Packet.Outcome::offset)
+        .containsExactly(
+            tuple(1L, null, 0L),
+            tuple(1L, null, 2000L),
+            tuple(1L, null, 4000L),
+            tuple(2L, Failure.RESPONSE_LOST, 0L),
+            tuple(3L, null, 0L),
+            tuple(3L, null, 2000L));
   }
 
   @Test

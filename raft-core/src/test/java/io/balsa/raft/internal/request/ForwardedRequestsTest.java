@@ -1,7 +1,9 @@
 package io.balsa.raft.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.fakes.KeptPackets;
 import io.balsa.raft.internal.protocol.Failure;
@@ -20,10 +22,11 @@ class ForwardedRequestsTest {
 
   private final KeptPackets link = new KeptPackets();
   private final ByteBudget budget = new ByteBudget(1 << 20);
+  private final ByteBudget results = new ByteBudget(10);
 
   private ForwardedRequests life(long seed) {
     return new ForwardedRequests(
-        link, BATCH_BYTES, new SplittableRandom(seed), TestSettings.measurements());
+        link, BATCH_BYTES, 10, results, new SplittableRandom(seed), TestSettings.measurements());
   }
 
   private Proposal proposal() {
@@ -87,5 +90,40 @@ class ForwardedRequestsTest {
     for (int i = 0; i < proposals.size(); i++) {
       assertThat(refuse(forwarding, sent().get(i))).containsExactly(proposals.get(i));
     }
+  }
+
+  private List<Packet.Outcome> part(int proposal, long offset, long size, byte... bytes) {
+    return List.of(new Packet.Outcome(sent().get(proposal).id(), null, 7, bytes, offset, size));
+  }
+
+  @Test
+  void reassemblesPartsInAnyOrder() {
+    ForwardedRequests forwarding = life(1);
+    Proposal proposal = proposal();
+    forwarding.send(LEADER, List.of(proposal));
+    forwarding.settle(part(0, 1, 3, (byte) 2, (byte) 3));
+    assertThat(proposal.future).isNotDone();
+    forwarding.settle(part(0, 0, 3, (byte) 1));
+    assertThat(proposal.future.getNow(null)).containsExactly(1, 2, 3);
+    assertThat(results.taken()).isZero();
+  }
+
+  @Test
+  void incompleteResultsStayWithinTheBudget() {
+    ForwardedRequests forwarding = life(1);
+    List<Proposal> proposals = List.of(proposal(), proposal(), proposal(), proposal());
+    forwarding.send(LEADER, proposals);
+    forwarding.settle(part(0, 0, 6, (byte) 1));
+    forwarding.settle(part(1, 0, 6, (byte) 1));
+    forwarding.settle(part(1, 1, 2, (byte) 1)); // its request has ended
+    forwarding.settle(part(2, 2, 2, (byte) 1));
+    forwarding.settle(part(3, 0, -1, (byte) 1));
+    for (Proposal lost : proposals.subList(1, 4)) {
+      assertThatThrownBy(() -> lost.future.getNow(null))
+          .hasCauseInstanceOf(ResponseLostException.class);
+    }
+    assertThat(results.taken()).isEqualTo(6);
+    forwarding.onDisconnected(LEADER);
+    assertThat(results.taken()).isZero();
   }
 }

@@ -51,7 +51,7 @@ class FuzzTest {
   /** TR-06: frames with the largest number of objects. */
   @Test
   void tr06_memoryForAFrameIsBounded() {
-    Packet.Proposal empty = new Packet.Proposal(0, EntryType.COMMAND, new byte[0]);
+    Packet.Proposal empty = new Packet.Proposal(0, EntryType.COMMAND, new byte[0], 0);
     Packet proposals = new Packet.Proposals(java.util.Collections.nCopies(1_000_000, empty));
     assertThat(survives(PacketBytes.of(0, proposals))).isTrue();
     Packet entries = TestNode.entries(1, 1_000_000, 0);

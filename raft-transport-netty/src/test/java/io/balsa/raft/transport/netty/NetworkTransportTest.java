@@ -120,7 +120,7 @@ class NetworkTransportTest {
     byte[] command = new byte[Limits.forHeap(Long.MAX_VALUE).commandBytes()];
     new Random(1).nextBytes(command);
     Packet largest =
-        new Packet.Proposals(List.of(new Packet.Proposal(1, EntryType.COMMAND, command)));
+        new Packet.Proposals(List.of(new Packet.Proposal(1, EntryType.COMMAND, command, 0)));
 
     for (int i = 0; i < 3; i++) {
       assertThat(a.send(b, largest)).isTrue();

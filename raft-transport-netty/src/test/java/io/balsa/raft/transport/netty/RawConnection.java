@@ -91,7 +91,7 @@ public final class RawConnection implements AutoCloseable {
   }
 
   public static ClientMessage.Request request(long id, String group, ClientRequest request) {
-    return new ClientMessage.Request(id, request, 1, group);
+    return new ClientMessage.Request(id, request, 1, group, 0);
   }
 
   /** Sends a request, and returns the next response. */

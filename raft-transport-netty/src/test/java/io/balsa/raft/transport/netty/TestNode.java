@@ -165,7 +165,7 @@ public final class TestNode implements AutoCloseable {
 
   public static Packet proposal(long id, int bytes) {
     return new Packet.Proposals(
-        List.of(new Packet.Proposal(id, EntryType.COMMAND, new byte[bytes])));
+        List.of(new Packet.Proposal(id, EntryType.COMMAND, new byte[bytes], 0)));
   }
 
   static Packet entries(long round, int count, int bytes) {

@@ -99,6 +99,7 @@ class SessionsTest {
   void clientIsRefusedASessionLongBeforeItsTimeout() throws Exception {
     try (ServedCluster cluster = new ServedCluster(dir, 1);
         RaftClient client = cluster.client().requestTimeout(Duration.ofMinutes(2)).open()) {
+      cluster.startAll();
       List<CompletableFuture<Session>> share = new ArrayList<>();
       for (int i = 0; i < 2048; i++) {
         share.add(client.openSession(Duration.ofHours(1)));

@@ -155,7 +155,7 @@ class FaultyPeerTest {
     if (c == Packet.Proposal.class) { // the decoder refuses the other types
       EntryType allowed = random.nextBoolean() ? EntryType.COMMAND : EntryType.SESSION;
       int shortest = allowed == EntryType.COMMAND ? Long.BYTES : 0; // or the counter throws
-      return new Packet.Proposal(number, allowed, new byte[shortest + random.nextInt(40)]);
+      return new Packet.Proposal(number, allowed, new byte[shortest + random.nextInt(40)], 0);
     }
     return c == Message.AppendEntries.class ? appendEntries() : record(c);
   }

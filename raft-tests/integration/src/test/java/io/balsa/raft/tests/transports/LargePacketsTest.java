@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ResponseLostException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileStorage;
@@ -18,10 +19,12 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,8 +37,13 @@ class LargePacketsTest {
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
       return command.length == Integer.BYTES
-          ? new byte[ByteBuffer.wrap(command).getInt()]
+          ? query(command)
           : ByteBuffer.allocate(Integer.BYTES).putInt(command.length).array();
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return content(ByteBuffer.wrap(query).getInt());
     }
 
     @Override
@@ -73,6 +81,7 @@ class LargePacketsTest {
             .storage(FileStorage.open(dir.resolve("n" + i)))
             .transport(transports.get(i))
             .electionTimeout(electionTimeout)
+            .requestTimeout(Duration.ofMinutes(1))
             .start();
     nodes.add(node);
     return node;
@@ -80,6 +89,19 @@ class LargePacketsTest {
 
   private static byte[] number(int number) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+  }
+
+  /** Has a period that does not divide the size of a part, so a misplaced part shows. */
+  private static byte[] content(int size) {
+    byte[] bytes = new byte[size];
+    for (int i = 0; i < size; i++) {
+      bytes[i] = (byte) (i % 251);
+    }
+    return bytes;
+  }
+
+  private static void assertContent(CompletableFuture<byte[]> future, int size) throws Exception {
+    assertThat(Arrays.mismatch(response(future), content(size))).isEqualTo(-1);
   }
 
   private static byte[] response(CompletableFuture<byte[]> future) throws Exception {
@@ -102,6 +124,33 @@ class LargePacketsTest {
   }
 
   @Test
+  @Tag("slow")
+  void everyCallerGetsAResultAsLargeAsACommand() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      start(Duration.ofSeconds(2));
+    }
+    int most = nodes.get(0).maxCommandBytes();
+    for (RaftNode<?> node : nodes) {
+      assertContent(node.propose(number(most)), most);
+    }
+    try (RaftClient client =
+        RaftClient.builder(transports.get(0).address())
+            .insecure()
+            .requestTimeout(Duration.ofMinutes(1))
+            .open()) {
+      assertContent(client.propose(number(most)), most);
+      assertContent(client.read(number(most)), most);
+      List<Integer> sizes = List.of(17 * MIB + 1, 3, MIB, 5000, 5 * MIB);
+      var together = sizes.stream().map(size -> client.propose(number(size))).toList();
+      for (int i = 0; i < sizes.size(); i++) {
+        assertContent(together.get(i), sizes.get(i));
+      }
+      assertThatThrownBy(() -> response(client.propose(number(most + 1))))
+          .hasCauseInstanceOf(ResponseLostException.class);
+    }
+  }
+
+  @Test
   void rp21_deliversLargeResponseOrReportsItsLoss() throws Exception {
     for (int i = 0; i < 3; i++) {
       start(Duration.ofMillis(500));
@@ -115,13 +164,14 @@ class LargePacketsTest {
       for (int i = 0; i < together.size(); i++) {
         assertThat(response(together.get(i))).hasSize(4 * MIB - i);
       }
-      CompletableFuture<byte[]> tooLarge = node.proposeAtMostOnce(number(5 * MIB));
+      assertContent(node.proposeAtMostOnce(number(5 * MIB)), 5 * MIB);
+      CompletableFuture<byte[]> tooLarge = node.proposeAtMostOnce(number(65 * MIB));
       if (node.status().role() == Role.LEADER) {
-        assertThat(response(tooLarge)).hasSize(5 * MIB);
+        assertThat(response(tooLarge)).hasSize(65 * MIB);
       } else {
         assertThatThrownBy(() -> response(tooLarge))
             .hasCauseInstanceOf(ResponseLostException.class)
-            .hasMessageContaining("5242880");
+            .hasMessageContaining("68157440");
         assertThat(node.events()).anyMatch(e -> e.kind() == NodeEvent.Kind.NO_RESULT);
       }
     }

@@ -92,7 +92,7 @@ abstract class TransportContract<T extends Transport> {
 
   private static Packet proposal(int bytes) {
     return new Packet.Proposals(
-        List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes])));
+        List.of(new Packet.Proposal(1, EntryType.COMMAND, new byte[bytes], 0)));
   }
 
   private static void assertClosesInTime(PacketTransport transport) throws IOException {

@@ -16,11 +16,18 @@ import java.util.Arrays;
  * RecordCodec}, but needs no reflection for commands, queries and their results.
  */
 public final class ClientCodec {
-  // The field numbers of raft.proto: RequestMessage, and ResponseMessage, which has no group
+  // The field numbers of raft.proto: RequestMessage and ResponseMessage
   private static final int ID = 1;
   private static final int CONTENT = 2;
   private static final int CHANNEL = 3;
+
+  // Only RequestMessage
   private static final int GROUP = 4;
+  private static final int MAX_RESULT_BYTES = 5;
+
+  // Only ResponseMessage
+  private static final int OFFSET = 4;
+  private static final int RESULT_BYTES = 5;
 
   // Propose
   private static final int PROPOSE_SESSION = 1;
@@ -49,7 +56,7 @@ public final class ClientCodec {
   private static final int VALUE_ENTRIES = 4;
 
   /** Room for the fields around a command, query or result, in bytes. */
-  private static final int HEAD_BYTES = 96;
+  private static final int HEAD_BYTES = 112;
 
   /** The group of the latest request, which the next one probably has, too. */
   private String group = "";
@@ -63,6 +70,7 @@ public final class ClientCodec {
       groupBytes = group.getBytes(StandardCharsets.UTF_8);
     }
     MessageWriter out = writer(message.request(), groupBytes.length);
+    out.number(MAX_RESULT_BYTES, message.maxResultBytes());
     out.data(GROUP, groupBytes);
     return finish(
         out, message.id(), ClientRequest.class, (Record) message.request(), message.channel());
@@ -71,6 +79,8 @@ public final class ClientCodec {
   /** Returns a response with its length field, in a buffer that needs no release. */
   public static ByteBuf encode(ClientMessage.Response message) {
     MessageWriter out = writer(message.response(), 0);
+    out.number(RESULT_BYTES, message.resultBytes());
+    out.number(OFFSET, message.offset());
     return finish(
         out, message.id(), ClientResponse.class, (Record) message.response(), message.channel());
   }
@@ -144,7 +154,11 @@ public final class ClientCodec {
       groupBytes = f.data;
     }
     return new ClientMessage.Request(
-        f.numbers[ID], (ClientRequest) f.nested, f.numbers[CHANNEL], group);
+        f.numbers[ID],
+        (ClientRequest) f.nested,
+        f.numbers[CHANNEL],
+        group,
+        f.numbers[MAX_RESULT_BYTES]);
   }
 
   /** Reads a response without its length field. */
@@ -152,7 +166,12 @@ public final class ClientCodec {
     Fields f =
         RecordCodec.decode(
             bytes, in -> new Fields().read(in, Fields.NONE, CONTENT, ClientResponse.class));
-    return new ClientMessage.Response(f.numbers[ID], (ClientResponse) f.nested, f.numbers[CHANNEL]);
+    return new ClientMessage.Response(
+        f.numbers[ID],
+        (ClientResponse) f.nested,
+        f.numbers[CHANNEL],
+        f.numbers[OFFSET],
+        f.numbers[RESULT_BYTES]);
   }
 
   static Object read(Class<?> type, CodedInputStream in) throws IOException {

@@ -32,8 +32,11 @@ public final class ClientMessage {
    * @param request the request, or null if only later releases know it
    * @param channel the client's number for a user of the connection
    * @param group the group that executes the request
+   * @param maxResultBytes the size up to which the client accepts the result in parts; 0 if it is
+   *     of a release that knows no parts
    */
-  public record Request(long id, ClientRequest request, long channel, String group) {
+  public record Request(
+      long id, ClientRequest request, long channel, String group, long maxResultBytes) {
     public Request {
       if (group.isEmpty() || group.length() > MAX_GROUP_BYTES / 3) { // else it is valid
         checkGroup(group);
@@ -47,8 +50,16 @@ public final class ClientMessage {
    * @param id the number of the request
    * @param response the response
    * @param channel the channel of the request
+   * @param offset the position of the response's part in the result
+   * @param resultBytes the size of the whole result if the response has a part of it, otherwise 0
    */
-  public record Response(long id, ClientResponse response, long channel) {
+  public record Response(
+      long id, ClientResponse response, long channel, long offset, long resultBytes) {
+    /** Creates a response that is complete. */
+    public Response(long id, ClientResponse response, long channel) {
+      this(id, response, channel, 0, 0);
+    }
+
     public Response {
       if (response == null) { // a response that only later releases know
         response =

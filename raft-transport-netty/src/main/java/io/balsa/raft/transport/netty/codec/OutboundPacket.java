@@ -21,7 +21,7 @@ public final class OutboundPacket {
   private static final int MAX_HEAD = 96;
 
   /** The maximum size of an item without its data. */
-  private static final int MAX_ITEM_HEAD = 48;
+  private static final int MAX_ITEM_HEAD = 64;
 
   private final long channel;
   private final Packet packet;
@@ -177,11 +177,14 @@ public final class OutboundPacket {
       out.number(PeerFields.ENTRY_TYPE, e.type().code());
       out.number(PeerFields.ENTRY_TERM, e.term());
     } else if (item instanceof Packet.Proposal p) {
+      out.number(PeerFields.PROPOSAL_MAX_RESULT_BYTES, p.maxResultBytes());
       out.data(PeerFields.PROPOSAL_COMMAND, p.command());
       out.number(PeerFields.PROPOSAL_TYPE, p.type().code());
       out.number(PeerFields.PROPOSAL_ID, p.id());
     } else {
       Packet.Outcome o = (Packet.Outcome) item;
+      out.number(PeerFields.OUTCOME_RESULT_BYTES, o.resultBytes());
+      out.number(PeerFields.OUTCOME_OFFSET, o.offset());
       out.data(PeerFields.OUTCOME_RESPONSE, o.response());
       out.number(PeerFields.OUTCOME_INDEX, o.index());
       out.number(PeerFields.OUTCOME_FAILURE, o.failure() == null ? 0 : o.failure().ordinal() + 1);

@@ -190,13 +190,23 @@ public final class PacketDecoder {
     if (type != EntryType.COMMAND && type != EntryType.SESSION) {
       throw new IllegalArgumentException("invalid type of a proposal: " + type);
     }
-    return new Packet.Proposal(item.numbers[PeerFields.PROPOSAL_ID], type, item.data);
+    return new Packet.Proposal(
+        item.numbers[PeerFields.PROPOSAL_ID],
+        type,
+        item.data,
+        item.numbers[PeerFields.PROPOSAL_MAX_RESULT_BYTES]);
   }
 
   private static Packet.Outcome outcome(Fields item) {
     long id = item.numbers[PeerFields.OUTCOME_ID];
     Failure failure = failure(item.numbers[PeerFields.OUTCOME_FAILURE]);
-    return new Packet.Outcome(id, failure, item.numbers[PeerFields.OUTCOME_INDEX], item.data);
+    return new Packet.Outcome(
+        id,
+        failure,
+        item.numbers[PeerFields.OUTCOME_INDEX],
+        item.data,
+        item.numbers[PeerFields.OUTCOME_OFFSET],
+        item.numbers[PeerFields.OUTCOME_RESULT_BYTES]);
   }
 
   /** Returns UNKNOWN for the failures of later releases, and null without a failure. */

@@ -35,12 +35,15 @@ final class PeerFields {
   static final int PROPOSAL_ID = 1;
   static final int PROPOSAL_TYPE = 2;
   static final int PROPOSAL_COMMAND = 3;
+  static final int PROPOSAL_MAX_RESULT_BYTES = 4;
 
   // Outcome
   static final int OUTCOME_ID = 1;
   static final int OUTCOME_FAILURE = 2;
   static final int OUTCOME_INDEX = 3;
   static final int OUTCOME_RESPONSE = 4;
+  static final int OUTCOME_OFFSET = 5;
+  static final int OUTCOME_RESULT_BYTES = 6;
 
   private PeerFields() {}
 }

@@ -98,7 +98,7 @@ class CodecTest {
     ByteBuf frame =
         Unpooled.wrappedBuffer(HexFormat.of().parseHex("0805" + "1203" + "fa0700" + "220167"));
     assertThat(new ClientCodec().decodeRequest(frame))
-        .isEqualTo(new ClientMessage.Request(5, null, 0, "g"));
+        .isEqualTo(new ClientMessage.Request(5, null, 0, "g", 0));
     ClientMessage.Response response = ClientCodec.decodeResponse(frame);
     assertThat(((ClientResponse.Failed) response.response()).failure()).isEqualTo(Failure.UNKNOWN);
   }

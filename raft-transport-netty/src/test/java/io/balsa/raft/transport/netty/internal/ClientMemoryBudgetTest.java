@@ -99,6 +99,22 @@ class ClientMemoryBudgetTest {
   }
 
   @Test
+  void sendsNoPartsToAClientThatAnnouncesNone() throws IOException {
+    try (TestNode node = node(128 * MIB, Duration.ofMinutes(10));
+        RawConnection old = RawConnection.with(node)) {
+      EchoService service = new EchoService(node);
+      old.send(Hello.ofClient(Hello.CLIENT)).answer();
+      service.resultBytes = 2 * MIB;
+      assertThat(old.ask("default", new ClientRequest.Read(new byte[1])))
+          .isInstanceOfSatisfying(
+              ClientResponse.Value.class, read -> assertThat(read.value()).hasSize(2 * MIB));
+      service.resultBytes = 17 * MIB;
+      assertThat(old.ask("default", new ClientRequest.Read(new byte[1])))
+          .isInstanceOf(ClientResponse.Failed.class);
+    }
+  }
+
+  @Test
   void tr03_operatorsConnectBesideCarelessClient() throws IOException {
     List<RawConnection> open = new ArrayList<>();
     try (TestNode node = node(MIB, Duration.ofMinutes(10))) {

@@ -108,7 +108,7 @@ public final class RandomRecords {
       long index = Math.min(m.configurationIndex(), m.index());
       return new SnapshotMetadata(m.id(), m.last(), index, m.configuration(), m.bytes());
     } else if (record instanceof Packet.Proposal p && p.type() != EntryType.COMMAND) {
-      return new Packet.Proposal(p.id(), EntryType.SESSION, p.command());
+      return new Packet.Proposal(p.id(), EntryType.SESSION, p.command(), p.maxResultBytes());
     }
     return record;
   }
