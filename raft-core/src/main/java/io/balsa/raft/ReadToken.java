@@ -1,6 +1,5 @@
 package io.balsa.raft;
 
-import io.balsa.raft.internal.support.InvalidInputException;
 import java.util.Objects;
 import java.util.UUID;
 

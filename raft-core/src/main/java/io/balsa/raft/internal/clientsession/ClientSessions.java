@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.clientsession;
 
+import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.Session;
@@ -7,7 +8,6 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.support.ApplicationFuture;
 import io.balsa.raft.internal.support.Deadlines;
-import io.balsa.raft.internal.support.InvalidInputException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,19 +2,20 @@ package io.balsa.raft.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
 import io.balsa.raft.coordination.Grant;
 import io.balsa.raft.coordination.LocalCoordination;
-import io.balsa.raft.internal.support.Rejections;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,12 +118,25 @@ class StarterTest {
       fail(kind).join();
     }
 
+    private static RuntimeException undecodable() {
+      RequestCodec<Integer, Integer> codec =
+          new RequestCodec<>(
+              request -> new byte[0],
+              bytes -> {
+                throw new IOException("card 4111");
+              },
+              result -> new byte[0],
+              bytes -> 0);
+      return catchThrowableOfType(
+          CommandRejectedException.class, () -> codec.execute(new byte[0], request -> request));
+    }
+
     private static RuntimeException failure(String kind) {
       return switch (kind) {
         case "refused" -> new NotExecutedException("no leader");
         case "invalid" -> NotExecutedException.permanent("For input string: card 4111");
         case "rejected" -> new CommandRejectedException("seat is required");
-        case "undecodable" -> Rejections.undecodable(new IOException("card 4111"));
+        case "undecodable" -> undecodable();
         case "foreign" -> new IllegalArgumentException("no such order");
         case "wrapped" -> new IllegalStateException(new NotExecutedException("no leader"));
         case "translated" ->
