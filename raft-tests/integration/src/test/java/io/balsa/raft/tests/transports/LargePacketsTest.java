@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands and responses that are too large for one frame, together or alone. */
 class LargePacketsTest {
   private static final int MIB = 1 << 20;
+  private static final int PERIOD = 251;
 
   /** A command of four bytes is a number n, and its response has n bytes. */
   private static final class SizedResponses implements StateMachine {
@@ -94,8 +95,11 @@ class LargePacketsTest {
   /** Has a period that does not divide the size of a part, so a misplaced part shows. */
   private static byte[] content(int size) {
     byte[] bytes = new byte[size];
-    for (int i = 0; i < size; i++) {
-      bytes[i] = (byte) (i % 251);
+    for (int i = 0; i < Math.min(size, PERIOD); i++) {
+      bytes[i] = (byte) i;
+    }
+    for (int done = PERIOD; done < size; done *= 2) {
+      System.arraycopy(bytes, 0, bytes, done, Math.min(done, size - done));
     }
     return bytes;
   }
@@ -132,6 +136,12 @@ class LargePacketsTest {
     int most = nodes.get(0).maxCommandBytes();
     for (RaftNode<?> node : nodes) {
       assertContent(node.propose(number(most)), most);
+      if (node.status().role() != Role.LEADER) {
+        assertThatThrownBy(() -> response(node.propose(number(most + 1))))
+            .hasCauseInstanceOf(ResponseLostException.class)
+            .hasMessageContaining("accepts at most");
+        assertThat(node.events()).anyMatch(e -> e.kind() == NodeEvent.Kind.NO_RESULT);
+      }
     }
     try (RaftClient client =
         RaftClient.builder(transports.get(0).address())
@@ -151,7 +161,7 @@ class LargePacketsTest {
   }
 
   @Test
-  void rp21_deliversLargeResponseOrReportsItsLoss() throws Exception {
+  void rp21_deliversLargeResponses() throws Exception {
     for (int i = 0; i < 3; i++) {
       start(Duration.ofMillis(500));
     }
@@ -165,15 +175,6 @@ class LargePacketsTest {
         assertThat(response(together.get(i))).hasSize(4 * MIB - i);
       }
       assertContent(node.proposeAtMostOnce(number(5 * MIB)), 5 * MIB);
-      CompletableFuture<byte[]> tooLarge = node.proposeAtMostOnce(number(65 * MIB));
-      if (node.status().role() == Role.LEADER) {
-        assertThat(response(tooLarge)).hasSize(65 * MIB);
-      } else {
-        assertThatThrownBy(() -> response(tooLarge))
-            .hasCauseInstanceOf(ResponseLostException.class)
-            .hasMessageContaining("68157440");
-        assertThat(node.events()).anyMatch(e -> e.kind() == NodeEvent.Kind.NO_RESULT);
-      }
     }
   }
 }
