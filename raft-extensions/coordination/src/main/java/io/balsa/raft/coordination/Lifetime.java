@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.InvalidInputException;
 import java.time.Duration;
 
 /** How long an entry of a {@link ClusterMap} exists, unless it is removed or replaced before. */
@@ -33,8 +34,7 @@ public final class Lifetime {
 
   static Duration check(String name, Duration time) {
     if (time.compareTo(SHORTEST) < 0 || time.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(
-          "the %s must be 1 ms to 365 days: %s".formatted(name, time));
+      throw new InvalidInputException("the %s must be 1 ms to 365 days: %s".formatted(name, time));
     }
     return time;
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
@@ -139,7 +140,7 @@ public final class MapUpdate {
 
   private static long checked(long version) {
     if (version < 1) {
-      throw new IllegalArgumentException("the version of an entry must be positive: " + version);
+      throw new InvalidInputException("the version of an entry must be positive: " + version);
     }
     return version;
   }

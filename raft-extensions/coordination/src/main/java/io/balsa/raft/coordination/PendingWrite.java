@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import static java.util.Objects.requireNonNull;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.coordination.CoordinationCommand.IfHeld;
@@ -47,7 +48,7 @@ final class PendingWrite {
     changes = inner instanceof Write write ? write : null;
     endsWithProcess = changes != null && changes.endsWithProcess();
     if (command instanceof IfHeld && this.command.length > IfHeld.MAX_BYTES) {
-      throw new IllegalArgumentException(
+      throw new InvalidInputException(
           "an update with ifHeld must have at most %d bytes: %d"
               .formatted(IfHeld.MAX_BYTES, this.command.length));
     }

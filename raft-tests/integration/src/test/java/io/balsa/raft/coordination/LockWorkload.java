@@ -203,7 +203,11 @@ public final class LockWorkload
     if (before.size() > (lock == SEMAPHORE ? PERMITS : 1)) {
       throw new AssertionError("lock %d has the holders %s".formatted(lock, before));
     }
-    return node.read(state -> { writes.check(state); return tokens(state, lock); })
+    return node.read(
+            state -> {
+              writes.check(state);
+              return tokens(state, lock);
+            })
         .thenApply(
             tokens -> {
               tokens.forEach(token -> writes.onGrant(lock, token));

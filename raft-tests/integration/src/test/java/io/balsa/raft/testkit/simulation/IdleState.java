@@ -70,6 +70,10 @@ final class IdleState {
           // the state machine and its decorators
           "RaftNode.modules",
           "ReplicatedStateMachine.modules",
+          // the entries of maps
+          "ChangeLog.changes",
+          "ChangeLog.removals",
+          "MapTable.bySession",
           // the kinds of log lines of one minute
           "LogLimiter.permitted",
           // snapshots of interrupted backups, for a minute
