@@ -63,6 +63,16 @@ class LateWriteTest {
   }
 
   @Test
+  void releaseWaitsForWritesThatWaitForTheImplicitSession() {
+    CompletableFuture<Grant> first = ann.lock("a").acquireAsync();
+    cluster.runUntil(() -> first.isDone() || ann.map("m").put("k", "without the lock").isDone());
+    CompletableFuture<Grant> second = bob.lock("a").acquireAsync();
+    CompletableFuture<Long> write = ann.map("m").put("k", "under the lock");
+    first.join().closeInBackground();
+    assertThat(cluster.result(write)).isLessThan(cluster.result(second).token());
+  }
+
+  @Test
   void writesKeepTheirOrderWithAnyLifetime() {
     for (Lifetime lifetime : new Lifetime[] {Lifetime.UNLIMITED, Lifetime.ofProcess()}) {
       Lifetime other = lifetime.isOfProcess() ? Lifetime.UNLIMITED : Lifetime.ofProcess();
