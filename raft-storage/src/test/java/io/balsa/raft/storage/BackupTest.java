@@ -9,6 +9,7 @@ import io.balsa.raft.StorageException;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.internal.protocol.SnapshotContent;
+import io.balsa.raft.internal.protocol.Succession;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.NodeStorage;
@@ -117,16 +118,15 @@ class BackupTest {
   /** Otherwise, a resource would refuse the fencing tokens of the second cluster. */
   @Test
   void laterRestoreBeginsAboveAllThatAnEarlierOneCanReach() throws IOException {
-    Backup backup = write();
+    LogPosition backup = write().snapshot().last();
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
-    LogPosition first = backup.firstPosition(now);
-    LogPosition second = backup.firstPosition(now.plusSeconds(60));
+    LogPosition first = Succession.firstPosition(backup, now);
+    LogPosition second = Succession.firstPosition(backup, now.plusSeconds(60));
     assertThat(second.index() - first.index()).isEqualTo(60_000_000);
     assertThat(second.term() - first.term()).isEqualTo(60);
     assertThat(second.index()).as("exact in JavaScript").isLessThan(1L << 53);
 
-    SnapshotMetadata later = new SnapshotMetadata(snapshot.id(), first, 1, MEMBERS, 100);
-    LogPosition wrongClock = new Backup(file, now, "g", 1, later).firstPosition(Instant.EPOCH);
+    LogPosition wrongClock = Succession.firstPosition(first, Instant.EPOCH);
     assertThat(wrongClock.index()).isGreaterThan(second.index());
     assertThat(wrongClock.term()).isGreaterThan(second.term());
   }

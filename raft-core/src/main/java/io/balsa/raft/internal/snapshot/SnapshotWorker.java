@@ -136,7 +136,8 @@ public final class SnapshotWorker {
     }
   }
 
-  private SnapshotMetadata write(Task.Take task) throws IOException {
+  /** Writes and publishes a capture. Other threads may call this only before the first poll. */
+  public SnapshotMetadata write(Task.Take task) throws IOException {
     closeReceiver();
     SnapshotMetadata plan = task.plan;
     try (SnapshotStore.Writer image =

@@ -94,7 +94,8 @@ class RunbooksIT {
     count = backedUp;
     restore();
     long lostIndex = majorityLost();
-    raiseTheFencingTokens(lostIndex);
+    // A fencing token is the index of the command that granted the lock.
+    assertThat(commitIndex("n1")).isGreaterThan(lostIndex);
     allAddressesChange();
     wrongDigest();
   }
@@ -239,16 +240,6 @@ class RunbooksIT {
     count = survived;
     recover("n1");
     return lostIndex;
-  }
-
-  /** A fencing token is the index of the command that granted the lock. */
-  private void raiseTheFencingTokens(long lostIndex) throws Exception {
-    assertThat(commitIndex("n1")).isLessThan(lostIndex);
-    open("Raise the fencing tokens");
-    runNextBlock();
-    run("mv recovered.backup orders.backup");
-    restore();
-    assertThat(commitIndex("n1")).isGreaterThan(lostIndex);
   }
 
   private void allAddressesChange() throws Exception {

@@ -2,7 +2,6 @@ package io.balsa.raft.tests.recovery;
 
 import static io.balsa.raft.tests.support.TestCluster.bytes;
 import static io.balsa.raft.tests.support.TestCluster.number;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftNode;
@@ -11,8 +10,6 @@ import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeStatus;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.storage.TestStorage;
-import io.balsa.raft.storage.internal.InspectedGroup;
-import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
@@ -120,11 +117,7 @@ class LostMajorityTest {
   }
 
   private void recover() throws IOException {
-    InspectedGroup group;
-    try (Inspection inspection = Inspection.open(dir.resolve("n1"))) {
-      group = inspection.groups().get(0);
-    }
-    group.replaceMembers("memory:1", UUID.randomUUID(), "recovered from the loss");
+    StoppedDirectory.recover(dir.resolve("n1"), "memory:1", UUID.randomUUID());
   }
 
   @Test
@@ -143,14 +136,14 @@ class LostMajorityTest {
   @Test
   void newNodesCopyLogOfSurvivor() throws Exception {
     loseMajority(false);
-    recover();
+    StoppedDirectory.recoverAndKeepLog(dir.resolve("n1"), "memory:1", UUID.randomUUID());
     joinTwoAndLoseTheSurvivor("n4", "n5");
   }
 
   @Test
   void newNodesRestoreSnapshotOfOldCluster() throws Exception {
     loseMajority(true);
-    recover();
+    StoppedDirectory.recoverAndKeepLog(dir.resolve("n1"), "memory:1", UUID.randomUUID());
     joinTwoAndLoseTheSurvivor("n4", "n5");
   }
 
@@ -226,22 +219,12 @@ class LostMajorityTest {
   }
 
   @Test
-  void logRecordsRecovery() throws Exception {
+  void nodeLogsReportOfRecovery() throws Exception {
     loseMajority(false);
     recover();
     startMember("n1");
     awaitLeader("n1");
-    stop("n1");
-    List<String> texts = new ArrayList<>();
-    try (Inspection inspection = Inspection.open(dir.resolve("n1"))) {
-      inspection
-          .groups()
-          .get(0)
-          .visit(
-              1,
-              Long.MAX_VALUE,
-              (entry, segment, offset) -> texts.add(new String(entry.data(), UTF_8)));
-    }
-    assertThat(texts).contains("recovered from the loss");
+    assertThat(nodes.get("n1").events())
+        .anyMatch(event -> event.text().equals("recovered from the loss"));
   }
 }

@@ -15,8 +15,6 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.TestStorage;
-import io.balsa.raft.storage.internal.InspectedGroup;
-import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.TestCluster;
 import java.io.ByteArrayInputStream;
@@ -133,12 +131,8 @@ class RestoredClusterTest {
     Member n2 = Member.parse("n2=memory:2");
     Backup.restoreAll(
         List.of(backup), survivor, Member.parse("n1=memory:1"), List.of(n2), (from, members) -> {});
-    InspectedGroup group;
-    try (Inspection inspection = Inspection.open(survivor)) {
-      group = inspection.groups().get(0);
-    }
     UUID cluster = UUID.randomUUID();
-    group.replaceMembers("memory:1", cluster, "recovered");
+    StoppedDirectory.recoverAndKeepLog(survivor, "memory:1", cluster);
 
     try (TestCluster recovered = new TestCluster(dir.resolve("new"), 2)) {
       Await.result(recovered.start("n1").ready());

@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.status.NodeStatus;
-import io.balsa.raft.storage.internal.InspectedGroup;
-import io.balsa.raft.storage.internal.Inspection;
 import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import io.balsa.raft.tests.support.TestCluster.Counter;
@@ -63,12 +61,8 @@ class UnnamedNodeTest {
     compact();
     cluster.close();
     cluster.loseDirectory("n2");
-    InspectedGroup group;
-    try (Inspection inspection = Inspection.open(cluster.directory("n1"))) {
-      group = inspection.groups().get(0);
-    }
     UUID recovered = new UUID(1, 1);
-    group.replaceMembers("n1:1", recovered, "recovered");
+    StoppedDirectory.recoverAndKeepLog(cluster.directory("n1"), "n1:1", recovered);
     cluster.result(restart("n1").ready());
 
     RaftNode<Counter> first = restart("n2");
