@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The records contain the persistent state of figure 3.1 of the dissertation: term, vote and
  * entries. The library encodes them, verifies their checksums, truncates the log and recovers it.
- * An implementation has one duty for safety: {@link #write} is atomic and durable.
+ * An implementation has two duties for safety: {@link #write} is atomic and durable, and <b>the
+ * storage fails rather than return to an earlier state</b>. The checksums cannot reveal a return,
+ * because the earlier state was valid, but the node would forget its votes and acknowledgements. So
+ * a database must neither drop writes to get past a corruption, nor fail over to an asynchronous
+ * standby.
  *
  * <ul>
  *   <li><b>Threads.</b> All methods may block. Several threads may call {@link #read} while the
@@ -38,7 +42,8 @@ public interface LogStorage {
    * #close}. The records that {@link #read} then returns must be durable, including those of a
    * write that had not returned.
    *
-   * @throws Exception if the storage cannot be opened; it must hold no resources in this case
+   * @throws Exception if the storage cannot be opened, or has lost a write that had returned; it
+   *     must hold no resources in this case
    */
   void open() throws Exception;
 
