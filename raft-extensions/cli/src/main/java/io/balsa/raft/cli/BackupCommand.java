@@ -6,6 +6,7 @@ import io.balsa.raft.cli.offline.BackupDirectory;
 import io.balsa.raft.cli.output.ExitCode;
 import io.balsa.raft.cli.output.Output;
 import io.balsa.raft.client.RaftAdmin;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
 import io.balsa.raft.storage.Backup;
 import java.io.FilterOutputStream;
@@ -32,6 +33,7 @@ import picocli.CommandLine.ParentCommand;
     description = {
       "Writes the state of all groups of the given nodes, or of the group of --group.",
       "One group needs a new file, a pipe or the standard output. Several groups get a new directory.",
+      "The state comes from one of the given nodes, a follower if possible.",
       "The backup contains all commands that were acknowledged before this command started."
     })
 final class BackupCommand implements Callable<Integer> {
@@ -64,14 +66,15 @@ final class BackupCommand implements Callable<Integer> {
       } else if (groups.size() > 1) {
         return writeDirectory(sources);
       }
-      RaftAdmin admin = sources.open(groups.get(0));
+      BackupSources.Source source = sources.open(groups.get(0));
       if (connection.namedGroup() == null) {
         sources.unreachable().forEach(balsa.err::println);
       }
       if (isStream) {
-        writeStream(admin);
+        writeStream(source.admin());
+        balsa.err.println("the backup comes from node " + source.node());
       } else {
-        show(file, write(admin, file), output);
+        show(file, write(source.admin(), file), source.node(), output);
       }
       return ExitCode.OK;
     }
@@ -101,9 +104,10 @@ final class BackupCommand implements Callable<Integer> {
     for (int i = 1; i <= groups.size(); i++) {
       String group = groups.get(i - 1);
       try {
-        Backup backup = write(sources.open(group), directory.file(i, group));
+        BackupSources.Source source = sources.open(group);
+        Backup backup = write(source.admin(), directory.file(i, group));
         directory.add(backup);
-        showProgress(i, groups.size(), "saved", backup, output);
+        showProgress(i, groups.size(), "saved", backup, source.node(), output);
         saved++;
       } catch (RaftException | CompletionException | StorageException e) {
         Throwable cause = e instanceof CompletionException ? e.getCause() : e;
@@ -165,19 +169,28 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  /** Prints one line for a backup of many. */
-  static void showProgress(int number, int count, String verb, Backup backup, Output output) {
-    output.print(
+  /**
+   * Prints one line for a backup of many.
+   *
+   * @param source the node that has supplied the backup, or null if it is unknown
+   */
+  static void showProgress(
+      int number, int count, String verb, Backup backup, NodeId source, Output output) {
+    String line =
         "%d/%d %s %s: %d bytes of %s"
             .formatted(
-                number, count, verb, backup.group(), backup.snapshot().bytes(), backup.time()),
-        fields(backup));
+                number, count, verb, backup.group(), backup.snapshot().bytes(), backup.time());
+    output.print(source == null ? line : line + " from node " + source, fields(backup, source));
   }
 
-  /** Prints the description of a backup. */
-  static void show(Path file, Backup backup, Output output) {
+  /**
+   * Prints the description of a backup.
+   *
+   * @param source the node that has supplied the backup, or null if it is unknown
+   */
+  static void show(Path file, Backup backup, NodeId source, Output output) {
     Map<String, Object> fields = new LinkedHashMap<>(Map.of("file", file.toString()));
-    fields.putAll(fields(backup));
+    fields.putAll(fields(backup, source));
     if (output.isJson()) {
       output.print("", fields);
     } else {
@@ -188,11 +201,14 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private static Map<String, Object> fields(Backup backup) {
+  private static Map<String, Object> fields(Backup backup, NodeId source) {
     SnapshotMetadata snapshot = backup.snapshot();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("time", backup.time().toString());
     fields.put("group", backup.group());
+    if (source != null) {
+      fields.put("node", source.value());
+    }
     fields.put("cluster", String.valueOf(snapshot.configuration().clusterId()));
     fields.put(
         "members", snapshot.configuration().members().stream().map(String::valueOf).toList());

@@ -4,26 +4,26 @@ import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.view.Failures;
 import io.balsa.raft.client.RaftAdmin;
-import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.GroupSummary;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Finds the groups for a backup, and a replica of each. Has one connection to each node. */
+/**
+ * Finds the groups for a backup, and a replica of each. Has one connection to each node of the
+ * option, and asks no other node, because replicas can differ.
+ */
 final class BackupSources implements AutoCloseable {
   /** A replica, and the address at which its node has responded. */
   private record Replica(String address, GroupSummary summary) {
@@ -32,27 +32,28 @@ final class BackupSources implements AutoCloseable {
     }
   }
 
+  /** The connection to the replica that supplies a backup. */
+  record Source(NodeId node, RaftAdmin admin) {}
+
   private final Connection connection;
   private final Map<String, RaftAdmin> admins = new HashMap<>();
   private final Map<String, RaftException> failures = new LinkedHashMap<>();
 
-  /** The replicas by group: on the nodes of the option, and on the other members. */
+  /** The replicas by group. */
   private SortedMap<String, List<Replica>> named;
-
-  private SortedMap<String, List<Replica>> others;
 
   BackupSources(Connection connection) {
     this.connection = connection;
   }
 
   /**
-   * Asks the nodes of the option for their groups, and then the other members of these groups.
+   * Asks the nodes of the option for their groups.
    *
    * @param only the name of a group, or null for all groups
    * @throws RaftException if no node responds, or there is no such group
    */
   void find(String only) {
-    named = ask(connection.nodes(), failures);
+    named = ask();
     if (failures.size() == admins.size()) {
       throw Failures.noResponse(failures.values());
     } else if (named.isEmpty()) {
@@ -62,22 +63,11 @@ final class BackupSources implements AutoCloseable {
           "the nodes do not run group %s, but %s. Check --group".formatted(only, groups()));
     }
     named.keySet().removeIf(group -> only != null && !group.equals(only));
-    Set<String> addresses = new LinkedHashSet<>();
-    for (List<Replica> replicas : named.values()) {
-      for (Member member : replicas.get(0).summary.configuration().members()) {
-        if (replicas.stream().noneMatch(replica -> replica.summary.node().equals(member.id()))) {
-          addresses.add(member.address());
-        }
-      }
-    }
-    addresses.removeAll(admins.keySet());
-    others = ask(addresses, new HashMap<>()); // perhaps only their own network reaches them
   }
 
-  private SortedMap<String, List<Replica>> ask(
-      Collection<String> addresses, Map<String, RaftException> failed) {
+  private SortedMap<String, List<Replica>> ask() {
     Map<String, CompletableFuture<List<GroupSummary>>> responses = new LinkedHashMap<>();
-    for (String address : addresses) {
+    for (String address : connection.nodes()) {
       // The name of the group does not matter for this request.
       RaftAdmin admin = admins.computeIfAbsent(address, key -> connection.open(key, "default"));
       responses.put(address, admin.groups());
@@ -94,7 +84,7 @@ final class BackupSources implements AutoCloseable {
         if (!(e.getCause() instanceof RaftException failure)) {
           throw e;
         }
-        failed.put(address, failure);
+        failures.put(address, failure);
       }
     }
     return found;
@@ -113,23 +103,22 @@ final class BackupSources implements AutoCloseable {
   }
 
   /**
-   * Returns the connection to a replica, which {@link #close} closes. Prefers a follower, so that
-   * the leader keeps its time for commands.
+   * Returns a replica, whose connection {@link #close} closes. Prefers a follower, so that the
+   * leader keeps its time for commands.
    *
    * @throws NotExecutedException if no replica is ready, or two clusters have this name
    */
-  RaftAdmin open(String group) {
-    List<Replica> replicas = new ArrayList<>(named.get(group));
+  Source open(String group) {
+    List<Replica> replicas = named.get(group);
     UUID cluster = cluster(group, replicas);
     String problem = replicas.get(0).summary.problem();
-    replicas.addAll(others.getOrDefault(group, List.of()));
     Replica source =
         replicas.stream()
             .filter(replica -> cluster != null && cluster.equals(replica.cluster()))
             .filter(replica -> replica.summary.ready().ok() || leads(replica))
             .min(Comparator.comparing(BackupSources::leads))
             .orElseThrow(() -> new NotExecutedException(problem + ". See balsa status"));
-    return admins.get(source.address).group(group);
+    return new Source(source.summary.node(), admins.get(source.address).group(group));
   }
 
   private static boolean leads(Replica replica) {

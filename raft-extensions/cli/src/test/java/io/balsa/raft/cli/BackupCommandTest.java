@@ -97,14 +97,38 @@ class BackupCommandTest {
     assertRefused(balsa(restore), "has the data of a node");
   }
 
-  @Test
-  void readsFromFollower() {
+  private static RaftNode<?> leader() {
     RaftNode<?> any = cluster.node("n1");
     any.proposeAtMostOnce("first".getBytes(UTF_8)).join();
-    RaftNode<?> leader = cluster.node(any.status().leader().value());
+    return cluster.node(any.status().leader().value());
+  }
+
+  @Test
+  void prefersAFollowerAmongTheNamedNodes() {
+    RaftNode<?> leader = leader();
+    String id = leader.status().id().value();
+    String follower = id.equals("n2") ? "n3" : "n2";
     long before = leader.status().snapshotIndex();
-    backUp();
+    String nodes = cluster.address(id) + "," + cluster.address(follower);
+
+    Result backup = balsa("backup", work.resolve("backup"), "--nodes", nodes, "--json");
+
+    assertThat(backup.out).contains("\"node\":\"" + follower + "\"");
     assertThat(leader.status().snapshotIndex()).isEqualTo(before);
+  }
+
+  @Test
+  void readsTheLeaderIfItIsTheOnlyNamedNodeAndSaysSo() throws IOException {
+    RaftNode<?> leader = leader();
+    String id = leader.status().id().value();
+    Path file = work.resolve("backup");
+
+    Result backup = balsa("backup", file, "--nodes", cluster.address(id));
+
+    assertThat(backup.out).containsPattern("node +" + id);
+    long index = Backup.read(file).snapshot().index();
+    LocalHosts.await(() -> leader.status().snapshotIndex() == index, "the leader has taken it");
+    assertThat(balsa("backup", "-", "--nodes", cluster.address(id)).err).contains("node " + id);
   }
 
   /** Keeps its state on disk, here in memory, so that its node needs no image of it. */

@@ -64,7 +64,6 @@ class MultiRaftRunbooksTest {
 
     open("The replicas differ");
     run(blocks.remove());
-    run(blocks.remove());
 
     open("Restore one group");
     hosts.balsa(OK, "groups delete --yes " + GROUP);

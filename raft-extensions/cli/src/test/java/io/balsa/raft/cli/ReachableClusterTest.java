@@ -146,6 +146,7 @@ class ReachableClusterTest {
     assertThat(balsa(ExitCode.NO, "status", allNodes())).contains("STATES_DIFFER");
     balsa(ExitCode.OK, "can-stop", "n3", "--wait=120", allNodes());
 
+    balsa(ExitCode.OK, "leader", "transfer", "n3", allNodes());
     String backup = directory.resolve("chosen.backup").toString();
     balsa(ExitCode.OK, "backup", backup, "--nodes=" + address("n3"));
     stopAll();
