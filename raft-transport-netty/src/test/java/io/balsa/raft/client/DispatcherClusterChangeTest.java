@@ -2,11 +2,14 @@ package io.balsa.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.ReadToken;
 import io.balsa.raft.SessionLostException;
+import io.balsa.raft.Staleness;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
+import io.balsa.raft.internal.protocol.Succession;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.TestNode;
@@ -16,6 +19,11 @@ import org.junit.jupiter.api.Test;
 
 /** A client finds another cluster at its addresses. */
 class DispatcherClusterChangeTest extends DispatcherFixture {
+  private static final UUID UNRELATED = new UUID(3, 4);
+  private static final UUID SUCCESSOR = Succession.clusterId(TestNode.CLUSTER, UNRELATED);
+
+  private UUID otherCluster = SUCCESSOR;
+
   /** A host can delete a group and create it again, while the connection stays open. */
   @Test
   void noticesAnotherClusterOnTheSameConnection() {
@@ -31,12 +39,12 @@ class DispatcherClusterChangeTest extends DispatcherFixture {
     }
     respond(new ClientResponse.Value(new byte[0], 3));
 
-    assertThat(client.token()).isEqualTo(new ReadToken(new UUID(3, 4), 3));
+    assertThat(client.token()).isEqualTo(new ReadToken(SUCCESSOR, 3));
   }
 
-  private static ClientResponse.Status statusOfAnotherCluster() {
+  private ClientResponse.Status statusOfAnotherCluster() {
     ClientResponse.Status same = status("b", "b");
-    Configuration other = Configurations.withClusterId(same.configuration(), new UUID(3, 4));
+    Configuration other = Configurations.withClusterId(same.configuration(), otherCluster);
     return new ClientResponse.Status(same.node(), same.leader(), 1, 1, other);
   }
 
@@ -56,6 +64,7 @@ class DispatcherClusterChangeTest extends DispatcherFixture {
   /** After a recovery, a lost machine has returned with its old directory. */
   @Test
   void newClientLeavesAClusterThatHasNeverReportedALeader() {
+    otherCluster = UNRELATED;
     propose();
     readWhen();
     leaveNodeThatNames(null);
@@ -66,6 +75,72 @@ class DispatcherClusterChangeTest extends DispatcherFixture {
     assertThat(connector.sent).hasSize(2);
     assertThat(results).isEmpty();
     assertThat(warnings).isEmpty();
+  }
+
+  /** Lets an unrelated cluster respond at one address and no node at the others, until a result. */
+  private void assertRefusesUnrelatedCluster() {
+    otherCluster = UNRELATED;
+    int attempts = connector.connects.size();
+    connector.client.onDisconnected("test");
+    while (results.isEmpty()) {
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
+      if (connector.connects.size() == attempts) {
+        advance(Duration.ofMillis(10));
+        continue;
+      }
+      attempts = connector.connects.size();
+      if (connector.last().equals("b:1")) {
+        findAnotherCluster();
+        assertThat(connector.sent).isEmpty();
+      } else {
+        connector.client.onDisconnected("connection refused");
+      }
+    }
+    assertThat(results)
+        .singleElement()
+        .isInstanceOf(NotExecutedException.class)
+        .asString()
+        .contains("b:1", "unrelated cluster " + UNRELATED, TestNode.CLUSTER.toString());
+  }
+
+  @Test
+  void neverUsesAnUnrelatedCluster() {
+    read(TIMEOUT);
+    connect("a");
+
+    assertRefusesUnrelatedCluster();
+  }
+
+  /** Stale reads need no leader. */
+  @Test
+  void staysWithAClusterWhoseStateItHasRead() {
+    var stale = client.staleRead(Staleness.any(), new byte[] {1});
+    connect(null);
+    respond(new ClientResponse.Value(new byte[0], 100));
+    assertThat(stale).isCompleted();
+    read(TIMEOUT);
+
+    assertRefusesUnrelatedCluster();
+  }
+
+  /** A host has lost its disk, and its new creation of the group gives way to the existing one. */
+  @Test
+  void leavesAnUnfinishedCreationAlthoughItHasReadItsState() {
+    otherCluster = UNRELATED;
+    ClientResponse.Status a = status("a", null);
+    Configuration founding = Configurations.foundedBy(a.configuration(), a.node());
+    var stale = client.staleRead(Staleness.any(), new byte[] {1});
+    connector.client.onConnected();
+    respond(new ClientResponse.Status(a.node(), null, 1, 1, founding));
+    respond(new ClientResponse.Value(new byte[0], 1));
+    assertThat(stale).isCompleted();
+    read(TIMEOUT);
+    connector.client.onDisconnected("test");
+
+    findAnotherCluster();
+    respond(new ClientResponse.Value(new byte[0], 3));
+
+    assertThat(client.token()).isEqualTo(new ReadToken(UNRELATED, 3));
   }
 
   /** The address of a stopped node is reused, and the last node of the cluster has no leader. */

@@ -22,6 +22,9 @@ public final class Departures {
   /** The traces: the id of the cluster that has moved away, by group. */
   private final Map<String, UUID> moved = new ConcurrentHashMap<>();
 
+  /** The latest known cluster of each name that was deleted or has moved away. */
+  private final Map<String, UUID> predecessors = new ConcurrentHashMap<>();
+
   /** Creates the set from the stored departures, the oldest first. */
   public Departures(List<Departure> stored) {
     stored.forEach(this::add);
@@ -35,9 +38,13 @@ public final class Departures {
     } else {
       deletedNames.remove(departure.group());
     }
+    boolean namesCluster = !departure.clusterId().equals(new UUID(0, 0));
+    if (namesCluster && departure.kind() != Kind.ABANDONED) {
+      predecessors.put(departure.group(), departure.clusterId());
+    }
     if (departure.kind() == Kind.MOVED) {
       moved.put(departure.group(), departure.clusterId());
-    } else if (!departure.clusterId().equals(new UUID(0, 0))) {
+    } else if (namesCluster) {
       // Joining nodes have this cluster id, too, so a tombstone for it would apply to them.
       tombstones.add(departure);
     }
@@ -56,6 +63,11 @@ public final class Departures {
   /** Returns whether the latest departure of a name is a deletion. */
   public boolean endsWithDeletion(String group) {
     return deletedNames.contains(group);
+  }
+
+  /** Returns the cluster that a new group with this name replaces, or null. */
+  public UUID predecessor(String group) {
+    return predecessors.get(group);
   }
 
   /** Returns the cluster with this name that has left, and may run elsewhere, or null. */

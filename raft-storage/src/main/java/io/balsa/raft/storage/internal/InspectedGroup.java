@@ -7,6 +7,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
 import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.environment.Environment;
+import io.balsa.raft.internal.protocol.Succession;
 import io.balsa.raft.internal.store.Identity;
 import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.store.NodeStorage;
@@ -198,6 +199,16 @@ public final class InspectedGroup {
         next = run.last() + 1;
       }
     }
+  }
+
+  /**
+   * Returns the id of a new cluster that the clients of this group follow.
+   *
+   * @param unique a random id
+   * @return the id
+   */
+  public UUID successor(UUID unique) {
+    return Succession.clusterId(identity().clusterId(), unique);
   }
 
   /**

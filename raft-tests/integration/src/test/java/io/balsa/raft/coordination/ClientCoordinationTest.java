@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandRejectedException;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.Transport;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -83,19 +81,6 @@ class ClientCoordinationTest extends CoordinationTest {
     awaitClaims("lock/a", 2);
     first.close();
     assertThat(next.get().isValid()).isTrue();
-  }
-
-  /** The new cluster has passed the index of the watch, and has used the same versions. */
-  @Test
-  void copyFollowsAClusterThatHasReplacedTheOldOne() throws Exception {
-    Coordination.of(nodes.get(0)).map("m").update().put("a", "old").put("b", "old").execute().get();
-    Map<String, String> copy = Coordination.connect(clients.get(0)).map("m").localCopy().get();
-    assertThat(copy).containsOnlyKeys("a", "b");
-    nodes.forEach(RaftNode::close);
-    nodes.clear();
-    startNodes();
-    Coordination.of(nodes.get(0)).map("m").put("a", "new").get();
-    Await.until("the copy follows the new cluster", () -> copy.equals(Map.of("a", "new")));
   }
 
   /** The task of the holder may still run. */

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery of a cluster from one node, after a confirmation only. */
 class ClusterRecoveryTest {
-  private static final UUID NEW = new UUID(5, 6);
+  private static final UUID RANDOM = new UUID(5, 6);
+
+  /** Has the upper half of the old id. */
+  private static final UUID NEW = new UUID(3, 6);
 
   @TempDir Path parent;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -56,7 +59,7 @@ class ClusterRecoveryTest {
         null,
         new FactPrinter(new PrintStream(out, true), json),
         new PrintStream(err, true),
-        new ClusterRecovery.Context(in, user, Instant.parse("2026-03-04T05:06:07Z"), NEW));
+        new ClusterRecovery.Context(in, user, Instant.parse("2026-03-04T05:06:07Z"), RANDOM));
   }
 
   private int take(Path taken) {

@@ -65,6 +65,7 @@ final class IdleState {
           // the groups that have left a host
           "DepartureFile.departures",
           "Departures.deletedNames",
+          "Departures.predecessors",
           "Departures.moved",
           "Departures.tombstones",
           // the state machine and its decorators

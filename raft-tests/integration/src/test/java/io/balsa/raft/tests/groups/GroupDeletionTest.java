@@ -1,5 +1,7 @@
 package io.balsa.raft.tests.groups;
 
+import static io.balsa.raft.internal.protocol.Succession.areRelated;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +63,37 @@ class GroupDeletionTest extends GroupLifecycleFixture {
     start(3);
     result(hosts.get(1).createGroup(G, members(1, 2, 3)).propose(TestCluster.bytes(42)));
     assertRunsOn(1, 2, 3);
+  }
+
+  private UUID clusterId(int host) {
+    return requireNonNull(node(host).status().configuration().clusterId());
+  }
+
+  /** Running clients follow only a related cluster. */
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void groupThatIsCreatedAgainIsRelatedToTheDeletedOne(boolean hasMovedAway, boolean restarts)
+      throws IOException {
+    startWithGroup();
+    UUID deleted = clusterId(1);
+    if (hasMovedAway) {
+      moveTo(1, 1, 2);
+      runFor(30);
+    }
+    hosts.get(1).deleteGroup(G);
+    hosts.get(3).purgeGroup(G);
+    runFor(5);
+    if (restarts) {
+      stop(3);
+      start(3);
+    }
+
+    result(hosts.get(3).createGroup(G, members(1, 2, 3)).ready());
+    RaftNode<Counter> other = hosts.get(3).createGroup("other", members(1, 2, 3));
+    result(other.ready());
+
+    assertThat(clusterId(3)).isNotEqualTo(deleted).matches(id -> areRelated(id, deleted));
+    assertThat(other.status().configuration().clusterId()).matches(id -> !areRelated(id, deleted));
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.balsa.raft.Staleness;
 import io.balsa.raft.client.ClusterStatus;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
+import io.balsa.raft.storage.Backup;
 import io.balsa.raft.tests.support.ServedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -245,18 +246,17 @@ class RaftClientTest {
     }
   }
 
-  /**
-   * The new cluster could give the same session number to another client, and return its results.
-   */
+  /** The restored cluster may have an older state of the session, or none. */
   @Test
   void cl12_sessionDoesNotContinueInAnotherCluster() throws Exception {
     try (ServedCluster cluster = new ServedCluster(dir, 1);
         RaftClient old = cluster.client().open();
         RaftClient fresh = cluster.client().open()) {
       cluster.startAll();
+      Backup empty = cluster.backUp();
       assertOnce(old.withTimeout(LONG).propose(ServedCluster.bytes(1)));
       cluster.stopAll();
-      cluster.loseDirectories();
+      cluster.restore(empty);
       cluster.startAll();
       assertOnce(fresh.withTimeout(LONG).propose(ServedCluster.bytes(2)));
       assertOnce(fresh.withTimeout(LONG).propose(ServedCluster.bytes(3)));

@@ -1,13 +1,18 @@
 package io.balsa.raft.tests.support;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.cli.Balsa;
 import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.examples.demo.FreePorts;
+import io.balsa.raft.model.Member;
 import io.balsa.raft.model.Role;
+import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.FileStorage;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.ByteArrayInputStream;
@@ -141,9 +146,19 @@ public final class ServedCluster implements AutoCloseable {
     List.copyOf(nodes.keySet()).forEach(this::stop);
   }
 
-  /** Nodes started from now on have empty directories and bootstrap another cluster. */
-  public void loseDirectories() {
+  /** Takes a backup of the first node. */
+  public Backup backUp() throws IOException {
+    Path file = dir.resolve("backup");
+    node(0).ready().join();
+    assertThat(Balsa.run(System.out, System.err, "backup", "" + file, "--nodes", addresses.get(0)))
+        .isZero();
+    return Backup.read(file);
+  }
+
+  /** Nodes started from now on have new directories, and the first one has the backup. */
+  public void restore(Backup backup) throws IOException {
     dir = dir.resolve("next");
+    backup.restore(dir.resolve("n0"), Member.parse("n0=" + addresses.get(0)));
   }
 
   /** Returns the index of the leader, or -1. */
