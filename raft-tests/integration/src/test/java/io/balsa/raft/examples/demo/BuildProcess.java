@@ -134,10 +134,14 @@ final class BuildProcess {
     Optional<String> line = logLine(FAILURE);
     if (line.isPresent() || !isAlive) {
       return line.or(() -> Optional.of("the process has exited"));
+    }
+    Optional<NodeStatus.Health> harmful = health().filter(h -> !HARMLESS.contains(h.state()));
+    if (harmful.isPresent()) { // first, because a failed node refuses the next request
+      return harmful.map(BuildProcess::describe);
     } else if (admin != null && administer(RaftAdmin::metrics).differentResults() > 0) {
       return Optional.of("replicas have differed at a checkpoint. " + describe(status().health()));
     }
-    return health().filter(h -> !HARMLESS.contains(h.state())).map(BuildProcess::describe);
+    return Optional.empty();
   }
 
   private Optional<NodeStatus.Health> health() throws IOException {
