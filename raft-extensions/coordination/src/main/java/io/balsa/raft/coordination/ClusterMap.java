@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  * loss fails with a {@link GrantLostException} if its thread is the one of {@link ClusterLock#run},
  * {@link Election#whenElected} or {@link ClusterLock#asLock}. On other threads, and against a
  * {@linkplain Coordination#revoke revocation}, use {@link MapUpdate#ifHeld}.
+ *
+ * <p>To that end, all writes of a process that holds a lock or an election use the session of its
+ * locks. They fail if that session ends, perhaps with a {@link io.balsa.raft.SessionLostException},
+ * and its requests for locks queue behind them. Give bulk writes that need no lock a {@link
+ * Coordination} of their own.
  */
 public final class ClusterMap {
   private final RequestSender sender;

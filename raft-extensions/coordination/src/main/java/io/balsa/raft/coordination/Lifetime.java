@@ -50,8 +50,8 @@ public final class Lifetime {
    * not notice that, and writes a removed entry again only after the loss of its session. To remove
    * the entry forever, remove it through the same {@code Coordination}.
    *
-   * <p>An entry is not written again if its write needed a grant that has been lost since: that of
-   * a task or an owner on the writing thread, or that of {@link MapUpdate#ifHeld}.
+   * <p>An entry that belongs to a lock is not written again: one with {@link MapUpdate#ifHeld}, and
+   * one whose thread had acquired a lock, or was running its task, if that lock was then lost.
    *
    * @return the lifetime
    */

@@ -11,6 +11,8 @@ import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,24 +36,41 @@ final class PendingWrite {
 
   private final boolean endsWithProcess;
 
+  /** Whether to write the entries of the process again after the loss of their session. */
+  private final BooleanSupplier isRestorable;
+
   /** The session of the holder that has begun the write, or else the one that has taken it. */
   private @Nullable GrantSession session;
 
   /** A thread for which other requests wait, so that it must not run callbacks. */
   private volatile @Nullable Thread busyThread;
 
-  PendingWrite(RequestSender sender, CoordinationCommand command, List<Grant> grants) {
+  PendingWrite(RequestSender sender, CoordinationCommand command, List<Grant> conditions) {
     this.sender = sender;
     this.command = CoordinationCommand.CODEC.encode(command);
-    this.grants = grants;
+    List<Grant> ofThread = sender.threadGrants().unclosed();
+    grants =
+        conditions.isEmpty()
+            ? ofThread
+            : Stream.concat(ofThread.stream(), conditions.stream()).toList();
     CoordinationCommand inner = command instanceof IfHeld ifHeld ? ifHeld.write() : command;
     changes = inner instanceof Write write ? write : null;
     endsWithProcess = changes != null && changes.endsWithProcess();
+    isRestorable =
+        endsWithProcess && conditions.isEmpty()
+            ? restorability(ofThread, sender.threadGrants().acquired())
+            : () -> false;
     if (command instanceof IfHeld && this.command.length > IfHeld.MAX_BYTES) {
       throw new InvalidInputException(
           "an update with ifHeld must have at most %d bytes: %d"
               .formatted(IfHeld.MAX_BYTES, this.command.length));
     }
+  }
+
+  /** The key of an entry that was written for a lock may belong to the next holder by then. */
+  private static BooleanSupplier restorability(List<Grant> ofThread, @Nullable Grant acquired) {
+    return () ->
+        ofThread.stream().noneMatch(Grant::isLost) && (acquired == null || !acquired.isLost());
   }
 
   /**
@@ -126,7 +145,7 @@ final class PendingWrite {
       return;
     }
     if (changes != null && outcome.status() == Status.DONE) {
-      sender.processEntries().written(changes, outcome.value(), grants);
+      sender.processEntries().written(changes, outcome.value(), isRestorable);
     }
     restoreIfSessionHasEnded();
     finish(() -> result.complete(outcome));

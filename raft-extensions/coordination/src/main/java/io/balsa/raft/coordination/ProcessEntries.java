@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,14 +42,14 @@ final class ProcessEntries {
    * The latest acknowledged write of an entry.
    *
    * @param cluster the cluster to which the version belongs
-   * @param grants the grants under which the entry was written
+   * @param isRestorable false if the entry has ended with a grant
    * @param restored the latest restoration, or null
    */
   private record LatestWrite(
       @Nullable String value,
       Object cluster,
       long version,
-      List<Grant> grants,
+      BooleanSupplier isRestorable,
       @Nullable Restored restored) {}
 
   private record Restored(long version, GrantSession session) {}
@@ -130,7 +131,7 @@ final class ProcessEntries {
   }
 
   /** Records the changes of this process. */
-  void written(Write write, long version, List<Grant> grants) {
+  void written(Write write, long version, BooleanSupplier isRestorable) {
     Object cluster = sender.access().clusterId();
     for (Change change : write.changes()) {
       Key key = new Key(write.map(), change.key());
@@ -140,7 +141,7 @@ final class ProcessEntries {
         if (before != null && before.cluster.equals(cluster) && before.version > version) {
           continue;
         } else if (change.lifetime().isOfProcess()) {
-          entries.put(key, new LatestWrite(change.value(), cluster, version, grants, null));
+          entries.put(key, new LatestWrite(change.value(), cluster, version, isRestorable, null));
         } else {
           entries.remove(key);
         }
@@ -220,8 +221,8 @@ final class ProcessEntries {
 
   private CompletableFuture<@Nullable Void> restore(Key key, long expected, GrantSession open) {
     LatestWrite latest = entries.get(key);
-    if (latest != null && latest.grants.stream().anyMatch(Grant::isLost)) {
-      replace(key, latest, null); // the key may belong to the next holder
+    if (latest != null && !latest.isRestorable.getAsBoolean()) {
+      replace(key, latest, null);
       return CompletableFuture.completedFuture(null);
     } else if (latest == null) {
       return CompletableFuture.completedFuture(null);
@@ -239,7 +240,11 @@ final class ProcessEntries {
                   key,
                   latest,
                   new LatestWrite(
-                      latest.value, latest.cluster, latest.version, latest.grants, restored))) {
+                      latest.value,
+                      latest.cluster,
+                      latest.version,
+                      latest.isRestorable,
+                      restored))) {
                 undo(key, restored);
               }
               return CompletableFuture.completedFuture(null);

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.lang.ref.WeakReference;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,10 +8,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The grants that belong to a thread: those of its running tasks, and those that it owns through
- * {@link ClusterLock#asLock}. Other grants can pass from thread to thread, so they are not here.
+ * {@link ClusterLock#asLock}. Other grants can pass from thread to thread, so their loss refuses no
+ * write.
  */
 final class ThreadGrants {
   private final ThreadLocal<@Nullable Set<Grant>> ofThread = new ThreadLocal<>();
+
+  /** The outermost grant that a thread has acquired itself. Weak, because nothing removes it. */
+  private final ThreadLocal<@Nullable WeakReference<Grant>> acquired = new ThreadLocal<>();
+
+  void onAcquired(Grant grant) {
+    if (acquired() == null) {
+      acquired.set(new WeakReference<>(grant));
+    }
+  }
+
+  /** Returns a valid grant that the current thread has acquired, and probably still works for. */
+  @Nullable Grant acquired() {
+    WeakReference<Grant> reference = acquired.get();
+    Grant grant = reference == null ? null : reference.get();
+    return grant != null && grant.isValid() ? grant : null;
+  }
 
   void add(Grant grant) {
     Set<Grant> grants = ofThread.get();

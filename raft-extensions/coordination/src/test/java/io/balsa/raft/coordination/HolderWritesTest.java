@@ -118,6 +118,31 @@ class HolderWritesTest {
   }
 
   @Test
+  void entriesThatBelongToALockDoNotReturn() throws InterruptedException {
+    ClusterMap map = ann.map("m");
+    try (Grant grant = ann.lock("a").acquire()) {
+      map.update().ifHeld(grant).put("ifHeld", "ann", Lifetime.ofProcess()).execute().join();
+    }
+    map.put("member", "ann", Lifetime.ofProcess()).join();
+    ann.lock("b")
+        .runAsync(
+            grant ->
+                map.put("async", "ann", Lifetime.ofProcess())
+                    .thenCompose(v -> new CompletableFuture<Void>()));
+    try (Grant outer = ann.lock("c").acquire()) {
+      ann.lock("d").acquire().close();
+      map.put("owner", "ann", Lifetime.ofProcess()).join();
+      CompletableFuture.runAsync(
+              () -> map.put("other thread", "ann", Lifetime.ofProcess()).join(),
+              task -> new Thread(task).start())
+          .join();
+      cluster.loseSession(ann);
+      assertThat(outer.isValid()).isFalse();
+    }
+    assertThat(bob.map("m").entries().join()).containsOnlyKeys("member", "other thread");
+  }
+
+  @Test
   void listenerCanWriteAndReleaseWhileItsProcessWrites() throws InterruptedException {
     Grant grant = ann.lock("a").acquire();
     ann.map("trigger")
