@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A session survives leader changes and restarts of other nodes, but not a restart of this node.
  * After a restart of this node, the application must open another session. The node keeps the
- * session alive until it has not reached the cluster for two thirds of the session timeout. Close a
- * session that you no longer need.
+ * session alive. If it cannot reach the cluster for two thirds of the session timeout, the session
+ * ends. Close a session that you no longer need.
  *
  * <p>Thread-safe. No method blocks. The commands of a session run in the order of their calls, as
  * for {@link RaftGroup#propose}.

@@ -186,7 +186,10 @@ final class HostConnection implements MessageStream.Handler {
 
     @Override
     public void reportData() {
-      if (connection().stream.receivedAt() != reportedAt) {
+      // Leaving the node would lose the result, so only the connection's own limit ends such a
+      // pause.
+      if (connection().stream.receivedAt() != reportedAt
+          || connection().parts.receivesResultOfCommand()) {
         reportedAt = connection().stream.receivedAt();
         connection().tell(channel, ResponseReceiver::onData);
       }

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.internal.protocol.SessionKey;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.RawConnection;
 import io.balsa.raft.transport.netty.codec.ClientMessage;
 import io.balsa.raft.transport.netty.codec.Hello;
+import io.balsa.raft.transport.netty.codec.ResponseParts;
 import io.balsa.raft.transport.netty.codec.Welcome;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -27,8 +31,47 @@ class HostConnectionTest {
 
   private final AtomicLong now = new AtomicLong();
 
+  /** Sends the response to the request with the number 2. */
+  private interface Leader {
+    void respond(RawConnection client, Runnable passSilence) throws Exception;
+  }
+
   @Test
   void keepsLeaderThatSendsALargeResponseSlowly() throws Exception {
+    byte[] response =
+        RawConnection.bytes(
+            new ClientMessage.Response(2, new ClientResponse.Value(new byte[1 << 20], 1), 1));
+    assertSucceeds(
+        new ClientRequest.Read(new byte[1]),
+        (client, passSilence) -> {
+          for (int at = 0; at < response.length; at += 100_000) {
+            client.send(Arrays.copyOfRange(response, at, Math.min(response.length, at + 100_000)));
+            client.awaitAcknowledgement();
+            passSilence.run();
+          }
+        });
+  }
+
+  /** A retry would not get the result, because the cluster keeps only small ones. */
+  @Test
+  void keepsLeaderThatPausesWithinTheResultOfACommand() throws Exception {
+    ClientResponse executed =
+        new ClientResponse.Executed(1, new byte[ResponseParts.BYTES + 200_000]);
+    List<ByteBuf> parts = ResponseParts.encode(new ClientMessage.Response(2, executed, 1));
+    assertSucceeds(
+        new ClientRequest.Propose(new SessionKey(1, 1), 1, 1, new byte[1]),
+        (client, passSilence) -> {
+          client.send(ByteBufUtil.getBytes(parts.get(0)));
+          client.send(ByteBufUtil.getBytes(parts.get(1).readSlice(100_000)));
+          client.awaitAcknowledgement(); // of the whole first part
+          for (int i = 0; i < 4; i++) {
+            passSilence.run();
+          }
+          client.send(ByteBufUtil.getBytes(parts.get(1)));
+        });
+  }
+
+  private void assertSucceeds(ClientRequest request, Leader leader) throws Exception {
     NettyClientThread thread = new NettyClientThread();
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Member self = new Member(new NodeId("n1"), "127.0.0.1:" + server.getLocalPort());
@@ -36,26 +79,23 @@ class HostConnectionTest {
       var dispatcher =
           new RequestDispatcher(
               connector, List.of(self.address()), false, lost -> {}, now::get, new Random(7));
-      var read = new PendingRequest(new ClientRequest.Read(new byte[1]), LONG.toNanos());
-      thread.execute(() -> dispatcher.submit(read));
+      var pending = new PendingRequest(request, LONG.toNanos());
+      thread.execute(() -> dispatcher.submit(pending));
       try (RawConnection client = new RawConnection(server.accept())) {
         client.message();
         client.send(Welcome.accepted(1, new ProcessId(self.id(), 1))).message();
         var status =
             new ClientResponse.Status(self.id(), self.id(), 1, 1, Configuration.of(List.of(self)));
         client.send(new ClientMessage.Response(1, status, 1)).message();
-        byte[] response =
-            RawConnection.bytes(
-                new ClientMessage.Response(2, new ClientResponse.Value(new byte[1 << 20], 1), 1));
 
-        for (int at = 0; at < response.length; at += 100_000) {
-          now.addAndGet(LeaderConnection.MAX_SILENCE.toNanos());
-          client.send(Arrays.copyOfRange(response, at, Math.min(response.length, at + 100_000)));
-          client.awaitAcknowledgement();
-          thread.call(dispatcher::onTick);
-        }
+        leader.respond(
+            client,
+            () -> {
+              now.addAndGet(LeaderConnection.MAX_SILENCE.toNanos());
+              thread.call(dispatcher::onTick);
+            });
 
-        assertThat(read.response).succeedsWithin(LONG);
+        assertThat(pending.response).succeedsWithin(LONG);
       }
     } finally {
       thread.close();

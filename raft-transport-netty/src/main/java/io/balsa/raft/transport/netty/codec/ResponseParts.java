@@ -24,6 +24,7 @@ public final class ResponseParts {
 
   private final long maxResultBytes;
   private @Nullable ResultParts incomplete;
+  private boolean isOfCommand;
 
   /** Creates the receiver for a connection whose requests announce the given limit. */
   public ResponseParts(long maxResultBytes) {
@@ -59,7 +60,13 @@ public final class ResponseParts {
         part.length > 0 && size == parts.result().length && parts.add(message.offset(), part),
         "invalid part of a result");
     incomplete = parts.isComplete() ? null : parts;
+    isOfCommand = message.response() instanceof ClientResponse.Executed;
     return parts.isComplete() ? withResult(message.response(), parts.result()) : null;
+  }
+
+  /** Returns whether the result of a command is partly here, which a retry may not get again. */
+  public boolean receivesResultOfCommand() {
+    return incomplete != null && isOfCommand;
   }
 
   private static byte[] resultOf(ClientResponse response) {
