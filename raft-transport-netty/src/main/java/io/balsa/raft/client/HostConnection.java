@@ -189,7 +189,7 @@ final class HostConnection implements MessageStream.Handler {
       // Leaving the node would lose the result, so only the connection's own limit ends such a
       // pause.
       if (connection().stream.receivedAt() != reportedAt
-          || connection().parts.receivesResultOfCommand()) {
+          || connection().parts.receivesResultOfCommand(channel)) {
         reportedAt = connection().stream.receivedAt();
         connection().tell(channel, ResponseReceiver::onData);
       }

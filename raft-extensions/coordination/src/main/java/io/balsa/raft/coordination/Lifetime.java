@@ -50,8 +50,9 @@ public final class Lifetime {
    * not notice that, and writes a removed entry again only after the loss of its session. To remove
    * the entry forever, remove it through the same {@code Coordination}.
    *
-   * <p>An entry that belongs to a lock is not written again: one with {@link MapUpdate#ifHeld}, and
-   * one whose thread had acquired a lock, or was running its task, if that lock was then lost.
+   * <p>An entry with {@link MapUpdate#ifHeld} is never written again. Neither is one whose thread
+   * had acquired a lock, or was running its task, if that lock was then lost. So register a process
+   * outside of any lock.
    *
    * @return the lifetime
    */

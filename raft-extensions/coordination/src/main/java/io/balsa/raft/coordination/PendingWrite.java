@@ -68,9 +68,9 @@ final class PendingWrite {
   }
 
   /** The key of an entry that was written for a lock may belong to the next holder by then. */
-  private static BooleanSupplier restorability(List<Grant> ofThread, @Nullable Grant acquired) {
+  private static BooleanSupplier restorability(List<Grant> ofThread, List<Grant> acquired) {
     return () ->
-        ofThread.stream().noneMatch(Grant::isLost) && (acquired == null || !acquired.isLost());
+        Stream.concat(ofThread.stream(), acquired.stream()).noneMatch(g -> g.claim.hasLostLock());
   }
 
   /**

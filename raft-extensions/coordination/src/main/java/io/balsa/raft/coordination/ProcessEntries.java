@@ -8,6 +8,7 @@ import io.balsa.raft.coordination.CoordinationCommand.Change;
 import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
 import io.balsa.raft.coordination.CoordinationResult.Status;
+import io.balsa.raft.internal.support.BackgroundLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * written the same key in the meantime.
  */
 final class ProcessEntries {
+  private static final BackgroundLogger LOG = new BackgroundLogger(Coordination.class);
+
   /** The number of concurrent restorations, which leaves most of the session's queue to locks. */
   private static final int STRIPES = CommandQueue.LIMIT / 4;
 
@@ -222,7 +225,12 @@ final class ProcessEntries {
   private CompletableFuture<@Nullable Void> restore(Key key, long expected, GrantSession open) {
     LatestWrite latest = entries.get(key);
     if (latest != null && !latest.isRestorable.getAsBoolean()) {
-      replace(key, latest, null);
+      if (replace(key, latest, null)) {
+        LOG.info(
+            "the entry {} of the map {} has ended with the lock under which it was written",
+            Grant.printable(key.key),
+            Grant.printable(key.map));
+      }
       return CompletableFuture.completedFuture(null);
     } else if (latest == null) {
       return CompletableFuture.completedFuture(null);

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,22 +13,32 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 final class ThreadGrants {
+  /** All grants of a session are lost together, so a few stand for all. */
+  private static final int MAX_ACQUIRED = 16;
+
   private final ThreadLocal<@Nullable Set<Grant>> ofThread = new ThreadLocal<>();
 
-  /** The outermost grant that a thread has acquired itself. Weak, because nothing removes it. */
-  private final ThreadLocal<@Nullable WeakReference<Grant>> acquired = new ThreadLocal<>();
+  /** The grants that a thread has acquired itself. Weak, because no later call may remove them. */
+  private final ThreadLocal<List<WeakReference<Grant>>> acquired =
+      ThreadLocal.withInitial(ArrayList::new);
 
   void onAcquired(Grant grant) {
-    if (acquired() == null) {
-      acquired.set(new WeakReference<>(grant));
+    List<WeakReference<Grant>> grants = acquired.get();
+    grants.removeIf(reference -> !isValid(reference.get()));
+    if (grants.size() < MAX_ACQUIRED) {
+      grants.add(new WeakReference<>(grant));
     }
   }
 
-  /** Returns a valid grant that the current thread has acquired, and probably still works for. */
-  @Nullable Grant acquired() {
-    WeakReference<Grant> reference = acquired.get();
-    Grant grant = reference == null ? null : reference.get();
-    return grant != null && grant.isValid() ? grant : null;
+  private static boolean isValid(@Nullable Grant grant) {
+    return grant != null && grant.isValid();
+  }
+
+  /**
+   * Returns the valid grants that the current thread has acquired, and probably still works for.
+   */
+  List<Grant> acquired() {
+    return acquired.get().stream().map(WeakReference::get).filter(ThreadGrants::isValid).toList();
   }
 
   void add(Grant grant) {

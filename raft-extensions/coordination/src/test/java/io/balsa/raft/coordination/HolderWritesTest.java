@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,6 +141,23 @@ class HolderWritesTest {
       assertThat(outer.isValid()).isFalse();
     }
     assertThat(bob.map("m").entries().join()).containsOnlyKeys("member", "other thread");
+  }
+
+  /** After a pause, the holder can notice the loss and close its grant before it is told. */
+  @Test
+  void entryDoesNotReturnIfItsLostGrantIsClosedAtOnce() throws InterruptedException {
+    FaultyAccess access = new FaultyAccess(ann.sender().access());
+    Coordination process = new Coordination(access, Duration.ofMinutes(1));
+    Grant earlier = process.lock("a").acquire();
+    Grant grant = process.lock("b").acquire();
+    earlier.close();
+    process.map("m").put("k", "ann", Lifetime.ofProcess()).join();
+    grant.setTimeLimit(Duration.ofSeconds(1));
+    access.now += Duration.ofSeconds(1).toNanos();
+    grant.close();
+    process.sender().latestSession().close();
+    access.ended.forEach(Session::close);
+    assertThat(value("k")).isNull();
   }
 
   @Test

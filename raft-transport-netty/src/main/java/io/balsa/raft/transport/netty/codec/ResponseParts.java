@@ -24,7 +24,9 @@ public final class ResponseParts {
 
   private final long maxResultBytes;
   private @Nullable ResultParts incomplete;
-  private boolean isOfCommand;
+
+  /** The channel of the incomplete result if it is that of a command, otherwise -1. */
+  private long channelOfCommand = -1;
 
   /** Creates the receiver for a connection whose requests announce the given limit. */
   public ResponseParts(long maxResultBytes) {
@@ -60,13 +62,15 @@ public final class ResponseParts {
         part.length > 0 && size == parts.result().length && parts.add(message.offset(), part),
         "invalid part of a result");
     incomplete = parts.isComplete() ? null : parts;
-    isOfCommand = message.response() instanceof ClientResponse.Executed;
+    boolean isOfCommand =
+        incomplete != null && message.response() instanceof ClientResponse.Executed;
+    channelOfCommand = isOfCommand ? message.channel() : -1;
     return parts.isComplete() ? withResult(message.response(), parts.result()) : null;
   }
 
   /** Returns whether the result of a command is partly here, which a retry may not get again. */
-  public boolean receivesResultOfCommand() {
-    return incomplete != null && isOfCommand;
+  public boolean receivesResultOfCommand(long channel) {
+    return channel == channelOfCommand;
   }
 
   private static byte[] resultOf(ClientResponse response) {
