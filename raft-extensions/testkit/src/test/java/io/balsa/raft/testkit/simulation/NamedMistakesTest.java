@@ -216,7 +216,7 @@ class NamedMistakesTest {
             node ->
                 node.proposeAtMostOnce(new byte[node.maxCommandBytes() + 1])
                     .thenApply(response -> 0L)),
-        "the workload's execute throws an exception: java.lang.IllegalArgumentException: command");
+        "the workload's execute throws an exception: io.balsa.raft.InvalidInputException: command");
   }
 
   @Test
