@@ -66,12 +66,19 @@ final class ThreadGrants {
   /**
    * Checks that the current thread may wait for a lock.
    *
-   * @throws IllegalStateException if the thread itself holds all permits
+   * @throws IllegalStateException if the thread itself holds all permits, without a time limit that
+   *     would end the wait
    */
   void checkMayWait(String lock, int permits) {
     Set<Grant> grants = ofThread.get();
     if (grants != null
-        && grants.stream().filter(g -> g.claim.lock().equals(lock) && g.claim.isExclusive()).count()
+        && grants.stream()
+                .filter(
+                    g ->
+                        g.claim.lock().equals(lock)
+                            && g.claim.isExclusive()
+                            && !g.claim.hasTimeLimit())
+                .count()
             >= permits) {
       throw new IllegalStateException(
           ("this thread already holds %s, and would wait for itself. Pass the grant on, or use"
