@@ -121,11 +121,12 @@ final class BuildProcess {
 
   /** Returns the report of this process that it cannot work with a directory, peer or entry. */
   Optional<String> refusal() throws IOException {
-    Optional<String> reported =
-        health()
+    Optional<String> logged = logLine(REFUSAL); // first, because a failed node refuses all requests
+    return logged.isPresent()
+        ? logged
+        : health()
             .filter(h -> h.state() == State.OUTDATED || REFUSAL.matcher(h.problem()).find())
             .map(BuildProcess::describe);
-    return reported.isPresent() ? reported : logLine(REFUSAL);
   }
 
   /** Returns the evidence that the process has failed, or that replicas have differed. */
@@ -134,14 +135,10 @@ final class BuildProcess {
     Optional<String> line = logLine(FAILURE);
     if (line.isPresent() || !isAlive) {
       return line.or(() -> Optional.of("the process has exited"));
-    }
-    Optional<NodeStatus.Health> harmful = health().filter(h -> !HARMLESS.contains(h.state()));
-    if (harmful.isPresent()) { // first, because a failed node refuses the next request
-      return harmful.map(BuildProcess::describe);
     } else if (admin != null && administer(RaftAdmin::metrics).differentResults() > 0) {
       return Optional.of("replicas have differed at a checkpoint. " + describe(status().health()));
     }
-    return Optional.empty();
+    return health().filter(h -> !HARMLESS.contains(h.state())).map(BuildProcess::describe);
   }
 
   private Optional<NodeStatus.Health> health() throws IOException {

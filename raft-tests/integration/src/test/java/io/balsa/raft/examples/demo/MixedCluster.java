@@ -196,16 +196,22 @@ final class MixedCluster {
       if (refusing.contains(process)) {
         continue;
       }
-      Optional<String> problem = process.problem(); // first, because a refusal can explain it
-      Optional<String> refusal = process.refusal();
-      if (refusal.isPresent() && process.isNode() && process.build.equals(mayRefuse)) {
-        refusing.add(process);
-        throw new RefusedException(process + ": " + refusal.get());
-      }
+      throwIfRefused(process); // a failed node responds to no further request
+      Optional<String> problem = process.problem();
+      throwIfRefused(process); // a refusal can explain the problem
       failIfPresent(process, problem);
       if (mayRefuse == null) { // later on, the peers of a refused node log the refusal too
-        failIfPresent(process, refusal);
+        failIfPresent(process, process.refusal());
       }
+    }
+  }
+
+  private void throwIfRefused(BuildProcess process) throws IOException {
+    Optional<String> refusal =
+        process.isNode() && process.build.equals(mayRefuse) ? process.refusal() : Optional.empty();
+    if (refusal.isPresent()) {
+      refusing.add(process);
+      throw new RefusedException(process + ": " + refusal.get());
     }
   }
 
