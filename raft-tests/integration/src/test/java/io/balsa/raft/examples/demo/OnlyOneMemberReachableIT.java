@@ -42,7 +42,7 @@ class OnlyOneMemberReachableIT {
                 CounterNode.class,
                 new NodeProcess.Config(
                     "n" + i, members, false, directory.resolve("n" + i), ports.get(i + 3)),
-                List.of(),
+                List.of("--bootstrap-until=9999-12-31"),
                 List.of("-Djdk.net.hosts.file=" + hosts)));
         nodes.get(i - 1).start();
       }

@@ -49,6 +49,8 @@ final class RelayedCluster implements AutoCloseable {
     for (int i = 1; i <= Cluster.SIZE; i++) {
       members.add("n" + i + "=n" + i + ":" + raftPorts.get(i - 1));
     }
+    List<String> arguments = new ArrayList<>(List.of(moreArguments));
+    arguments.add("--bootstrap-until=9999-12-31"); // members with names may be other machines
     List<NodeProcess> nodes = new ArrayList<>();
     for (int i = 1; i <= Cluster.PORTS; i++) {
       String id = "n" + i;
@@ -61,7 +63,7 @@ final class RelayedCluster implements AutoCloseable {
               directory.resolve(id),
               httpPorts.get(i - 1));
       String hosts = "-Djdk.net.hosts.file=" + hosts(directory, i);
-      nodes.add(new NodeProcess(program, place, List.of(moreArguments), List.of(hosts)));
+      nodes.add(new NodeProcess(program, place, arguments, List.of(hosts)));
     }
     RelayedCluster relayed =
         new RelayedCluster(new Cluster(nodes.subList(0, Cluster.SIZE), nodes.get(Cluster.SIZE)));
