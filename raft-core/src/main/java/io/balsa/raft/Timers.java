@@ -31,11 +31,13 @@ public interface Timers {
    * and both times have already passed. So a restored state machine may schedule its pending timers
    * again.
    *
-   * @param name the name, unique among the timers of the state machine; at most 1,000 characters
+   * @param name the name, unique among the timers of the state machine
    * @param logTime the log time at which the timer fires, <b>not a delay</b>: for example {@code
    *     context.logTime().plusMinutes(1)}. A time in the past is treated as the current log time.
-   * @param command the command; must not be changed afterwards
-   * @throws IllegalArgumentException if the name is too long
+   * @param command the command, which the timer copies
+   * @throws IllegalArgumentException for a name of more than 1,000 characters, but only until the
+   *     cluster has activated Balsa's log format 2. It does so as soon as all members have reported
+   *     that they can read it
    * @throws UnsupportedOperationException if the state machine keeps its state on disk. Uncaught,
    *     this exception stops every node. Store deadlines in the state instead, and compare them
    *     with {@link CommandContext#logTime()}.

@@ -101,7 +101,7 @@ public final class StatusPublisher {
    * Callers of {@code ready()} wait for it, unless the leader is an election timeout old.
    */
   void completeReady(boolean isLeaderOld) {
-    boolean isActive = context.applier().state.version() >= context.settings().version();
+    boolean isActive = context.applier().replica().version() >= context.settings().version();
     if (published.ready().ok() && (isActive || isLeaderOld)) {
       context.measurements().onReady();
       ready.complete(null);

@@ -47,6 +47,7 @@ import io.balsa.raft.model.Member;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.model.SnapshotMetadata;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,6 +162,7 @@ class RunningDriverTest {
             LEADER,
             new Message.AppendEntries(
                 13, 1, new LogPosition(10, 35), 36, List.of(replacement), false)));
+    driver.handle(new LoopEvent.SnapshotFailed(store, new IOException("no first snapshot")), 0);
     driver.perform(0);
     assertThat(driver.raft.commitIndex()).isEqualTo(36);
     assertThat(reader.take())

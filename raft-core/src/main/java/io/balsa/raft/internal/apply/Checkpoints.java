@@ -1,8 +1,9 @@
 package io.balsa.raft.internal.apply;
 
+import io.balsa.raft.EntryHash;
 import io.balsa.raft.internal.protocol.Packet.Checkpoint;
 import io.balsa.raft.internal.settings.Call;
-import java.nio.ByteBuffer;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -13,18 +14,28 @@ import java.util.zip.CRC32C;
  *   <li>A hash is {@link Checkpoint#UNKNOWN} if this replica has not seen all its commands.
  *   <li>A snapshot contains the evidence about its state: the digest and the rejections. It omits
  *       the results, because the next release may encode them differently.
+ *   <li>Equal states can give results in different orders, such as that of a {@code HashMap}. So
+ *       only the hash of their <i>contents</i>, which ignores the order, can stop a replica. It is
+ *       computed only without a digest, because a digest knows better whether the states differ.
  * </ul>
  */
 public final class Checkpoints {
-  /** The size in a snapshot. */
-  static final int BYTES = 5 * Long.BYTES;
+  /** The part in a snapshot: the latest checkpoint, and the hash of the rejections after it. */
+  record Stored(long laterRejections, long after, long index, long digest, long rejections) {}
 
   /** The hash of no commands. */
   private static final long EMPTY = 1;
 
+  private static final long VERSION_BITS = 0xFFFF;
+
+  /** A sum of these hashes is the same for all orders of a map or a set in a result. */
+  private static final long[] HASH_OF_BYTE =
+      LongStream.range(0, 256).map(value -> new EntryHash().add(value).toLong()).toArray();
+
   private final CRC32C crc = new CRC32C();
   private long rejections = EMPTY;
   private long results = EMPTY;
+  private long contents = EMPTY;
   private volatile Checkpoint latest = Checkpoint.NONE;
 
   /** The first rejection after the latest checkpoint, as text, or null. */
@@ -39,6 +50,13 @@ public final class Checkpoints {
       crc.update(result, 0, result.length);
     }
     results = mix(mix(results, index), crc.getValue());
+    if (contents != Checkpoint.UNKNOWN && result != null && result.length > 0) {
+      long sum = 0;
+      for (byte value : result) {
+        sum += HASH_OF_BYTE[value & 0xFF];
+      }
+      contents = mix(mix(contents, index), sum);
+    }
   }
 
   void rejected(Call call, String reason) {
@@ -57,11 +75,18 @@ public final class Checkpoints {
   void missed() {
     rejections = Checkpoint.UNKNOWN;
     results = Checkpoint.UNKNOWN;
+    contents = Checkpoint.UNKNOWN;
   }
 
   /** Ends the hashes at a checkpoint, and begins the next ones. */
-  void end(long index, long digest) {
-    latest = new Checkpoint(latest.index(), index, digest, rejections, results);
+  void end(long index, long digest, int ownVersion) {
+    boolean hasDigest = digest != Checkpoint.UNKNOWN;
+    long labeled =
+        hasDigest || contents == Checkpoint.UNKNOWN
+            ? Checkpoint.UNKNOWN
+            : (mix(contents, index) & ~VERSION_BITS) | (ownVersion & VERSION_BITS);
+    latest = new Checkpoint(latest.index(), index, digest, rejections, results, labeled);
+    contents = hasDigest ? Checkpoint.UNKNOWN : EMPTY;
     coveredRejection = firstRejection;
     firstRejection = null;
     rejections = EMPTY;
@@ -69,7 +94,7 @@ public final class Checkpoints {
   }
 
   /** Returns the latest checkpoint; thread-safe. */
-  public Checkpoint latest() {
+  Checkpoint latest() {
     return latest;
   }
 
@@ -84,20 +109,37 @@ public final class Checkpoints {
         || (coveredRejection != null && agreed == EMPTY);
   }
 
+  /** Returns whether a majority with the same version has other results, apart from their order. */
+  boolean hasOtherContents(long agreed) {
+    return Checkpoint.differ(latest.contents(), agreed)
+        && ((latest.contents() ^ agreed) & VERSION_BITS) == 0;
+  }
+
   /** Returns the first rejection before the latest checkpoint, or null if none is known. */
   String coveredRejection() {
     return coveredRejection;
   }
 
-  void write(ByteBuffer out) {
-    out.putLong(rejections).putLong(latest.after()).putLong(latest.index());
-    out.putLong(latest.digest()).putLong(latest.rejections());
+  Stored capture() {
+    return new Stored(
+        rejections, latest.after(), latest.index(), latest.digest(), latest.rejections());
   }
 
-  void read(ByteBuffer in) {
-    rejections = in.getLong();
-    results = Checkpoint.UNKNOWN;
-    latest = new Checkpoint(in.getLong(), in.getLong(), in.getLong(), in.getLong(), results);
+  /**
+   * Continues from a snapshot.
+   *
+   * @param hasDigest false for a release without a digest, which is not held to the stored one
+   * @param lastCallIndex the index of the last call in the snapshot
+   */
+  void restore(Stored stored, boolean hasDigest, long lastCallIndex) {
+    long unknown = Checkpoint.UNKNOWN;
+    long digest = hasDigest ? stored.digest : unknown;
+    latest =
+        new Checkpoint(stored.after, stored.index, digest, stored.rejections, unknown, unknown);
+    rejections = stored.laterRejections;
+    // On a quiet cluster, the first commands after a restore may be the only ones that differ.
+    results = lastCallIndex <= stored.index ? EMPTY : unknown;
+    contents = results;
     firstRejection = null;
     coveredRejection = null;
   }

@@ -96,7 +96,7 @@ public final class RecoveryCompletion {
    */
   public void run(Publisher publisher) throws IOException {
     String divergence = store.divergence();
-    if (!divergence.isEmpty() && state.appliedIndexAtStartup > 0) {
+    if (!divergence.isEmpty() && state.appliedIndexAtStartup() > 0) {
       throw failure(divergence, new IOException("the on-disk state is marked as diverged"));
     }
     events.logWithoutEvent(Level.INFO, "completing the recovery; the start waits for a snapshot");
@@ -138,7 +138,7 @@ public final class RecoveryCompletion {
     }
     long last = store.recovered().lastIndex();
     long next = snapshot == null ? 1 : snapshot.index() + 1;
-    long batchEnd = Math.max(0, state.appliedIndexAtStartup);
+    long batchEnd = Math.max(0, state.appliedIndexAtStartup());
     while (next <= last) {
       clean.restore();
       for (Entry entry : store.read(next, last, settings.limits().batchBytes())) {

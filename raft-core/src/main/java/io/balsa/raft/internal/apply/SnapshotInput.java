@@ -1,15 +1,25 @@
 package io.balsa.raft.internal.apply;
 
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 
 /**
- * The stream from which a state machine restores its state. It remembers a failed read, because
- * classes like {@link java.util.Scanner} take the failure for the end of the data.
+ * The stream from which a state machine restores its state. It notices two ways to lose data
+ * without an exception: classes like {@link java.util.Scanner} take a failed read for the end of
+ * the data, and a loop can take a record that it does not know for the end.
  */
 final class SnapshotInput extends InputStream {
+  /** Unread bytes within these limits may be a dropped field, or come from a compression. */
+  private static final long MIN_UNREAD_BYTES = 4096;
+
+  private static final int UNREAD_PART = 16;
+
   private final InputStream in;
   private volatile IOException failure;
+  private long position;
 
   SnapshotInput(InputStream in) {
     this.in = in;
@@ -20,10 +30,52 @@ final class SnapshotInput extends InputStream {
     return failure;
   }
 
+  /**
+   * Describes the data that {@code restore} has left behind, or returns null. Unread bytes can also
+   * be a trailer, such as the index of a ZIP file. A new snapshot would have that again, so its
+   * size decides.
+   */
+  String findLoss(StateMachine restored) throws IOException {
+    long unread = in.transferTo(OutputStream.nullOutputStream());
+    long size = position + unread;
+    if (unread <= Math.max(MIN_UNREAD_BYTES, size / UNREAD_PART)
+        || sizeOfSnapshot(restored) >= size - unread / 2) {
+      return null;
+    }
+    return ("restore(...) has returned after %d of the %d bytes of the snapshot, and the state lacks"
+            + " the rest. To drop that data on purpose, read the snapshot to its end")
+        .formatted(position, size);
+  }
+
+  private static long sizeOfSnapshot(StateMachine machine) {
+    var counter =
+        new OutputStream() {
+          long bytes;
+
+          @Override
+          public void write(int value) {
+            bytes++;
+          }
+
+          @Override
+          public void write(byte[] values, int offset, int length) {
+            bytes += length;
+          }
+        };
+    try (SnapshotWriter image = machine.snapshot()) {
+      image.writeTo(counter);
+      return counter.bytes;
+    } catch (IOException | RuntimeException e) {
+      return Long.MAX_VALUE; // a failed snapshot is no evidence, and must not stop the node
+    }
+  }
+
   @Override
   public int read() throws IOException {
     try {
-      return in.read();
+      int value = in.read();
+      position += value < 0 ? 0 : 1;
+      return value;
     } catch (IOException e) {
       failure = e;
       throw e;
@@ -35,6 +87,7 @@ final class SnapshotInput extends InputStream {
   public int read(byte[] bytes, int offset, int length) throws IOException {
     try {
       int count = in.readNBytes(bytes, offset, length);
+      position += count;
       return count == 0 && length > 0 ? -1 : count;
     } catch (IOException e) {
       failure = e;

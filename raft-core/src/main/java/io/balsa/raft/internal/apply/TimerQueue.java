@@ -1,16 +1,16 @@
 package io.balsa.raft.internal.apply;
 
-import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.Timers;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import io.balsa.raft.internal.support.LogFormat;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +24,8 @@ import java.util.function.Supplier;
 final class TimerQueue implements Timers {
   static final long NEVER = Long.MAX_VALUE;
   private static final Duration LAST = Duration.ofMillis(NEVER);
+
+  /** Longer names are {@linkplain #shortened shortened}. A part of the format of the log. */
   private static final int MAX_NAME = 1000;
 
   /** Commands and keep-alives run between the timer entries. A part of the format of the log. */
@@ -38,6 +40,7 @@ final class TimerQueue implements Timers {
   private final TreeSet<Timer> inOrder =
       new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::name));
   private volatile long nextDue = NEVER;
+  private int format = LogFormat.FIRST;
 
   TimerQueue(boolean isSupported, Supplier<Duration> logTime) {
     this.logTime = logTime;
@@ -52,9 +55,10 @@ final class TimerQueue implements Timers {
   @Override
   public void schedule(String name, Duration time, byte[] command) {
     Objects.requireNonNull(command, "command");
-    if (name.length() > MAX_NAME) {
+    if (name.length() > MAX_NAME && format < LogFormat.SECOND) { // a command may have caught this
       throw new IllegalArgumentException(
-          "the name of a timer must have at most " + MAX_NAME + " characters: " + name.length());
+          "the name of a timer must have at most %d characters until log format 2 is active: %d"
+              .formatted(MAX_NAME, name.length()));
     }
     if (!isSupported) {
       throw new UnsupportedOperationException(
@@ -63,9 +67,29 @@ final class TimerQueue implements Timers {
     }
     // Timers that repeat with a past time would otherwise stay in front of all others.
     Duration due = time.compareTo(logTime.get()) < 0 ? logTime.get() : time;
-    Timer timer = new Timer(name, due.compareTo(LAST) > 0 ? NEVER : roundedUp(due), command);
+    long millis = due.compareTo(LAST) > 0 ? NEVER : roundedUp(due);
+    Timer timer = new Timer(shortened(name), millis, command.clone());
     if (!exists(timer)) {
       add(timer);
+    }
+  }
+
+  void useFormat(int active) {
+    format = active;
+  }
+
+  /** Replaces the end of a long name by a hash. The result is longer than each unchanged name. */
+  private static String shortened(String name) {
+    if (name.length() <= MAX_NAME) {
+      return name;
+    }
+    ByteBuffer chars = ByteBuffer.allocate(name.length() * Character.BYTES);
+    chars.asCharBuffer().put(name); // a charset would merge the halves of surrogate pairs
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(chars.array());
+      return name.substring(0, MAX_NAME) + HexFormat.of().formatHex(hash);
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("each JDK has SHA-256", e);
     }
   }
 
@@ -93,7 +117,7 @@ final class TimerQueue implements Timers {
 
   @Override
   public void cancel(String name) {
-    remove(name);
+    remove(shortened(name));
     updateNextDue();
   }
 
@@ -126,38 +150,21 @@ final class TimerQueue implements Timers {
   boolean take(Timer timer) {
     boolean isScheduled = byName.get(timer.name) == timer;
     if (isScheduled) {
-      cancel(timer.name);
+      remove(timer.name);
+      updateNextDue();
     }
     return isScheduled;
   }
 
-  // ---- snapshots; docs/internals/formats.md has the format
-
-  SnapshotWriter capture() {
-    List<Timer> captured = List.copyOf(inOrder);
-    return out -> {
-      DataOutputStream data = new DataOutputStream(out);
-      data.writeInt(captured.size());
-      for (Timer timer : captured) {
-        data.writeUTF(timer.name);
-        data.writeLong(timer.time);
-        data.writeInt(timer.command.length);
-        data.write(timer.command);
-      }
-    };
+  /** Returns the timers for a snapshot. */
+  List<Timer> capture() {
+    return List.copyOf(inOrder);
   }
 
-  void read(InputStream image) throws IOException {
+  void restore(List<Timer> timers) {
     byName.clear();
     inOrder.clear();
-    DataInputStream in = new DataInputStream(image);
-    for (int count = in.readInt(); count > 0; count--) {
-      String name = in.readUTF();
-      long time = in.readLong();
-      byte[] command = new byte[in.readInt()];
-      in.readFully(command);
-      add(new Timer(name, time, command));
-    }
+    timers.forEach(this::add);
     updateNextDue();
   }
 }

@@ -178,8 +178,10 @@ public final class LogWriter {
     } catch (Exception e) {
       events.error(
           Kind.STORAGE,
-          "could not record that the on-disk state is wrong, so a restart would serve it: %s. %s"
-              .formatted(e, ReplicatedStateMachine.REBUILD),
+          problem.isEmpty()
+              ? "could not remove the mark of an earlier divergence: " + e
+              : "could not record that the state is wrong, so a restart would serve it: %s. %s"
+                  .formatted(e, ReplicatedStateMachine.REBUILD),
           e);
     }
   }

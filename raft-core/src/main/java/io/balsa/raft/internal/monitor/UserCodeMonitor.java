@@ -102,6 +102,11 @@ public final class UserCodeMonitor {
     return running != null;
   }
 
+  /** Returns whether a call of this name is running; thread-safe. */
+  public boolean isIn(String call) {
+    return call.equals(running);
+  }
+
   /** Called by the event loop. */
   public void tick(long ticks) {
     long now = finished;

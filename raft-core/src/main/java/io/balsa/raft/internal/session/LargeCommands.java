@@ -61,6 +61,19 @@ public final class LargeCommands {
     return received < before.command.length ? SessionResponse.received(received) : null;
   }
 
+  /** Returns the command with its last part, which does not count as received, or null. */
+  byte[] preview(Executed id, ClientRequest.Propose last) {
+    Incomplete before = commands.get(id);
+    byte[] bytes = last.command();
+    if (before == null
+        || before.received != last.offset()
+        || bytes.length != before.command.length - before.received) {
+      return null;
+    }
+    System.arraycopy(bytes, 0, before.command, before.received, bytes.length);
+    return before.command;
+  }
+
   private boolean makeRoom(int size, long room, long time) {
     long needed = size + commands.values().stream().mapToLong(c -> c.command.length).sum();
     Iterator<Incomplete> all = commands.values().iterator();

@@ -84,6 +84,11 @@ public final class SessionEntry {
     return data.length > 0 && data[0] == KEEP_ALIVE;
   }
 
+  /** Returns whether the entry has a command, or a part of one. */
+  public static boolean isCommand(byte[] data) {
+    return data.length > 0 && (data[0] == COMMAND || data[0] == PART);
+  }
+
   public static boolean isClose(byte[] data) {
     return data.length > 0 && data[0] == CLOSE;
   }

@@ -101,7 +101,7 @@ public interface LogStore extends AutoCloseable {
   void restartAfter(LogPosition position) throws IOException;
 
   /**
-   * Records durably that the state that the state machine keeps on disk is wrong.
+   * Records durably that the state is wrong in a way that a restart would not notice.
    *
    * @param problem the problem and the next step, for {@link #divergence}; empty to remove the mark
    * @throws IOException if the file system fails; the store remains usable

@@ -4,8 +4,8 @@ package io.balsa.raft.internal.support;
  * Numbers what Balsa itself may write to a log, and how replicas execute it. The state machine's
  * version does the same for the application.
  *
- * <p>Each member reports the latest format that it can read. Once all of them can read a format
- * that the leader needs, the leader activates it by an entry, so that all replicas switch at the
+ * <p>Each member reports the latest format that it can read. Once all of them can read the latest
+ * format of the leader, the leader activates it by an entry, so that all replicas switch at the
  * same index. The format then stays active, also while members are down. Until then, the leader
  * refuses commands of that format, and everything else works as in the earlier release.
  */
@@ -13,11 +13,14 @@ public final class LogFormat {
   /** The format of a log without an activation. */
   public static final int FIRST = 1;
 
-  /** Map updates that depend on grants, and limits for the memory of locks, maps and counters. */
-  public static final int GRANTS_AND_MEMORY = 2;
+  /**
+   * Checkpoints with the contents of results, timer names of any length, map updates that depend on
+   * grants, and limits for the memory of locks, maps and counters.
+   */
+  public static final int SECOND = 2;
 
   /** The latest format that this release can read. */
-  public static final int LATEST = GRANTS_AND_MEMORY;
+  public static final int LATEST = SECOND;
 
   private LogFormat() {}
 }

@@ -36,15 +36,7 @@ public interface StateModule {
   void endSessions(CommandContext context, List<Long> sessions);
 
   /**
-   * Returns the {@link LogFormat} that the leader should activate for this module. Thread-safe.
-   *
-   * @return the same number in each call
-   */
-  int wantedFormat();
-
-  /**
    * Returns the {@link LogFormat} that must be active before a command may enter the log.
-   * Thread-safe, and quick.
    *
    * @param command any command, also one of the application
    * @return {@link LogFormat#FIRST} for a command of another module

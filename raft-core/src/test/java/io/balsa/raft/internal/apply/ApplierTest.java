@@ -249,8 +249,8 @@ class ApplierTest {
 
   @Test
   void snapshotDoesNotReplaceDivergedState() throws IOException {
-    byte[] none = ReplicatedStateMachine.checkpoint(0, 0, 0);
-    byte[] other = ReplicatedStateMachine.checkpoint(2, 0, 666);
+    byte[] none = ReplicatedStateMachine.checkpoint(0, 0, 0, 0);
+    byte[] other = ReplicatedStateMachine.checkpoint(2, 0, 666, 0);
     applier.apply(
         List.of(
             entry(1),

@@ -88,7 +88,7 @@ class ReplicatedStateMachineTest {
     ReplicatedStateMachine onDisk = start(2);
     for (int index = 1; index <= 3; index++) {
       onDisk.apply(
-          new Entry(1, index, EntryType.CHECKPOINT, ReplicatedStateMachine.checkpoint(0, 0, 0)));
+          new Entry(1, index, EntryType.CHECKPOINT, ReplicatedStateMachine.checkpoint(0, 0, 0, 0)));
     }
     assertThat(digests).isOne();
   }

@@ -1,11 +1,11 @@
 package io.balsa.raft.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import io.balsa.raft.internal.support.LogFormat;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
@@ -24,12 +24,6 @@ class TimerQueueTest {
 
   private void schedule(String name, long millis) {
     timers.schedule(name, Duration.ofMillis(millis), new byte[1]);
-  }
-
-  private byte[] image() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    timers.capture().writeTo(bytes);
-    return bytes.toByteArray();
   }
 
   @Test
@@ -63,14 +57,44 @@ class TimerQueueTest {
 
   /** A replica may restore a snapshot while it has timers that no longer exist. */
   @Test
-  void restoreReplacesAllTimers() throws IOException {
-    byte[] empty = image();
+  void restoreReplacesAllTimers() {
     schedule("a", 5);
-    byte[] one = image();
-    timers.read(new ByteArrayInputStream(empty));
+    List<TimerQueue.Timer> one = timers.capture();
+    timers.restore(List.of());
     assertThat(timers.nextDue()).isEqualTo(TimerQueue.NEVER);
     schedule("b", 3);
-    timers.read(new ByteArrayInputStream(one));
+    timers.restore(one);
     assertThat(timers.nextDue()).isEqualTo(5);
+  }
+
+  @Test
+  void timerKeepsItsOwnCopyOfTheCommand() {
+    byte[] buffer = {1};
+    timers.schedule("a", Duration.ZERO, buffer);
+    buffer[0] = 2;
+    timers.schedule("b", Duration.ZERO, buffer);
+    assertThat(timers.due(0)).extracting(timer -> (int) timer.command()[0]).containsExactly(1, 2);
+  }
+
+  /** A state machine may have turned the exception into a rejection, which must replay as one. */
+  @Test
+  void longNameIsRefusedInTheFirstLogFormat() {
+    schedule("k".repeat(1000), 5);
+    assertThatIllegalArgumentException().isThrownBy(() -> schedule("k".repeat(1001), 5));
+  }
+
+  @Test
+  void longNamesThatDifferAtTheirEndsAreDifferentTimers() {
+    timers.useFormat(LogFormat.SECOND);
+    String start = "k".repeat(100_000);
+    schedule(start + '\ud83d', 5);
+    schedule(start + '\ud83e', 6);
+    schedule(start + '\ud83e', 7);
+    schedule(start, 8);
+    timers.cancel(start);
+    List<TimerQueue.Timer> due = timers.due(10);
+    assertThat(due).extracting(TimerQueue.Timer::time).containsExactly(5L, 7L);
+    assertThat(due).allMatch(timers::take);
+    assertThat(timers.nextDue()).isEqualTo(TimerQueue.NEVER);
   }
 }

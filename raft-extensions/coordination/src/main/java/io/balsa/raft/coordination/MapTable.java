@@ -72,7 +72,7 @@ final class MapTable {
   }
 
   void useFormat(int format) {
-    if (countsHeap != (format >= LogFormat.GRANTS_AND_MEMORY)) {
+    if (countsHeap != (format >= LogFormat.SECOND)) {
       countsHeap = !countsHeap;
       bytes = 0;
       for (Map.Entry<String, Table> map : maps) {

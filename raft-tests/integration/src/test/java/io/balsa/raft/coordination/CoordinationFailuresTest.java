@@ -91,6 +91,7 @@ class CoordinationFailuresTest {
               .transport(network.transport())
               .electionTimeout(ELECTION_TIMEOUT)
               .environment(FastEnvironment.INSTANCE)
+              .retainedLog(0)
               .start());
     }
     nodes.forEach(node -> node.ready().join());

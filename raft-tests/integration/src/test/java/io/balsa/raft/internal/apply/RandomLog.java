@@ -131,13 +131,13 @@ public class RandomLog implements StateMachine {
           case 4, 5, 6 -> EntryType.COMMAND;
           default -> EntryType.SESSION;
         };
-    Checkpoint latest = state.checkpoints.latest();
+    Checkpoint latest = state.latestCheckpoint();
     byte[] data =
         switch (type) {
           case VERSION -> ReplicatedStateMachine.version(version(random), random.nextBoolean());
           case CHECKPOINT ->
               ReplicatedStateMachine.checkpoint(
-                  latest.index(), latest.digest(), latest.rejections());
+                  latest.index(), latest.digest(), latest.rejections(), latest.contents());
           case COMMAND -> seed(random);
           case SESSION -> SessionEntry.of(request(random), LARGE_COMMAND_ROOM);
           default -> new byte[0];

@@ -194,6 +194,8 @@ class GroupCreationTest extends GroupLifecycleFixture {
     unaccepting.add(2); // so it does not count as connected
     RaftNode<Counter> creator = hosts.get(1).createGroup(G, members(1, 2));
     scheduler.runUntil(() -> node(2) != null && node(2).status().snapshotIndex() > 0);
+    scheduler.runUntil(() -> node(2).status().commitIndex() == creator.status().lastIndex());
+    scheduler.runUntilIdle();
     silent.add(2);
     isLost = packet -> packet instanceof Packet.HostedGroups m && !m.groups().isEmpty();
     scheduler.runUntil(creator::isQuiescent);

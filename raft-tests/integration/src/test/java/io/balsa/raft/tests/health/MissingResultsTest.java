@@ -98,7 +98,7 @@ class MissingResultsTest {
   @BeforeEach
   void start() throws IOException {
     for (String id : List.of("n1", "n2", "n3")) {
-      start(builder(id).members(MEMBERS));
+      start(builder(id).members(MEMBERS).retainedLog(0));
     }
     scheduler.runUntil(() -> nodes.stream().allMatch(node -> node.status().ready().ok()));
     runFor(5000);

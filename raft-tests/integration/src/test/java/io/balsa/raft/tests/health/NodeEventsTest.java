@@ -163,7 +163,7 @@ class NodeEventsTest {
       NodeMetrics ofFollower = follower.metrics();
       assertThat(ofFollower.commit().count()).isEqualTo(1);
       assertThat(ofFollower.read().count()).isEqualTo(1);
-      assertThat(ofFollower.snapshot().count()).isEqualTo(1);
+      assertThat(ofFollower.snapshot().count()).as("with the first one").isEqualTo(2);
     }
   }
 }

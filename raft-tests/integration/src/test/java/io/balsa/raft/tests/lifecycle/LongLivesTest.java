@@ -95,7 +95,7 @@ class LongLivesTest {
       corruptSnapshotOf("n2");
       RaftNode<?> late = cluster.start("n3");
       awaitValue(cluster, "n3", 31);
-      assertThat(late.status().snapshotIndex()).isPositive();
+      assertThat(late.status().snapshotIndex()).isGreaterThan(1);
     }
   }
 
@@ -105,12 +105,12 @@ class LongLivesTest {
       compactLogsWithoutThirdNode(cluster);
       RaftNode<?> late = cluster.start("n3");
       awaitValue(cluster, "n3", 31);
-      assertThat(late.status().snapshotIndex()).isPositive();
+      assertThat(late.status().snapshotIndex()).isGreaterThan(1);
       assertThat(cluster.add("n3", 1)).isEqualTo(32);
     }
   }
 
-  /** Writes its first snapshot only when the test allows it. */
+  /** Writes a snapshot with commands only when the test allows it. */
   private static final class Slow extends TestCluster.Counter {
     private final CountDownLatch captured = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
@@ -118,6 +118,9 @@ class LongLivesTest {
     @Override
     public SnapshotWriter snapshot() {
       SnapshotWriter image = super.snapshot();
+      if (value() == 0) {
+        return image;
+      }
       captured.countDown();
       return out -> {
         try {

@@ -178,10 +178,17 @@ class DatabaseTest {
     cluster.settle();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void newMemberCostsOneSlowCaptureAndNoElection(boolean isInMemory) {
-    List.of("n1", "n2", "n3", "n4").forEach(id -> database(id).isInMemory = isInMemory);
+  @Test
+  void newMemberOfAStateInMemoryCostsNoCapture() {
+    List.of("n1", "n2", "n3", "n4").forEach(id -> database(id).isInMemory = true);
+    startThree(builder -> builder);
+    add("n4");
+    assertThat(rows("n4")).isEqualTo(1);
+    assertThat(THREE).map(id -> database(id).captures).as("the first snapshots").containsOnly(1);
+  }
+
+  @Test
+  void newMemberCostsOneSlowCaptureAndNoElection() {
     startThree(builder -> builder);
     THREE.forEach(id -> database(id).onCapture = () -> cluster.runFor(Duration.ofSeconds(5)));
     long term = cluster.node("n1").status().term();
@@ -311,7 +318,7 @@ class DatabaseTest {
     cluster.result(node.snapshot());
     cluster.runFor(UNUSED);
     assertThat(copies("n1")).isOne();
-    assertThat(database("n1").captures).isOne();
+    assertThat(database("n1").captures).as("with the first one").isEqualTo(2);
   }
 
   // ---- writers
@@ -320,6 +327,9 @@ class DatabaseTest {
     database("n1").isInMemory = true;
     RaftNode<Database> node = start("n1", options);
     write(1);
+    assertThat(database("n1").closes).as("the first snapshot").isOne();
+    database("n1").captures = 0;
+    database("n1").closes = 0;
     return node;
   }
 

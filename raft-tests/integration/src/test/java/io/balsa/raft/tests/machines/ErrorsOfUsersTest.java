@@ -378,8 +378,8 @@ class ErrorsOfUsersTest {
   private static class Careless extends Counter {
     private static final byte[] BLOCK = new byte[1 << 16];
 
-    final CountDownLatch writing = new CountDownLatch(2);
-    long blocks = 3;
+    volatile CountDownLatch writing = new CountDownLatch(2);
+    volatile long blocks = 3;
 
     @Override
     public SnapshotWriter snapshot() {
@@ -474,14 +474,15 @@ class ErrorsOfUsersTest {
   @Test
   void snapshotThatIgnoresTheShutdownIsNotPublished() throws Exception {
     Careless endless = new Careless();
-    endless.blocks = Long.MAX_VALUE;
     try (RaftNode<?> node = alone(endless)) {
       Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)));
+      endless.blocks = Long.MAX_VALUE;
+      endless.writing = new CountDownLatch(2);
       node.snapshot();
       endless.writing.await();
     }
     try (RaftNode<?> node = alone(new Careless())) {
-      assertThat(node.status().snapshotIndex()).isZero();
+      assertThat(node.status().snapshotIndex()).as("the first snapshot").isOne();
     }
   }
 

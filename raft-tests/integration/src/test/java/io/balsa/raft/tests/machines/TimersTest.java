@@ -12,6 +12,7 @@ import io.balsa.raft.storage.TestStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.internal.Await;
 import io.balsa.raft.tests.support.FastEnvironment;
+import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,6 +135,21 @@ class TimersTest {
     assertThat(lines(node).stream().map(line -> line.split(" ")[0]))
         .containsExactly("moved", "early", "late");
     assertAllEqual();
+  }
+
+  @Test
+  void longNameStopsNoNodeAndSurvivesASnapshot() {
+    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
+      String name = "k".repeat(70_000);
+      RaftNode<Journal> first = cluster.start("n1", new Journal());
+      cluster.result(first.ready());
+      cluster.result(first.propose(("set " + name + " 2000").getBytes(UTF_8)));
+      cluster.result(first.snapshot());
+      RaftNode<Journal> second = cluster.start("n1", new Journal());
+      cluster.settle();
+      assertThat(cluster.<List<String>>result(second.read(journal -> List.copyOf(journal.lines))))
+          .anyMatch(line -> line.startsWith(name + " fired"));
+    }
   }
 
   @Test

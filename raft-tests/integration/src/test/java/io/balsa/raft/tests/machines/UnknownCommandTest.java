@@ -285,7 +285,7 @@ class UnknownCommandTest {
     }
   }
 
-  /** Creating a codec can take most of an election timeout, which the event loop does not have. */
+  /** A codec for unsupported types then fails the start, and not the first command. */
   @Test
   void startAsksForTheCodecBeforeTheFirstCommand() {
     Canvas canvas = new Canvas();
@@ -293,9 +293,9 @@ class UnknownCommandTest {
     assertThat(canvas.hasCodec).isTrue();
   }
 
-  /** The leader sends its heartbeats between two polls, each of which appends its commands. */
+  /** Committed commands and queries get their turn between two batches. */
   @Test
-  void onePollChecksABoundedAmount() {
+  void oneBatchChecksABoundedAmount() {
     Map<Long, Integer> bytesByLastIndex = new HashMap<>();
     deploy(
         () ->

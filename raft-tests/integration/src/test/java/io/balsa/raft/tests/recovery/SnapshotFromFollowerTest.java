@@ -72,6 +72,7 @@ class SnapshotFromFollowerTest {
             .members(MEMBERS)
             .storage(FileStorage.open(dir.resolve(id)))
             .transport(recorded(id))
+            .retainedLog(0)
             .electionTimeout(TestCluster.ELECTION_TIMEOUT)
             .environment(FastEnvironment.INSTANCE)
             .requestTimeout(TestCluster.LONG) // the leader waits before it sends its own

@@ -76,8 +76,10 @@ final class LogBuilder {
   }
 
   void checkpoint() throws IOException {
-    Checkpoint own = state.checkpoints.latest();
-    byte[] data = ReplicatedStateMachine.checkpoint(own.index(), own.digest(), own.rejections());
+    Checkpoint own = state.latestCheckpoint();
+    byte[] data =
+        ReplicatedStateMachine.checkpoint(
+            own.index(), own.digest(), own.rejections(), Checkpoint.UNKNOWN);
     append(EntryType.CHECKPOINT, time + STEP_MILLIS, data);
   }
 

@@ -34,6 +34,9 @@ public final class SingleThreadCluster implements AutoCloseable {
   private final Map<String, RaftNode<?>> nodes = new TreeMap<>();
   private InvariantViolation violation;
 
+  /** Otherwise, two snapshots of a state in memory compact the log, however short it is. */
+  public boolean retainsLogByDefault;
+
   /** Checks each configuration. A node would only log the error, so the test gets it later. */
   private final class CheckedEnvironment extends ForwardingEnvironment {
     CheckedEnvironment() {
@@ -79,6 +82,9 @@ public final class SingleThreadCluster implements AutoCloseable {
       builder.members(founders.stream().map(SingleThreadCluster::member).toList());
     } else {
       builder.joinExistingCluster(id + ":1");
+    }
+    if (!retainsLogByDefault && machine.appliedIndex() == StateMachine.IN_MEMORY) {
+      builder.retainedLog(0);
     }
     Path directory = directories.computeIfAbsent(id, none -> TestStorage.newDisk());
     try {

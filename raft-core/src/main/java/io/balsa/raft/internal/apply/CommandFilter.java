@@ -1,0 +1,95 @@
+package io.balsa.raft.internal.apply;
+
+import io.balsa.raft.NotExecutedException;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.request.Proposal;
+import io.balsa.raft.internal.request.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/**
+ * Keeps the commands that fail {@link StateMachine#checkKnown} out of the leader's log, where they
+ * would suspend every replica with the same release. The same goes for commands of a log format
+ * that is not active, which only the leader may know. Confined to the event loop.
+ *
+ * <p>The apply thread gives each command a {@link Verdict}. Meanwhile, the proposals keep their
+ * places in the queue of the event loop, so they expire and are forwarded like all others. For the
+ * same reason, only the event loop fails a refused proposal. One batch is checked at a time, so
+ * that a blocked state machine collects no expired proposals.
+ *
+ * <p>A refusal speaks only for this attempt: an earlier leader with a later release may have
+ * appended the same command. The caller's session knows whether an earlier attempt had an unknown
+ * outcome, and then reports that instead of the refusal.
+ */
+public final class CommandFilter {
+  /** The size of a batch, after which committed commands and queries get their turn. */
+  private static final long BATCH_BYTES = 1 << 20;
+
+  private final Applier applier;
+  private final Measurements measurements;
+
+  /** Whether the state machine overrides the check. If not, no proposal waits for a verdict. */
+  private final boolean hasCheck;
+
+  /** Returns the refusal of a command of a log format, or null if the format is active. */
+  private final IntFunction<NotExecutedException> formatRefusal;
+
+  public CommandFilter(
+      Applier applier,
+      boolean hasCheck,
+      IntFunction<NotExecutedException> formatRefusal,
+      Measurements measurements) {
+    this.applier = applier;
+    this.formatRefusal = formatRefusal;
+    this.hasCheck = hasCheck;
+    this.measurements = measurements;
+  }
+
+  /**
+   * Returns a view of the first proposals, up to one that waits for its verdict. Fails and removes
+   * the refused ones among them, and has the next ones checked.
+   */
+  public List<Proposal> passed(List<Proposal> waiting) {
+    if (!hasCheck) {
+      return waiting;
+    }
+    boolean isIdle = !applier.hasChecks(); // first, or a batch that just ends is checked again
+    int end = 0;
+    while (end < waiting.size() && !waiting.get(end).lacksVerdict()) {
+      end++;
+    }
+    if (end < waiting.size() && isIdle) {
+      applier.check(batch(waiting, end));
+    }
+    List<Proposal> decided = waiting.subList(0, end);
+    decided.removeIf(this::failIfRefused);
+    return decided;
+  }
+
+  private static List<Proposal> batch(List<Proposal> waiting, int begin) {
+    int end = begin;
+    for (long bytes = 0; end < waiting.size() && bytes < BATCH_BYTES; end++) {
+      bytes += Proposal.bytes(waiting.get(end).command);
+    }
+    return new ArrayList<>(waiting.subList(begin, end));
+  }
+
+  private boolean failIfRefused(Proposal proposal) {
+    Verdict verdict = proposal.verdict;
+    NotExecutedException refusal = null;
+    if (verdict instanceof Verdict.Refused refused) {
+      refusal = NotExecutedException.permanent(refused.reason());
+    } else if (verdict instanceof Verdict.Known known) {
+      refusal = formatRefusal.apply(known.format());
+    }
+    if (refusal != null) {
+      if (refusal.isPermanent()) {
+        measurements.failed(refusal.getMessage());
+      }
+      proposal.failed(refusal);
+    }
+    return refusal != null;
+  }
+}
