@@ -28,7 +28,7 @@ public class Counter implements StateMachine {
 
   @Override
   public long digest() {
-    return value.longValue(); // optional: lets the replicas notice that their states differ
+    return value.longValue(); // lets a replica notice a wrong value before a result shows it
   }
 
   @Override
