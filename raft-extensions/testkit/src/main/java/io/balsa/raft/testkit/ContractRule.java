@@ -10,9 +10,11 @@ enum ContractRule {
   DETERMINISM(
       "a state machine must be deterministic: use no clock, random number, default locale, identity hash code or static field"),
   SNAPSHOT(
-      "snapshot() must capture a copy of the whole state, and restore() must replace the whole state"),
+      "snapshot() must capture a copy of the whole state, and restore() must replace the whole state: close each stream that the SnapshotWriter wraps around its output, and read the snapshot to its end"),
+  REPLACED_STATE(
+      "restore() must replace the whole state, not merge the snapshot into it: first remove all entries and reset each field, even if the snapshot is empty"),
   RESTORED_DIGEST(
-      "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore() or read it there if the database stores it, and let snapshot() capture a copy of the whole state"),
+      "digest() must be the same after restore(): update a running sum with every change, compute it anew from 0 in restore() or read it there if the database stores it, let snapshot() capture a copy of the whole state, close each stream that the SnapshotWriter wraps around its output, and read the snapshot to its end"),
   ARRAYS("a state machine must not modify the array of a command or of an earlier response"),
   REJECTION("a rejected command must change nothing"),
   POISON("a state machine must execute each command, or reject it before any change"),

@@ -216,7 +216,7 @@ final class OnDiskChecks<M extends StateMachine> {
   }
 
   /** Asks after some commands, because a state machine may wrongly report no index before them. */
-  private boolean isOnDisk() {
+  boolean isOnDisk() {
     try (var scope = new StateMachineScope<>(contract)) {
       return scope.replica(log(contract.version())).machine.appliedIndex() != IN_MEMORY;
     }

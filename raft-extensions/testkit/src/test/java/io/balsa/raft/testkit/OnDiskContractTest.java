@@ -70,7 +70,9 @@ class OnDiskContractTest {
   }
 
   private void assertPasses(Function<Path, FileStore> open) throws IOException {
-    new Contract(root, open).check();
+    Contract contract = new Contract(root, open);
+    contract.check();
+    contract.restoreReplacesAStateThatIsAhead();
   }
 
   private void assertBreaks(ContractRule rule, Function<Path, FileStore> open) {

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -65,7 +66,8 @@ public class RandomLog implements StateMachine {
           Configuration.of(List.of(Member.parse("n1=host:1"))),
           1);
 
-  private final ReplicatedStateMachine state;
+  private final Supplier<ReplicatedStateMachine> newState;
+  private ReplicatedStateMachine state;
   private final List<Object> events = new ArrayList<>();
   private final long[] sessions = new long[CLIENTS];
   private long index;
@@ -78,15 +80,17 @@ public class RandomLog implements StateMachine {
    */
   public RandomLog(
       StateMachine machine, BiFunction<CommandContext, RandomGenerator, byte[]> commands) {
-    state =
-        new ReplicatedStateMachine(
-            new Recorder(machine, commands, events),
-            Decorators.withState(List.of(machine)),
-            LAST_VERSION,
-            Set.of(),
-            new KeptResults(RESULT_ROOM),
-            events::add,
-            events::add);
+    newState =
+        () ->
+            new ReplicatedStateMachine(
+                new Recorder(machine, commands, events),
+                Decorators.withState(List.of(machine)),
+                LAST_VERSION,
+                Set.of(),
+                new KeptResults(RESULT_ROOM),
+                events::add,
+                events::add);
+    state = newState.get();
   }
 
   /** Returns a command for this class. */
@@ -215,7 +219,13 @@ public class RandomLog implements StateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     DataInputStream data = new DataInputStream(snapshot);
+    long lastIndex = index;
     index = data.readLong();
+    if (index < lastIndex) {
+      // A node goes back only through a restart, so its active version never has to fall. The
+      // state machine inside stays the same, and must replace its state.
+      state = newState.get();
+    }
     for (int client = 0; client < CLIENTS; client++) {
       sessions[client] = data.readLong();
     }
