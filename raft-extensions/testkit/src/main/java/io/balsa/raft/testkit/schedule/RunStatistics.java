@@ -20,6 +20,7 @@ public final class RunStatistics {
   private long configurations;
   private long groupsMoved;
   private long groupsDeleted;
+  private boolean isDigestHidden;
 
   public void fault(Fault fault) {
     faults.merge(fault, 1, Integer::sum);
@@ -68,6 +69,14 @@ public final class RunStatistics {
 
   public long groupsDeleted() {
     return groupsDeleted;
+  }
+
+  public void digestHidden() {
+    isDigestHidden = true;
+  }
+
+  public boolean isDigestHidden() {
+    return isDigestHidden;
   }
 
   public void corruptLogRefused() {

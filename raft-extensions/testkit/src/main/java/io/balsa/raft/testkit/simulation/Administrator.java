@@ -109,6 +109,11 @@ final class Administrator<M extends StateMachine> {
     }
   }
 
+  /** Returns whether a rolling upgrade of the library has begun. */
+  boolean hasUpgraded() {
+    return upgraded != null;
+  }
+
   private static Configuration withNewRole(Configuration now, SimulatedHost<?> host) {
     return now.voters().size() > 1 ? LaterRelease.withNewRole(now, member(host)) : now;
   }

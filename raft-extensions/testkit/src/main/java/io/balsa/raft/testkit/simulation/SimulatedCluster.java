@@ -52,6 +52,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final Clients<M, ?, ?, ?> clients;
   private final List<SimulatedHost<M>> hosts = new ArrayList<>();
   private int startedProcesses;
+  private int latestVersion;
   private Invariants invariants;
   private final LogTimeCheck logTime = new LogTimeCheck();
   private final Administrator<M> administrator;
@@ -61,6 +62,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final FaultInjector<M> faultInjector;
   private final StaleReaders<M> staleReaders;
   private final boolean statesAreOnDisk;
+  private final boolean hidesDigest;
   private final BackgroundGroups backgroundGroups;
   private final @Nullable SimulatedHost<M> lateNode;
   private RunParameters parameters;
@@ -71,7 +73,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private boolean hasBeenComplete;
 
   SimulatedCluster(SimulationSettings<M> settings, long seed, @Nullable Consumer<String> lines) {
-    this(settings, new SplittableRandom(seed), RunParameters::draw, lines);
+    this(settings, seed, RunParameters::draw, lines);
   }
 
   /** Creates a cluster with given parameters. */
@@ -80,16 +82,20 @@ final class SimulatedCluster<M extends StateMachine> {
       long seed,
       RunParameters parameters,
       @Nullable Consumer<String> lines) {
-    this(settings, new SplittableRandom(seed), ignored -> parameters, lines);
+    this(settings, seed, ignored -> parameters, lines);
   }
 
   private SimulatedCluster(
       SimulationSettings<M> settings,
-      SplittableRandom random,
+      long seed,
       Function<SplittableRandom, RunParameters> parametersOf,
       @Nullable Consumer<String> lines) {
     this.settings = settings;
-    this.random = random;
+    random = new SplittableRandom(seed);
+    hidesDigest = settings.hidesDigest(seed);
+    if (hidesDigest) {
+      counts.digestHidden();
+    }
     parameters = parametersOf.apply(random.split());
     trace = new Trace(timeline, lines);
     network = new SimulatedNetwork<>(this);
@@ -162,7 +168,13 @@ final class SimulatedCluster<M extends StateMachine> {
 
   /** Returns the application's version for the next process. The version rises during a run. */
   int nextVersion() {
-    return 1 + startedProcesses++ / (3 * parameters.nodes());
+    latestVersion = 1 + startedProcesses++ / (3 * parameters.nodes());
+    return latestVersion;
+  }
+
+  /** Returns the highest version that a process has had. */
+  int latestVersion() {
+    return latestVersion;
   }
 
   List<SimulatedHost<M>> hosts() {
@@ -189,6 +201,11 @@ final class SimulatedCluster<M extends StateMachine> {
   /** Returns whether state machines are durable and keep their state across restarts. */
   boolean statesAreOnDisk() {
     return statesAreOnDisk;
+  }
+
+  /** Returns whether only the checks of the simulation see the digest, and the nodes do not. */
+  boolean hidesDigest() {
+    return hidesDigest;
   }
 
   Workload<M, ?, ?, ?> workload() {

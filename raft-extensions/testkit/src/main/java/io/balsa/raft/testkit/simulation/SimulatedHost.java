@@ -334,6 +334,7 @@ final class SimulatedHost<M extends StateMachine> {
     if (process == null) {
       return;
     }
+    process.checkNoReplicaHasStopped();
     discardRemains();
     if (process == null) {
       return; // it has crashed meanwhile
@@ -367,8 +368,6 @@ final class SimulatedHost<M extends StateMachine> {
     } else if (health.state() == NodeStatus.State.OUTDATED) {
       cluster.note(id, "upgraded: " + health.problem());
       upgrade();
-    } else if (health.state() == NodeStatus.State.DIVERGED) {
-      cluster.fail(new AssertionError(id + " has diverged: " + health.problem()));
     } else if (health.state() == NodeStatus.State.STORAGE_FAILED && !corrupt && !diskWasFaulty) {
       cluster.fail(
           new AssertionError(

@@ -127,6 +127,11 @@ public final class Simulation {
     return new Simulation(settings.withMixedReleases());
   }
 
+  /** Returns the same simulation, in which the nodes of two in five seeds see no digest. */
+  Simulation withHiddenDigests() {
+    return new Simulation(settings.withHiddenDigests());
+  }
+
   /**
    * Runs one simulation for each seed from 1 to {@code seeds}.
    *

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param remoteClients opens the clients that run no node
  * @param leaks returns the resources that idle objects have not released
  * @param mixesReleases whether each leader refuses some commands that other leaders know
+ * @param hidesDigests whether the nodes of some seeds see no digest
  */
 record SimulationSettings<M extends StateMachine>(
     Workload<M, ?, ?, ?> workload,
@@ -25,28 +26,43 @@ record SimulationSettings<M extends StateMachine>(
     UnaryOperator<Packet> codec,
     RemoteClients.Opener remoteClients,
     Function<Object[], List<String>> leaks,
-    boolean mixesReleases) {
+    boolean mixesReleases,
+    boolean hidesDigests) {
 
   SimulationSettings(
       Workload<M, ?, ?, ?> workload, Simulation.Opener storage, UnaryOperator<Packet> codec) {
-    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of(), false);
+    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of(), false, false);
   }
 
   SimulationSettings<M> withHosts(Simulation.HostOpener opener) {
     return new SimulationSettings<>(
-        workload, storage, opener, codec, remoteClients, leaks, mixesReleases);
+        workload, storage, opener, codec, remoteClients, leaks, mixesReleases, hidesDigests);
   }
 
   SimulationSettings<M> withRemoteClients(RemoteClients.Opener opener) {
-    return new SimulationSettings<>(workload, storage, hosts, codec, opener, leaks, mixesReleases);
+    return new SimulationSettings<>(
+        workload, storage, hosts, codec, opener, leaks, mixesReleases, hidesDigests);
   }
 
   SimulationSettings<M> withLeaks(Function<Object[], List<String>> check) {
     return new SimulationSettings<>(
-        workload, storage, hosts, codec, remoteClients, check, mixesReleases);
+        workload, storage, hosts, codec, remoteClients, check, mixesReleases, hidesDigests);
   }
 
   SimulationSettings<M> withMixedReleases() {
-    return new SimulationSettings<>(workload, storage, hosts, codec, remoteClients, leaks, true);
+    return new SimulationSettings<>(
+        workload, storage, hosts, codec, remoteClients, leaks, true, hidesDigests);
+  }
+
+  SimulationSettings<M> withHiddenDigests() {
+    return new SimulationSettings<>(
+        workload, storage, hosts, codec, remoteClients, leaks, mixesReleases, true);
+  }
+
+  /**
+   * Draws no random number, so all other choices of a seed are the same with and without a digest.
+   */
+  boolean hidesDigest(long seed) {
+    return hidesDigests && Math.floorMod(seed, 5) < 2;
   }
 }

@@ -166,6 +166,9 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (context.index() % COMPARE_INTERVAL == 0) {
       hash = 31 * hash + hashOfState();
     }
+    if (cluster.hidesDigest()) {
+      hash = 31 * hash + machine.digest(); // the nodes cannot compare it
+    }
     if (onDisk && context.index() % PERSIST_INTERVAL == 0) {
       persist();
     }
@@ -220,7 +223,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
 
   @Override
   public long digest() {
-    return process.hasEnded() ? NO_DIGEST : machine.digest();
+    return process.hasEnded() || cluster.hidesDigest() ? NO_DIGEST : machine.digest();
   }
 
   /** A state machine on disk may hold an open transaction until the end of a batch. */

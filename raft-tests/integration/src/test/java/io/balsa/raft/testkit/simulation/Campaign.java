@@ -39,6 +39,7 @@ public final class Campaign {
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
   private long nextProgress = System.nanoTime() + PROGRESS_NANOS;
   private long done;
+  private long hiddenDigests;
   private long nanos;
   private long requests;
   private long responses;
@@ -156,7 +157,8 @@ public final class Campaign {
       simulation =
           simulation
               .withRemoteClients(cluster -> new NetworkClients(cluster, registers))
-              .withMixedReleases();
+              .withMixedReleases()
+              .withHiddenDigests();
     }
     return workload instanceof MapWorkload // whose processes always watch the map
         ? simulation
@@ -180,6 +182,7 @@ public final class Campaign {
 
   private synchronized void add(SeedResult result, long start) {
     done++;
+    hiddenDigests += result.counts().isDigestHidden() ? 1 : 0;
     nanos += result.nanos();
     requests += result.requests();
     responses += result.responses();
@@ -218,11 +221,13 @@ public final class Campaign {
   private void progress(long start) {
     double seconds = (System.nanoTime() - start) / 1e9;
     System.out.printf(
-        "%d seeds, %.1f a second, %.1f simulated hours, %d requests, %d answered, %d messages, %d"
+        "%d seeds, %d with a hidden digest, %.1f a second, %.1f simulated hours, %d requests, %d"
+            + " answered, %d messages, %d"
             + " refused, %d events, a leader in %.0f %% of the fault periods, %d elections, %d"
             + " truncations, %d compactions, %d installs, %d configurations, %d corrupt logs"
             + " refused, %d groups moved, %d deleted, %d faults, %d failed; go on with --first %d%n",
         done,
+        hiddenDigests,
         done / seconds,
         nanos / 3.6e12,
         requests,
