@@ -3,7 +3,6 @@ package io.balsa.raft.comparison;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,9 @@ import java.util.stream.IntStream;
 /** Measures the library on the class path. The members write to the working directory. */
 final class LibraryRun {
   private static final int IDLE_SECONDS = 10;
+
+  /** The requests in flight during the warm-up, unless the options name some. */
+  private static final int WARMUP_OUTSTANDING = 64;
 
   private final String library;
   private final Path results;
@@ -55,21 +57,20 @@ final class LibraryRun {
     if (groups > 1) {
       measureIdle(groups, ports.size(), (System.nanoTime() - start) / 1e9);
     }
-    int most = Collections.max(options.outstanding());
+    int most = options.outstanding().stream().findFirst().orElse(WARMUP_OUTSTANDING);
     boolean isSeparate = members.size() < ports.size();
     boolean hasReads = cluster.hasQuorumReads() && !isSeparate;
     int warmup = options.number("--warmup") * (isSeparate ? 2 : 1); // each process has its own JIT
-    long commands = Load.run(() -> cluster.propose(command), most, warmup);
+    Supplier<CompletableFuture<?>> write = () -> cluster.propose(command);
+    long commands = Load.outstanding(write, most).run(warmup);
     if (hasReads) {
-      Load.run(cluster::read, most, warmup / 2);
+      Load.outstanding(cluster::read, most).run(warmup / 2);
     }
-    commands +=
-        measure(
-            "writes of %,d bytes in %s"
-                .formatted(
-                    command.length, isSeparate ? ports.size() + " processes" : "one process"),
-            cluster,
-            () -> cluster.propose(command));
+    String writes =
+        "writes of %,d bytes in %s"
+            .formatted(command.length, isSeparate ? ports.size() + " processes" : "one process");
+    commands += measure(writes, cluster, write);
+    commands += measureServiceLoads(writes, write);
     if (cluster.sum() != commands * command.length) {
       throw new IOException("not each command was executed exactly once");
     }
@@ -109,9 +110,38 @@ final class LibraryRun {
     for (int outstanding : options.outstanding()) { // most first, which also warms up the others
       cluster.findLeader();
       Map<String, Double> values = new LinkedHashMap<>();
-      requests += Load.measure(request, outstanding, options.number("--seconds"), values);
+      requests +=
+          Load.outstanding(request, outstanding).measure(options.number("--seconds"), values);
       Sample.append(results, load, outstanding, library, values);
     }
+    return requests;
+  }
+
+  private long measureServiceLoads(String writes, Supplier<CompletableFuture<?>> write)
+      throws Exception {
+    long requests = 0;
+    for (int threads : options.list("--threads")) {
+      for (int think : options.list("--think-micros")) {
+        String name =
+            threads + " threads" + (think > 0 ? " that think %,d µs".formatted(think) : "");
+        requests += measure(name + ", " + writes, Load.threads(write, threads, think));
+      }
+    }
+    for (int rate : options.list("--arrivals")) {
+      String name = "%,d random arrivals per second, %s".formatted(rate, writes);
+      requests += measure(name, Load.arrivals(write, rate));
+    }
+    for (int bulk : options.list("--beside")) {
+      String name = "one caller beside %d in flight, %s".formatted(bulk, writes);
+      requests += measure(name, Load.threads(write, 1, 0), Load.outstanding(write, bulk));
+    }
+    return requests;
+  }
+
+  private long measure(String name, Load load, Load... beside) throws Exception {
+    Map<String, Double> values = new LinkedHashMap<>();
+    long requests = load.measure(options.number("--seconds"), values, beside);
+    Sample.append(results, name, 0, library, values);
     return requests;
   }
 }

@@ -1,25 +1,37 @@
 package io.balsa.raft.comparison;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Keeps a number of requests outstanding, from one thread. A single request is that of a caller who
- * waits for each result, as a thread of a web service does. More requests have callbacks. The
- * latency of a request is the time from the call of the library to the result.
+ * Sends requests from threads of its own, from its creation until its measurement ends. The latency
+ * of a request is the time from the call of the library to the result, except for {@link
+ * #arrivals}.
  */
 final class Load {
+  static final String BULK_RATE = "bulk ops/s";
+
   private static final int TIMEOUT_SECONDS = 30;
+
+  /** Further arrivals wait in the load generator, so that an overloaded library refuses none. */
+  private static final int MAX_OUTSTANDING_ARRIVALS = 4096;
 
   private final Supplier<CompletableFuture<?>> request;
   private final int outstanding;
@@ -27,45 +39,102 @@ final class Load {
   private final Recorder latencies = new Recorder(3);
   private final LongAdder completed = new LongAdder();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
-  private final Thread thread = new Thread(this::run, "load");
+  private final List<Thread> threads = new ArrayList<>();
   private volatile boolean stopped;
 
   private Load(Supplier<CompletableFuture<?>> request, int outstanding) {
     this.request = request;
     this.outstanding = outstanding;
     free = new Semaphore(outstanding);
-    thread.start();
-  }
-
-  /** Runs the load without a measurement, and returns the number of requests. */
-  static long run(Supplier<CompletableFuture<?>> request, int outstanding, int seconds)
-      throws Exception {
-    Load load = new Load(request, outstanding);
-    TimeUnit.SECONDS.sleep(seconds);
-    return load.stop();
   }
 
   /**
-   * Measures the load after one second, and adds the results to the values.
+   * Keeps a number of requests outstanding, from one thread. A single request is that of a caller
+   * who waits for each result. More requests have callbacks.
+   */
+  static Load outstanding(Supplier<CompletableFuture<?>> request, int outstanding) {
+    if (outstanding == 1) {
+      return threads(request, 1, 0);
+    }
+    Load load = new Load(request, outstanding);
+    load.repeat(() -> load.send(System::nanoTime));
+    return load;
+  }
+
+  /**
+   * Starts threads that each wait for their result, as those of a web service do.
    *
+   * @param thinkMicros the mean of a thread's random pause between two requests, or 0
+   */
+  static Load threads(Supplier<CompletableFuture<?>> request, int threads, int thinkMicros) {
+    Load load = new Load(request, threads);
+    for (int i = 0; i < threads; i++) {
+      SplittableRandom random = new SplittableRandom(i);
+      load.repeat(
+          () -> {
+            long start = System.nanoTime();
+            load.record(start, await(request.get()));
+            if (thinkMicros > 0) {
+              pauseUntil(System.nanoTime() + (long) (random.nextExponential() * thinkMicros * 1e3));
+            }
+          });
+    }
+    return load;
+  }
+
+  /**
+   * Sends requests at random times, as a Poisson process that is the same in each run. The latency
+   * counts from the planned time, so a stall counts for each request that it delays.
+   */
+  static Load arrivals(Supplier<CompletableFuture<?>> request, int perSecond) {
+    Load load = new Load(request, MAX_OUTSTANDING_ARRIVALS);
+    SplittableRandom random = new SplittableRandom(1);
+    AtomicLong planned = new AtomicLong(System.nanoTime());
+    load.repeat(
+        () -> {
+          pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
+          load.send(planned::get);
+        });
+    return load;
+  }
+
+  /** Runs the load without a measurement, stops it, and returns the number of requests. */
+  long run(int seconds) throws Exception {
+    TimeUnit.SECONDS.sleep(seconds);
+    return stop();
+  }
+
+  /**
+   * Measures the load after one second, adds the results to the values, and stops the load.
+   *
+   * @param beside loads that run at the same time, and are stopped too. Their requests count for
+   *     the resources of a request, but not for the latencies.
    * @return the number of all requests
    */
-  static long measure(
-      Supplier<CompletableFuture<?>> request,
-      int outstanding,
-      int seconds,
-      Map<String, Double> values)
-      throws Exception {
-    Load load = new Load(request, outstanding);
+  long measure(int seconds, Map<String, Double> values, Load... beside) throws Exception {
     TimeUnit.SECONDS.sleep(1);
-    load.latencies.getIntervalHistogram();
+    latencies.getIntervalHistogram();
+    long earlier = completedBy(beside);
     Usage before = Usage.now();
     TimeUnit.SECONDS.sleep(seconds);
     Usage after = Usage.now();
-    Histogram histogram = load.latencies.getIntervalHistogram();
-    values.putAll(describe(histogram, after.nanos() - before.nanos()));
-    after.addTo(values, before, histogram.getTotalCount());
-    return load.stop();
+    Histogram histogram = latencies.getIntervalHistogram();
+    long others = completedBy(beside) - earlier;
+    long nanos = after.nanos() - before.nanos();
+    values.putAll(describe(histogram, nanos));
+    if (beside.length > 0) {
+      values.put(BULK_RATE, others * 1e9 / nanos);
+    }
+    after.addTo(values, before, histogram.getTotalCount() + others);
+    long requests = stop();
+    for (Load other : beside) {
+      requests += other.stop();
+    }
+    return requests;
+  }
+
+  private static long completedBy(Load... loads) {
+    return Stream.of(loads).mapToLong(load -> load.completed.sum()).sum();
   }
 
   static Map<String, Double> describe(Histogram latencies, long nanos) {
@@ -77,17 +146,37 @@ final class Load {
     return values;
   }
 
-  private void run() {
-    while (!stopped && failure.get() == null) {
-      free.acquireUninterruptibly();
-      long start = System.nanoTime();
-      CompletableFuture<?> result = request.get();
-      if (outstanding == 1) {
-        complete(start, await(result));
-      } else {
-        result.whenComplete((response, problem) -> complete(start, problem));
-      }
+  /** Blocks until a time of {@link System#nanoTime}. */
+  static void pauseUntil(long time) {
+    for (long left; (left = time - System.nanoTime()) > 0; ) {
+      LockSupport.parkNanos(left);
     }
+  }
+
+  private void repeat(Runnable step) {
+    Thread thread =
+        new Thread(
+            () -> {
+              while (!stopped && failure.get() == null) {
+                step.run();
+              }
+            },
+            "load");
+    thread.setUncaughtExceptionHandler((ended, problem) -> failure.compareAndSet(null, problem));
+    threads.add(thread);
+    thread.start();
+  }
+
+  private void send(LongSupplier startTime) {
+    free.acquireUninterruptibly();
+    long start = startTime.getAsLong();
+    request
+        .get()
+        .whenComplete(
+            (response, problem) -> {
+              record(start, problem);
+              free.release();
+            });
   }
 
   private static Throwable await(CompletableFuture<?> result) {
@@ -99,17 +188,20 @@ final class Load {
     }
   }
 
-  private void complete(long start, Throwable problem) {
+  private void record(long start, Throwable problem) {
     latencies.recordValue(System.nanoTime() - start);
     completed.increment();
     failure.compareAndSet(null, problem);
-    free.release();
   }
 
   private long stop() throws Exception {
     stopped = true;
-    thread.join(TIMEOUT_SECONDS * 1_000);
-    if (thread.isAlive() || !free.tryAcquire(outstanding, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+    for (Thread thread : threads) {
+      TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+    }
+    if (threads.stream().anyMatch(Thread::isAlive)
+        || !free.tryAcquire(outstanding, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException("requests have no result after " + TIMEOUT_SECONDS + " s");
     }
     if (failure.get() != null) {

@@ -15,7 +15,12 @@ record Options(Map<String, String> values) {
         --libraries LIST    (default balsa,aeron-cluster,aeron-cluster+untuned,
                             jgroups-raft,microraft,ratis,sofajraft). NAME+untuned omits the tuning
                             of aeron-cluster, ratis or sofajraft. balsa+at-most-once has no session
-        --outstanding LIST  numbers of outstanding requests (default 1,64,512)
+        --outstanding LIST  numbers of outstanding requests (default 1,64,512, or none with
+                            --threads, --arrivals or --beside)
+        --threads LIST      numbers of threads that each wait for the result of their write
+        --think-micros LIST mean of the random pause of each such thread between writes (default 0)
+        --arrivals LIST     writes per second at random times. Latency counts from the planned time
+        --beside LIST       numbers of outstanding writes, beside which one caller is measured
         --payload BYTES     size of a command (default 256)
         --members N         size of the cluster (default 3)
         --rounds N          runs of each library (default 3)
@@ -34,12 +39,18 @@ record Options(Map<String, String> values) {
 
   private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
 
+  private static final List<String> SERVICE_LOADS = List.of("--threads", "--arrivals", "--beside");
+
   private static final Map<String, String> DEFAULTS =
       Map.ofEntries(
           Map.entry(
               "--libraries",
               "balsa,aeron-cluster,aeron-cluster+untuned,jgroups-raft,microraft,ratis,sofajraft"),
           Map.entry("--outstanding", "1,64,512"),
+          Map.entry("--threads", ""),
+          Map.entry("--think-micros", "0"),
+          Map.entry("--arrivals", ""),
+          Map.entry("--beside", ""),
           Map.entry("--payload", "256"),
           Map.entry("--members", "3"),
           Map.entry("--rounds", "3"),
@@ -68,6 +79,13 @@ record Options(Map<String, String> values) {
       values.put("--libraries", WITH_MANY_GROUPS);
     }
     Options options = new Options(values);
+    for (String load : SERVICE_LOADS) {
+      if (options.list(load).stream().anyMatch(number -> number < 1)) {
+        throw new IllegalArgumentException(load + " must be at least 1: " + options.text(load));
+      } else if (!options.list(load).isEmpty() && !List.of(args).contains("--outstanding")) {
+        values.put("--outstanding", "");
+      }
+    }
     for (int processes : options.processes()) {
       if (processes != 1
           && (processes != options.number("--members") || options.number("--groups") > 1)) {
@@ -118,7 +136,11 @@ record Options(Map<String, String> values) {
 
   /** Returns the numbers of outstanding requests, the highest first. */
   List<Integer> outstanding() {
-    return numbers(text("--outstanding")).stream().sorted(Comparator.reverseOrder()).toList();
+    return list("--outstanding").stream().sorted(Comparator.reverseOrder()).toList();
+  }
+
+  List<Integer> list(String option) {
+    return text(option).isEmpty() ? List.of() : numbers(text(option));
   }
 
   static List<Integer> numbers(String list) {
