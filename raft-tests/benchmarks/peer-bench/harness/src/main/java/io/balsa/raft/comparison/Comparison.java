@@ -81,7 +81,8 @@ public final class Comparison {
     }
     for (int round = 1; round <= options.number("--rounds"); round++) {
       System.out.println("round " + round + ": " + String.join(", ", libraries));
-      List<String> arguments = List.of(results.toString(), options.text("--members"));
+      List<String> arguments =
+          List.of(results.toString(), options.text("--members"), options.text("--link-micros"));
       start(LimitProbe.class, List.of(), List.of(arguments));
       for (int processes : options.processes()) {
         for (String library : libraries) {
@@ -148,18 +149,32 @@ public final class Comparison {
 
   private int measure(String library, boolean isSeparate) throws Exception {
     int members = options.number("--members");
-    String ports = join(Setup.freePorts(members));
+    int roundTrip = options.number("--link-micros");
+    List<Integer> free = Setup.freePorts(2 * members);
+    List<Integer> ports = free.subList(0, members);
+    List<Integer> bindPorts = roundTrip > 0 ? free.subList(members, free.size()) : ports;
     List<Integer> all = IntStream.range(0, members).boxed().toList();
 
     List<List<String>> processes = new ArrayList<>();
     for (String indexes :
         isSeparate ? all.stream().map(String::valueOf).toList() : List.of(join(all))) {
       List<String> arguments =
-          new ArrayList<>(List.of(library, results.toString(), indexes, ports));
+          new ArrayList<>(
+              List.of(library, results.toString(), indexes, join(ports), join(bindPorts)));
       arguments.addAll(options.arguments());
       processes.add(arguments);
     }
-    return start(LibraryRun.class, List.of(module(library)), processes);
+    List<SlowLink> links = new ArrayList<>();
+    try {
+      for (int i = 0; roundTrip > 0 && i < members; i++) {
+        links.add(new SlowLink(ports.get(i), bindPorts.get(i), roundTrip));
+      }
+      return start(LibraryRun.class, List.of(module(library)), processes);
+    } finally {
+      for (SlowLink link : links) {
+        link.close();
+      }
+    }
   }
 
   private static String join(List<Integer> numbers) {

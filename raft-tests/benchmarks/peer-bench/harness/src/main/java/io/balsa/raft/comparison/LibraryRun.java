@@ -31,15 +31,15 @@ final class LibraryRun {
 
   /**
    * Runs with the name of the library, the file for the results, the numbers of the members in this
-   * process, the ports of all members, and the options.
+   * process, the ports and the bind ports of all members, and the options.
    */
   public static void main(String[] args) {
     int status = 1;
     try {
       System.setProperty(RaftLibrary.VARIANT_PROPERTY, args[0].replaceFirst("[^+]*\\+?", ""));
-      Options options = Options.parse(Arrays.copyOfRange(args, 4, args.length));
+      Options options = Options.parse(Arrays.copyOfRange(args, 5, args.length));
       new LibraryRun(args[0], Path.of(args[1]), options)
-          .run(Options.numbers(args[2]), Options.numbers(args[3]));
+          .run(Options.numbers(args[2]), Options.numbers(args[3]), Options.numbers(args[4]));
       status = 0;
     } catch (Exception | Error e) {
       e.printStackTrace();
@@ -47,11 +47,12 @@ final class LibraryRun {
     Runtime.getRuntime().halt(status); // some threads of a library may never end
   }
 
-  private void run(List<Integer> members, List<Integer> ports) throws Exception {
+  private void run(List<Integer> members, List<Integer> ports, List<Integer> bindPorts)
+      throws Exception {
     byte[] command = new byte[options.number("--payload")];
     new Random(1).nextBytes(command);
     int groups = options.number("--groups");
-    Setup setup = new Setup(ports, Path.of("load").toAbsolutePath(), groups);
+    Setup setup = new Setup(ports, bindPorts, Path.of("load").toAbsolutePath(), groups);
     long start = System.nanoTime();
     Cluster cluster = Cluster.start(setup, members);
     if (groups > 1) {
@@ -83,7 +84,7 @@ final class LibraryRun {
     }
     for (int i = 1; i <= failovers; i++) {
       List<Integer> newPorts = Setup.freePorts(ports.size());
-      Setup other = new Setup(newPorts, Path.of("failover" + i).toAbsolutePath(), 1);
+      Setup other = new Setup(newPorts, newPorts, Path.of("failover" + i).toAbsolutePath(), 1);
       Cluster next = Cluster.start(other, IntStream.range(0, ports.size()).boxed().toList());
       Sample.append(results, "failover", 0, library, Map.of("ms", next.failoverNanos() / 1e6));
       next.kill();

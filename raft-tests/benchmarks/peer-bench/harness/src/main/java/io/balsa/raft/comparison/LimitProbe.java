@@ -37,14 +37,14 @@ final class LimitProbe {
     this.results = results;
   }
 
-  /** Runs with the file for the results, and the number of members. */
+  /** Runs with the file for the results, the number of members, and the link's delay in µs. */
   public static void main(String[] args) throws Exception {
     int members = Integer.parseInt(args[1]);
     LimitProbe probe = new LimitProbe(Path.of(args[0]));
     probe.measureSyncs(1, 512);
     double sync = probe.measureSyncs(members, 512);
     probe.measureSyncs(members, 64 << 10);
-    double roundTrip = probe.measureRoundTrips();
+    double roundTrip = probe.measureRoundTrips() + Integer.parseInt(args[2]);
     probe.save(COMMAND, Map.of("p50 µs", roundTrip + sync));
     probe.threads.shutdown();
   }

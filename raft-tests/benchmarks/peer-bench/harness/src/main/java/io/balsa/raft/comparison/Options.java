@@ -27,6 +27,8 @@ record Options(Map<String, String> values) {
         --seconds N         measured time for each line of the tables (default 3)
         --warmup N          time before the first measurement of a process (default 30)
         --sync-micros N     replaces each sync by a pause, as if each member had its own disk
+        --link-micros N     adds this time to each round trip between members. Only for balsa and
+                            jgroups-raft, which are then the default, and without --failovers
         --groups N          groups with members on each port (default 1). Only the libraries balsa,
                             ratis and sofajraft support more than one. Also measures idle groups
         --processes LIST    1 for all members (default), the number of members, or both. Separate
@@ -39,6 +41,7 @@ record Options(Map<String, String> values) {
 
   private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
 
+  private static final List<String> WITH_SLOW_LINKS = List.of("balsa", "jgroups-raft");
   private static final List<String> SERVICE_LOADS = List.of("--threads", "--arrivals", "--beside");
 
   private static final Map<String, String> DEFAULTS =
@@ -57,6 +60,7 @@ record Options(Map<String, String> values) {
           Map.entry("--seconds", "3"),
           Map.entry("--warmup", "30"),
           Map.entry("--sync-micros", "0"),
+          Map.entry("--link-micros", "0"),
           Map.entry("--groups", "1"),
           Map.entry("--processes", "1"),
           Map.entry("--failovers", "0"));
@@ -79,6 +83,12 @@ record Options(Map<String, String> values) {
       values.put("--libraries", WITH_MANY_GROUPS);
     }
     Options options = new Options(values);
+    if (options.number("--link-micros") > 0) {
+      if (!List.of(args).contains("--libraries")) {
+        values.put("--libraries", String.join(",", WITH_SLOW_LINKS));
+      }
+      options.checkLinkCanBeDelayed();
+    }
     for (String load : SERVICE_LOADS) {
       if (options.list(load).stream().anyMatch(number -> number < 1)) {
         throw new IllegalArgumentException(load + " must be at least 1: " + options.text(load));
@@ -94,6 +104,15 @@ record Options(Map<String, String> values) {
       }
     }
     return options;
+  }
+
+  private void checkLinkCanBeDelayed() {
+    if (!libraries().stream().map(Comparison::module).allMatch(WITH_SLOW_LINKS::contains)) {
+      throw new IllegalArgumentException(
+          "--link-micros supports only " + WITH_SLOW_LINKS + ": " + text("--libraries"));
+    } else if (number("--failovers") > 0) {
+      throw new IllegalArgumentException("--link-micros does not support --failovers");
+    }
   }
 
   /** Returns these options with one process for all members, and with one for each. */
@@ -113,7 +132,7 @@ record Options(Map<String, String> values) {
 
   /** Describes the run and the machine, for the first line of the report. */
   String describe() {
-    return "%s members, %s rounds of %s s, Java %s, %s, %d cores%s"
+    return "%s members, %s rounds of %s s, Java %s, %s, %d cores%s%s"
         .formatted(
             text("--members"),
             text("--rounds"),
@@ -123,6 +142,9 @@ record Options(Map<String, String> values) {
             Runtime.getRuntime().availableProcessors(),
             number("--sync-micros") > 0
                 ? ", each fsync takes " + text("--sync-micros") + " µs"
+                : "",
+            number("--link-micros") > 0
+                ? ", each round trip takes " + text("--link-micros") + " µs longer"
                 : "");
   }
 

@@ -11,11 +11,12 @@ import java.util.List;
 /**
  * The addresses and directories of a cluster.
  *
- * @param ports the TCP port of each member
+ * @param ports the TCP port at which the others reach each member
+ * @param bindPorts the port on which each member listens; differs if the link is delayed
  * @param directory contains a directory for each member
  * @param groups the number of groups on each port
  */
-public record Setup(List<Integer> ports, Path directory, int groups) {
+public record Setup(List<Integer> ports, List<Integer> bindPorts, Path directory, int groups) {
   /** The host of all members. */
   public static final String HOST = "127.0.0.1";
 

@@ -106,7 +106,7 @@ public final class JGroupsRaftLibrary implements RaftLibrary {
     String protocols =
         PROTOCOLS.formatted(
             Setup.HOST,
-            setup.ports().get(index),
+            setup.bindPorts().get(index),
             setup.ports().stream()
                 .map(port -> Setup.HOST + "[" + port + "]")
                 .collect(Collectors.joining(",")),
@@ -116,6 +116,13 @@ public final class JGroupsRaftLibrary implements RaftLibrary {
                 .mapToObj(i -> "n" + i)
                 .collect(Collectors.joining(",")),
             index);
+    if (!setup.bindPorts().equals(setup.ports())) {
+      String external =
+          "external_addr=\"%s\" external_port=\"%d\" "
+              .formatted(Setup.HOST, setup.ports().get(index));
+      // FD_SOCK2 derives its peers' ports from the external ones, where nothing forwards them.
+      protocols = protocols.replace("<TCP ", "<TCP " + external).replace("<FD_SOCK2/>", "");
+    }
     JChannel channel =
         new JChannel(new ByteArrayInputStream(protocols.getBytes(StandardCharsets.UTF_8)));
     RAFT raft = channel.name("n" + index).getProtocolStack().findProtocol(RAFT.class);
