@@ -79,6 +79,9 @@ public final class Comparison {
         throw new IllegalArgumentException("unknown library: " + library);
       }
     }
+    if (libraries.contains(Options.BASELINE)) {
+      checkBaseline();
+    }
     for (int round = 1; round <= options.number("--rounds"); round++) {
       System.out.println("round " + round + ": " + String.join(", ", libraries));
       List<String> arguments =
@@ -101,6 +104,15 @@ public final class Comparison {
     System.out.println("\n" + report + "saved in " + file);
     if (isPublished) {
       publish(samples, setup);
+    }
+  }
+
+  private void checkBaseline() {
+    File directory = new File(options.text("--baseline"));
+    String[] jars = directory.list((parent, name) -> name.matches("raft-core.*\\.jar"));
+    if (!directory.isAbsolute() || jars == null || jars.length != 1) {
+      throw new IllegalArgumentException(
+          "--baseline must be the absolute path of a copy of balsa/target/lib: " + directory);
     }
   }
 
@@ -169,7 +181,7 @@ public final class Comparison {
       for (int i = 0; roundTrip > 0 && i < members; i++) {
         links.add(new SlowLink(ports.get(i), bindPorts.get(i), roundTrip));
       }
-      return start(LibraryRun.class, List.of(module(library)), processes);
+      return start(LibraryRun.class, List.of(library), processes);
     } finally {
       for (SlowLink link : links) {
         link.close();
@@ -190,10 +202,11 @@ public final class Comparison {
   private int start(Class<?> main, List<String> libraries, List<List<String>> arguments)
       throws Exception {
     List<String> classPath = new ArrayList<>();
-    for (String module : Stream.concat(Stream.of("harness"), libraries.stream()).toList()) {
-      Path target = Path.of(module, "target").toAbsolutePath();
-      classPath.add(target.resolve(module + ".jar").toString());
-      classPath.add(target.resolve("lib") + "/*");
+    for (String library : Stream.concat(Stream.of("harness"), libraries.stream()).toList()) {
+      Path target = Path.of(module(library), "target").toAbsolutePath();
+      classPath.add(target.resolve(module(library) + ".jar").toString());
+      boolean isBaseline = library.equals(Options.BASELINE);
+      classPath.add((isBaseline ? options.text("--baseline") : target.resolve("lib")) + "/*");
     }
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -15,6 +15,8 @@ record Options(Map<String, String> values) {
         --libraries LIST    (default balsa,aeron-cluster,aeron-cluster+untuned,
                             jgroups-raft,microraft,ratis,sofajraft). NAME+untuned omits the tuning
                             of aeron-cluster, ratis or sofajraft. balsa+at-most-once has no session
+        --baseline DIR      adds the library balsa+baseline, which runs on the jars in this absolute
+                            path: a copy of balsa/target/lib of another build
         --outstanding LIST  numbers of outstanding requests (default 1,64,512, or none with
                             --threads, --arrivals or --beside)
         --threads LIST      numbers of threads that each wait for the result of their write
@@ -39,6 +41,9 @@ record Options(Map<String, String> values) {
                             docs/reference/performance.md. Sets --processes to both
       """;
 
+  /** The name of another build of Balsa. */
+  static final String BASELINE = "balsa+baseline";
+
   private static final String WITH_MANY_GROUPS = "balsa,ratis,sofajraft";
 
   private static final List<String> WITH_SLOW_LINKS = List.of("balsa", "jgroups-raft");
@@ -49,6 +54,7 @@ record Options(Map<String, String> values) {
           Map.entry(
               "--libraries",
               "balsa,aeron-cluster,aeron-cluster+untuned,jgroups-raft,microraft,ratis,sofajraft"),
+          Map.entry("--baseline", ""),
           Map.entry("--outstanding", "1,64,512"),
           Map.entry("--threads", ""),
           Map.entry("--think-micros", "0"),
@@ -153,7 +159,8 @@ record Options(Map<String, String> values) {
   }
 
   List<String> libraries() {
-    return List.of(text("--libraries").split(","));
+    String baseline = text("--baseline").isEmpty() ? "" : BASELINE + ",";
+    return Stream.of((baseline + text("--libraries")).split(",")).distinct().toList();
   }
 
   /** Returns the numbers of outstanding requests, the highest first. */

@@ -19,6 +19,10 @@ final class Report {
   private static final String RATE = "ops/s";
   private static final String TAIL = "p99.9 µs";
 
+  /** The metrics in which Balsa is compared with each other library and build. */
+  private static final List<String> COMPARED =
+      List.of(RATE, "p50 µs", "p99 µs", "leader's process CPU µs", Load.BULK_RATE);
+
   /** Metrics that only the file with all results has. */
   private static final Set<String> DETAILS = Set.of("GC µs", "disk B", "fsyncs");
 
@@ -32,6 +36,7 @@ final class Report {
   static String create(List<Sample> samples) {
     Report report = new Report(samples);
     report.addRatios();
+    report.addRatiosToEach();
     for (String load : distinct(samples, Sample::load)) {
       report.addTable(load);
     }
@@ -160,6 +165,37 @@ final class Report {
       }
     }
     text.append('\n');
+  }
+
+  /** Divides Balsa's medians by those of each other library and build, for each load. */
+  private void addRatiosToEach() {
+    List<Sample> rates = select(s -> s.subject().equals(BALSA) && s.metric().equals(RATE));
+    List<String> metrics =
+        COMPARED.stream().filter(distinct(samples, Sample::metric)::contains).toList();
+    List<List<String>> rows = new ArrayList<>();
+    for (String load : distinct(rates, Sample::load)) {
+      List<Sample> table = select(s -> s.load().equals(load));
+      for (int outstanding : outstanding(table)) {
+        List<Sample> row = table.stream().filter(s -> s.outstanding() == outstanding).toList();
+        String name = load + (outstanding > 0 ? ", " + outstanding + " in flight" : "");
+        for (String other : distinct(row, Sample::subject)) {
+          if (!other.equals(BALSA)) {
+            Stream<String> ratios = metrics.stream().map(metric -> ratioTo(other, row, metric));
+            rows.add(Stream.concat(Stream.of(name, other), ratios).toList());
+          }
+        }
+      }
+    }
+    if (!rows.isEmpty()) {
+      addHeader(Stream.concat(Stream.of("Balsa", "divided by"), metrics.stream()).toList());
+      rows.forEach(this::addRow);
+      text.append('\n');
+    }
+  }
+
+  private static String ratioTo(String other, List<Sample> row, String metric) {
+    double ratio = medianOf(row, BALSA, metric) / medianOf(row, other, metric);
+    return Double.isNaN(ratio) ? "" : format(ratio);
   }
 
   /** Returns the other library with the best median of a metric. */
