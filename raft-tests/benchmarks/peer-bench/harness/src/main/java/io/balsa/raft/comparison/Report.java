@@ -46,6 +46,9 @@ final class Report {
   /** Refuses to publish a run in which a write load has nothing to compare. */
   static void checkPublishable(List<Sample> samples) {
     List<Sample> writes = samples.stream().filter(s -> s.load().startsWith("writes")).toList();
+    if (writes.isEmpty()) {
+      throw new IllegalArgumentException("--publish needs results for --outstanding");
+    }
     for (String load : loads(writes)) {
       for (int outstanding : outstanding(writes)) {
         checkComparable(writes, load, outstanding);
