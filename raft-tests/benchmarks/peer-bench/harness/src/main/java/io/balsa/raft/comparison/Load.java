@@ -113,14 +113,15 @@ final class Load {
    */
   long measure(int seconds, Map<String, Double> values, Load... beside) throws Exception {
     TimeUnit.SECONDS.sleep(1);
+    Usage before = Usage.now(); // takes a while, so both ends read the requests after it
+    long start = System.nanoTime();
     latencies.getIntervalHistogram();
     long earlier = completedBy(beside);
-    Usage before = Usage.now();
     TimeUnit.SECONDS.sleep(seconds);
     Usage after = Usage.now();
     Histogram histogram = latencies.getIntervalHistogram();
     long others = completedBy(beside) - earlier;
-    long nanos = after.nanos() - before.nanos();
+    long nanos = System.nanoTime() - start;
     values.putAll(describe(histogram, nanos));
     if (beside.length > 0) {
       values.put(BULK_RATE, others * 1e9 / nanos);
