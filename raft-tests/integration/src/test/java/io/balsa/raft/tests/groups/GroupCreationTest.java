@@ -193,10 +193,13 @@ class GroupCreationTest extends GroupLifecycleFixture {
     start(1, 2);
     unaccepting.add(2); // so it does not count as connected
     RaftNode<Counter> creator = hosts.get(1).createGroup(G, members(1, 2));
-    scheduler.runUntil(() -> node(2) != null && node(2).status().snapshotIndex() > 0);
-    scheduler.runUntil(() -> node(2).status().commitIndex() == creator.status().lastIndex());
-    scheduler.runUntilIdle();
-    silent.add(2);
+    isLost = // h2 falls silent with the response that would show that it has caught up
+        packet ->
+            packet instanceof Packet.Raft m
+                && m.message() instanceof Message.AppendEntriesAccepted accepted
+                && accepted.matchIndex() > 1
+                && silent.add(2);
+    scheduler.runUntil(() -> lateResponses.containsKey(2));
     isLost = packet -> packet instanceof Packet.HostedGroups m && !m.groups().isEmpty();
     scheduler.runUntil(creator::isQuiescent);
     long last = creator.status().lastIndex();

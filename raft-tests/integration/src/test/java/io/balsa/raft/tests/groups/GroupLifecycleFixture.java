@@ -66,7 +66,7 @@ abstract class GroupLifecycleFixture {
   /** The hosts whose identities arrive without the acceptance of the other node. */
   final Set<Integer> unaccepting = new HashSet<>();
 
-  /** For each silent host, delivers its latest lost acknowledgement after all. */
+  /** For each silent host, delivers its lost acknowledgements after all, as one. */
   final Map<Integer, Runnable> lateResponses = new TreeMap<>();
 
   /** By host, the highest index that it acknowledges, as if its disk were slow. */
@@ -77,6 +77,7 @@ abstract class GroupLifecycleFixture {
 
   private final class LossyTransport extends ForwardingTransport {
     private final int host;
+    private long lostMatchIndex;
 
     LossyTransport(int host) {
       super(network.transport());
@@ -92,13 +93,17 @@ abstract class GroupLifecycleFixture {
         Message fewer = new Message.AppendEntriesAccepted(all.term(), all.round(), stored);
         return super.send(to, channel, new Packet.Raft(fewer));
       }
+      boolean lost = isLost.test(packet);
       if (silent.contains(host)
           && packet instanceof Packet.Raft m
-          && m.message() instanceof Message.AppendEntriesAccepted) {
-        lateResponses.put(host, () -> super.send(to, channel, packet));
+          && m.message() instanceof Message.AppendEntriesAccepted latest) {
+        lostMatchIndex = Math.max(lostMatchIndex, latest.matchIndex());
+        Message late =
+            new Message.AppendEntriesAccepted(latest.term(), latest.round(), lostMatchIndex);
+        lateResponses.put(host, () -> super.send(to, channel, new Packet.Raft(late)));
       }
       return (silent.contains(host) && packet instanceof Packet.Raft)
-          || isLost.test(packet)
+          || lost
           || super.send(
               to, channel, unaccepting.contains(host) ? withoutAcceptance(packet) : packet);
     }
