@@ -2,11 +2,11 @@ package io.balsa.raft.jackson;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Sorts sets and maps by class, then by natural order, then by JSON. Nodes compare the bytes of
@@ -30,7 +30,7 @@ final class CanonicalOrder {
           .forEachOrdered(entry -> copy.put(entry.getKey(), entry.getValue()));
       return copy;
     }
-    return ((Set<?>) setOrMap).stream().sorted(order).toList();
+    return ((Collection<?>) setOrMap).stream().sorted(order).toList();
   }
 
   @SuppressWarnings("unchecked")

@@ -29,9 +29,12 @@ final class IgnoredAnnotations {
 
   /**
    * Throws an {@link IllegalArgumentException} if a type or a part of it has such an annotation.
+   * Returns the classes that it has checked.
    */
-  static void check(Class<?> declared, Json json) {
-    new IgnoredAnnotations(json).checkTypes(declared);
+  static Set<Class<?>> check(Class<?> declared, Json json) {
+    IgnoredAnnotations annotations = new IgnoredAnnotations(json);
+    annotations.checkTypes(declared);
+    return annotations.checked;
   }
 
   private void checkTypes(Type... types) {

@@ -162,7 +162,10 @@ class ExtremeValuesTest {
     assertRestored(values);
     for (Json sender : JACKSONS) {
       for (Json node : JACKSONS) {
-        assertThat(node.read(sender.write(values), Values.class)).isEqualTo(values);
+        assertThat(
+                node.read(
+                    new Json.Text(sender.write(values).getBytes(UTF_8), 0), Values.class, false))
+            .isEqualTo(values);
       }
     }
   }

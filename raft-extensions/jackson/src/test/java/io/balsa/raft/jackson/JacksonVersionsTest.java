@@ -66,11 +66,16 @@ class JacksonVersionsTest {
     assertAgree(new Extensible(), "any getter");
   }
 
+  static final class Item {
+    @JsonProperty String name = "tea";
+    @JsonProperty long amount = 3;
+  }
+
   @Test
   void fieldsInAnArrayKeepTheirStoredPositions() throws IOException {
-    record Row(@JsonFormat(shape = JsonFormat.Shape.ARRAY) Price price) {}
-    assertThat(Jackson2.INSTANCE.write(new Row(new Price()))).isEqualTo("{\"price\":[\"tea\",3]}");
-    assertThat(Jackson3.INSTANCE.write(new Row(new Price()))).isEqualTo("{\"price\":[3,\"tea\"]}");
+    record Row(@JsonFormat(shape = JsonFormat.Shape.ARRAY) Item price) {}
+    assertThat(Jackson2.INSTANCE.write(new Row(new Item()))).isEqualTo("{\"price\":[\"tea\",3]}");
+    assertThat(Jackson3.INSTANCE.write(new Row(new Item()))).isEqualTo("{\"price\":[3,\"tea\"]}");
   }
 
   /** Try other types with {@code -Dseed=N}. */

@@ -609,15 +609,19 @@ class JsonCodecTest {
     }
   }
 
+  private <T> T read(String text, Class<T> type) throws IOException {
+    return json.read(new Json.Text(text.getBytes(UTF_8), 0), type, false);
+  }
+
   @Test
   void limitsAreTheSameInBothVersions() throws IOException {
-    assertThat(json.read('"' + "x".repeat(21_000_000) + '"', String.class).length())
+    assertThat(read('"' + "x".repeat(21_000_000) + '"', String.class).length())
         .isEqualTo(21_000_000);
-    assertThat(json.read("9".repeat(1000), BigDecimal.class)).isPositive();
-    assertThatThrownBy(() -> json.read("9".repeat(1001), BigDecimal.class));
+    assertThat(read("9".repeat(1000), BigDecimal.class)).isPositive();
+    assertThatThrownBy(() -> read("9".repeat(1001), BigDecimal.class));
     String deepest = json.write(Chain.of(250));
-    assertThat(json.read(deepest, Chain.class)).isNotNull();
-    assertThatThrownBy(() -> json.read("{\"next\":" + deepest + "}", Chain.class));
+    assertThat(read(deepest, Chain.class)).isNotNull();
+    assertThatThrownBy(() -> read("{\"next\":" + deepest + "}", Chain.class));
     assertThatThrownBy(() -> json.write(Chain.of(260)));
     assertThat(restore(Chain.of(500), Chain.class)).isNotNull();
     assertThatThrownBy(() -> json.writeSnapshot(Chain.of(510), new ByteArrayOutputStream()))
