@@ -162,10 +162,10 @@ class ExtremeValuesTest {
     assertRestored(values);
     for (Json sender : JACKSONS) {
       for (Json node : JACKSONS) {
-        assertThat(
-                node.read(
-                    new Json.Text(sender.write(values).getBytes(UTF_8), 0), Values.class, false))
-            .isEqualTo(values);
+        Values copy =
+            node.read(new Json.Text(sender.write(values).getBytes(UTF_8), 0), Values.class, false);
+        assertThat(copy).isEqualTo(values);
+        ChangedValues.check(values, copy, sender);
       }
     }
   }

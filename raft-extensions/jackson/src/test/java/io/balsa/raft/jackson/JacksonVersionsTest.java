@@ -114,6 +114,7 @@ class JacksonVersionsTest {
       copies.add(
           codec.send(value, bytes -> completedFuture(codec.execute(bytes, same -> same))).join());
       ByteArrayOutputStream out = new ByteArrayOutputStream();
+      UnreadableClasses.check(type, json);
       json.writeSnapshot(value, out);
       for (Json reader : JACKSONS) {
         copies.add(reader.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type));

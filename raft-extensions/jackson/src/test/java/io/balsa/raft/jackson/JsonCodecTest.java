@@ -1,6 +1,7 @@
 package io.balsa.raft.jackson;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -265,9 +266,11 @@ class JsonCodecTest {
   private <T> void assertArrives(Class<T> type, T value) {
     byte[] bytes = JsonCodec.of(type, type, json).encode(value);
     for (Json receiver : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
+      UnreadableClasses.check(type, receiver);
       RequestCodec<T, T> other = JsonCodec.of(type, type, receiver);
       assertThat(other.encode(value)).asString(UTF_8).isEqualTo(new String(bytes, UTF_8));
-      assertThat(other.decodeResult(other.execute(bytes, same -> same)))
+      assertThat(
+              other.send(value, sent -> completedFuture(other.execute(bytes, same -> same))).join())
           .usingRecursiveComparison()
           .withStrictTypeChecking()
           .isEqualTo(value);
@@ -418,6 +421,7 @@ class JsonCodecTest {
 
   private <T> T restore(Record state, Class<T> type) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    UnreadableClasses.check(state.getClass(), json);
     json.writeSnapshot(state, out);
     return json.readSnapshot(new ByteArrayInputStream(out.toByteArray()), type);
   }

@@ -1,5 +1,6 @@
 package io.balsa.raft.jackson;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -49,8 +50,12 @@ class LostFieldsTest {
   private static <T> void assertArrives(T value) {
     Class<T> type = (Class<T>) value.getClass();
     for (Json json : List.of(Jackson2.INSTANCE, Jackson3.INSTANCE)) {
+      UnreadableClasses.check(type, json);
       RequestCodec<T, T> codec = JsonCodec.of(type, type, json);
-      assertThat(codec.decodeResult(codec.execute(codec.encode(value), same -> same)))
+      assertThat(
+              codec
+                  .send(value, bytes -> completedFuture(codec.execute(bytes, same -> same)))
+                  .join())
           .usingRecursiveComparison()
           .isEqualTo(value);
     }
