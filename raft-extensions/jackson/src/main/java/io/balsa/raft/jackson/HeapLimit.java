@@ -1,12 +1,15 @@
 package io.balsa.raft.jackson;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.InvalidInputException;
+import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Refuses a request whose decoding could need more than heap/4. The size alone does not tell: one
- * long string needs four times its bytes, but a list of empty objects can need a hundred times. The
+ * Refuses a request whose decoding could need more than heap/4. The size alone does not tell: a
+ * byte array needs twice its JSON, but a list of empty objects can need a hundred times. The
  * estimate reads only the punctuation, because a parser would already allocate the long strings.
  */
 @NullMarked
@@ -17,12 +20,31 @@ final class HeapLimit {
   /** A hash table with its first array. */
   private static final int CONTAINER_BYTES = 160;
 
+  /**
+   * Jackson collects one text at a time in arrays of char, and then in a StringBuilder. These
+   * factors are about twice their size, because the collector needs contiguous space for such large
+   * arrays.
+   */
+  private static final int ASCII_BUFFERS = 7;
+
+  private static final int WIDE_BUFFERS = 12;
+
+  /** The names of byte arrays, which Jackson decodes without these buffers. */
+  private final Set<String> binaryFields = new HashSet<>();
+
   private final long objectBytes;
   private final long limit;
 
   HeapLimit(Set<Class<?>> classes, long heapBytes) {
     // The fields that the JSON omits need memory too.
     long fields = classes.stream().mapToLong(c -> SupportedTypes.fields(c).count()).max().orElse(0);
+    Set<String> others = new HashSet<>();
+    classes.stream()
+        .flatMap(SupportedTypes::fields)
+        .forEach(
+            field ->
+                (field.getType() == byte[].class ? binaryFields : others).add(field.getName()));
+    binaryFields.removeAll(others);
     this.objectBytes = Math.max(CONTAINER_BYTES, 16 + 8 * fields);
     this.limit = heapBytes / 4;
   }
@@ -39,13 +61,19 @@ final class HeapLimit {
   private long estimate(byte[] json) {
     long kept = json.length;
     long buffers = 0;
+    int depth = 0;
+    int nameStart = 0;
+    int nameEnd = 0;
     for (int i = 0; i < json.length; i++) {
       switch (json[i]) {
         case ',' -> kept += VALUE_BYTES;
-        case '[' -> kept += CONTAINER_BYTES;
-        case '{' -> kept += objectBytes;
+        case '[', '{' -> {
+          kept += json[i] == '[' ? CONTAINER_BYTES : objectBytes;
+          depth++;
+        }
+        case ']', '}' -> depth--;
         case '"' -> {
-          int start = i;
+          int start = i + 1;
           boolean isWide = false; // may need two bytes for each character
           int strings = 1; // a URI keeps up to seven parts besides its text
           for (i++; i < json.length && json[i] != '"'; i++) {
@@ -56,8 +84,16 @@ final class HeapLimit {
           }
           long length = i - start;
           kept += (long) strings * VALUE_BYTES + (isWide ? length : 0);
-          // Jackson collects one string at a time in arrays of char, and then in a StringBuilder.
-          buffers = Math.max(buffers, length * (isWide ? 5 : 3));
+          // Further down, the name could be the key of a map.
+          boolean isBinary =
+              depth == 1
+                  && length > 1000
+                  && binaryFields.contains(
+                      new String(json, nameStart, Math.min(nameEnd - nameStart, 1000), UTF_8));
+          buffers =
+              Math.max(buffers, length * (isBinary ? 2 : isWide ? WIDE_BUFFERS : ASCII_BUFFERS));
+          nameStart = start;
+          nameEnd = i;
         }
         default -> {}
       }

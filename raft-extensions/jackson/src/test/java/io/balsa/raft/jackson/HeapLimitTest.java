@@ -81,6 +81,7 @@ class HeapLimitTest {
       List.of(
           new Shape("'text':'", i -> "abcd".repeat(10), "\u20ac'"),
           new Shape("'text':'", i -> "abcd".repeat(10), "\\u20ac'"),
+          new Shape("'flags':{'data':'", i -> "AAAA".repeat(10), "'}"),
           new Shape("'flags':{", i -> "'" + i + "':'on',", "'':''}"),
           new Shape("'objects':[", i -> "{},", "{}]"),
           new Shape("'sets':[", i -> "[999],", "[]]"),
@@ -88,9 +89,9 @@ class HeapLimitTest {
           new Shape("'links':[", i -> "'a://b@c/" + i + "?d#e',", "'']"));
 
   @Test
-  void admitsLongValuesButNotManyShortOnes() {
+  void limitDependsOnTheShape() {
     HeapLimit limit = new HeapLimit(Set.of(Load.class, Wide.class), 16 << 20);
-    limit.check(TEXT.command(1 << 20));
+    limit.check(TEXT.command(1 << 19));
     limit.check(DATA.command(1 << 20));
     for (Shape shape : COSTLY) {
       limit.check(shape.command(20_000));
@@ -130,7 +131,7 @@ class HeapLimitTest {
       Json json = args[0].equals("2") ? Jackson2.INSTANCE : Jackson3.INSTANCE;
       RequestCodec<Load, Boolean> codec = JsonCodec.of(Load.class, Boolean.class, json);
       int heap = (int) Runtime.getRuntime().maxMemory();
-      byte[][] state = new byte[heap / 2 >> 14][1 << 14];
+      byte[][] state = new byte[heap / 2 / 16_384][16_384];
       for (Shape shape : Stream.concat(Stream.of(TEXT, DATA), COSTLY.stream()).toList()) {
         int size = heap / 16;
         while (!execute(codec, shape.command(size))) {
