@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.EntryHash;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RequestCodec;
 import io.balsa.raft.SnapshotWriter;
@@ -138,16 +139,32 @@ class JsonUpgradeTest {
     return cluster.start(id, new Seats(), builder -> builder.version(2));
   }
 
-  /** Sends a command of each release. */
+  /** Sends a command of each release. Only a leader that knows the price lets one pass. */
   private void reserveTwo(String row) {
     RaftNode<?> node = cluster.node("n1");
     cluster.result(FirstSeats.CODEC.send(new FirstSeats.Reserve(row + 1, "ann"), node::propose));
-    cluster.result(Seats.CODEC.send(new Seats.Reserve(row + 2, "bob", 30), node::propose));
+    boolean knowsPrice =
+        cluster.result(cluster.node(cluster.leader()).read(Seats.class::isInstance));
+    cluster.result(
+        Seats.CODEC.send(new Seats.Reserve(row + 2, "bob", knowsPrice ? 30 : null), node::propose));
     cluster.settle();
     assertThat(cluster.states()).containsOnly(OK);
     for (String id : THREE) {
       assertThat(cluster.node(id).events()).noneMatch(e -> e.text().contains("RESULTS_DIFFER"));
     }
+  }
+
+  @Test
+  void oldLeaderRefusesAPriceThatItWouldDrop() {
+    THREE.forEach(id -> cluster.start(id, new FirstSeats()));
+    RaftNode<FirstSeats> node = cluster.node("n1");
+    var reservation = Seats.CODEC.send(new Seats.Reserve("A1", "bob", 30), node::propose);
+    Throwable refusal = cluster.result(reservation.handle((booking, failure) -> failure));
+    assertThat(refusal)
+        .isInstanceOf(NotExecutedException.class)
+        .hasMessageContaining("Reserve has no field \"price\"");
+    assertThat(cluster.result(node.read(seats -> seats.bookings.size())).intValue()).isZero();
+    assertThat(cluster.states()).containsOnly(OK);
   }
 
   @Test
