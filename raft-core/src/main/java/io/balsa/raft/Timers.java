@@ -35,9 +35,9 @@ public interface Timers {
    * @param logTime the log time at which the timer fires, <b>not a delay</b>: for example {@code
    *     context.logTime().plusMinutes(1)}. A time in the past is treated as the current log time.
    * @param command the command, which the timer copies
-   * @throws IllegalArgumentException for a name of more than 1,000 characters, but only until the
-   *     cluster has activated Balsa's log format 2. It does so as soon as all members have reported
-   *     that they can read it
+   * @throws IllegalArgumentException for a name of more than 1,000 characters, but only while the
+   *     cluster cannot activate Balsa's log format 2, because a member has an earlier release or
+   *     has not reported yet, or the version is held
    * @throws UnsupportedOperationException if the state machine keeps its state on disk. Uncaught,
    *     this exception stops every node. Store deadlines in the state instead, and compare them
    *     with {@link CommandContext#logTime()}.

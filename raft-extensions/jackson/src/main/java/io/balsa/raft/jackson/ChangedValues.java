@@ -82,7 +82,7 @@ final class ChangedValues {
       require(
           sent == null && (copy == null || EMPTY.contains(copy)),
           place,
-          "an annotation adds or drops a value");
+          "it is added or dropped, by an annotation or because the field should be transient");
     } else if (sent instanceof String) {
       require(sent.equals(copy), place, "the text has half a surrogate pair, or is converted");
     } else if (sent instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {

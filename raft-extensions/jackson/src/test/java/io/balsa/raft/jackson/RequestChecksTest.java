@@ -408,4 +408,36 @@ class RequestChecksTest {
   private static byte[] withdraw(String fields) {
     return ("Withdraw {" + fields.replace('\'', '"') + "}").getBytes(UTF_8);
   }
+
+  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
+  @tools.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
+  static final class Built {
+    @JsonProperty private final int size;
+
+    Built(int size) {
+      this.size = size;
+    }
+
+    public boolean isBig() {
+      return size > 1;
+    }
+
+    static final class Builder {
+      private int size;
+
+      public Builder withSize(int value) {
+        size = value;
+        return this;
+      }
+
+      public Built build() {
+        return new Built(size);
+      }
+    }
+  }
+
+  @Test
+  void leaderKnowsTheComputedFieldsOfAClassWithABuilder() {
+    assertExecuted(new Built(5));
+  }
 }

@@ -417,6 +417,7 @@ class DatabaseTest {
     cluster = new SingleThreadCluster(THREE);
     THREE.forEach(this::start);
     cluster.makeLeader("n1");
+    cluster.settle();
     cluster.network.cut("n3", "n1");
     cluster.network.cut("n3", "n2");
     write(1);

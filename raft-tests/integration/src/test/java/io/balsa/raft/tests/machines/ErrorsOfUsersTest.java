@@ -496,6 +496,8 @@ class ErrorsOfUsersTest {
           }
         };
     try (RaftNode<?> node = alone(observer)) {
+      Await.result(
+          node.proposeAtMostOnce(TestCluster.bytes(1))); // the first one follows other entries
       armed.set(true);
       CompletableFuture<byte[]> proposal = node.proposeAtMostOnce(TestCluster.bytes(1));
       awaitFailure(node, "checked");

@@ -126,7 +126,7 @@ class FirstSnapshotTest {
           @Override
           public SnapshotWriter snapshot() {
             if (fails) {
-              throw new IllegalStateException("not yet");
+              throw new AssertionError("not implemented yet");
             }
             return super.snapshot();
           }

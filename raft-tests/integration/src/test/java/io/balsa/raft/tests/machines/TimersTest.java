@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timers of state machines, and ends of sessions, in three nodes. */
 class TimersTest {
@@ -137,13 +139,15 @@ class TimersTest {
     assertAllEqual();
   }
 
-  @Test
-  void longNameStopsNoNodeAndSurvivesASnapshot() {
-    try (SingleThreadCluster cluster = new SingleThreadCluster(List.of("n1"))) {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void longNameOfTheFirstCommandStopsNoNodeAndSurvivesASnapshot(int size) {
+    List<String> members = SingleThreadCluster.THREE.subList(0, size);
+    try (SingleThreadCluster cluster = new SingleThreadCluster(members)) {
       String name = "k".repeat(70_000);
-      RaftNode<Journal> first = cluster.start("n1", new Journal());
-      cluster.result(first.ready());
-      cluster.result(first.propose(("set " + name + " 2000").getBytes(UTF_8)));
+      members.forEach(id -> cluster.start(id, new Journal()));
+      RaftNode<Journal> first = cluster.node("n1");
+      cluster.result(first.proposeAtMostOnce(("set " + name + " 2000").getBytes(UTF_8)));
       cluster.result(first.snapshot());
       RaftNode<Journal> second = cluster.start("n1", new Journal());
       cluster.settle();

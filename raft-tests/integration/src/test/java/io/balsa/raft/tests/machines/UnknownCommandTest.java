@@ -306,6 +306,7 @@ class UnknownCommandTest {
                     cluster.node("n1").status().lastIndex(), command.length, Integer::sum);
               }
             });
+    cluster.settle();
     List<CompletableFuture<byte[]>> results =
         IntStream.range(0, 16)
             .mapToObj(i -> cluster.node("n1").proposeAtMostOnce(new byte[256 << 10]))
