@@ -440,4 +440,32 @@ class RequestChecksTest {
   void leaderKnowsTheComputedFieldsOfAClassWithABuilder() {
     assertExecuted(new Built(5));
   }
+
+  @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = HalfBuilt.Builder.class)
+  @tools.jackson.databind.annotation.JsonDeserialize(builder = HalfBuilt.Builder.class)
+  static final class HalfBuilt {
+    private final String note;
+
+    HalfBuilt(String note) {
+      this.note = note;
+    }
+
+    public String getNote() {
+      return note;
+    }
+
+    static final class Builder {
+      public HalfBuilt build() {
+        return new HalfBuilt(null);
+      }
+    }
+  }
+
+  /** The same rule keeps {@code restore} from dropping the field. */
+  @Test
+  void storedFieldThatTheBuilderLacksIsNotTakenForAComputedOne() {
+    RequestCodec<HalfBuilt, String> codec = codec(HalfBuilt.class);
+    assertThatThrownBy(() -> codec.checkKnown(codec.encode(new HalfBuilt("kept"))))
+        .hasMessageContaining("has no field \"note\"");
+  }
 }
