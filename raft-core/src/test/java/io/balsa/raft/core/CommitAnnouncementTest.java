@@ -72,6 +72,20 @@ class CommitAnnouncementTest {
   }
 
   @Test
+  void readOfAFollowerRenewsOnlyItsOwnAnnouncements() {
+    for (int i = 0; i < ANNOUNCEMENTS_PER_TICK; i++) {
+      write();
+    }
+    cluster.read("n2");
+    cluster.stabilize().sent().clear();
+    for (int i = 0; i < 50; i++) {
+      write();
+    }
+    assertThat(heartbeatsTo("n2")).isEqualTo(ANNOUNCEMENTS_PER_TICK);
+    assertThat(heartbeatsTo("n3")).isZero();
+  }
+
+  @Test
   void nextHeartbeatReplacesALostAnnouncement() {
     commitAndKeepAnnouncementsInFlight();
     cluster.drop(packet -> true);

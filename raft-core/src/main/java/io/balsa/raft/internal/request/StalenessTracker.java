@@ -54,6 +54,11 @@ public final class StalenessTracker {
     }
   }
 
+  /** Returns the highest index that this node knows to be committed. */
+  public long commitIndex() {
+    return commitIndex;
+  }
+
   /** Returns the index that a read with this limit must wait for. */
   public long minIndex(Staleness bound) {
     return commitIndex - Math.min(bound.maxEntries(), commitIndex);

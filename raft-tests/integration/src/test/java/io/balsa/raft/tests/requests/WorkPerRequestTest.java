@@ -142,7 +142,7 @@ class WorkPerRequestTest {
         });
   }
 
-  /** A heartbeat waits for one part of the command at most, on the network and on the disk. */
+  /** A message has one part of the command at most, so a heartbeat can follow each part. */
   @Test
   void largeCommandDelaysNeitherHeartbeatsNorSmallCommands() {
     RaftNode<?> leader = nodes.stream().filter(WorkPerRequestTest::leads).findFirst().orElseThrow();
@@ -158,6 +158,24 @@ class WorkPerRequestTest {
     assertThat(largest.get()).isBetween((long) part, part + 1000L);
     assertThat(messages.get() - before).isGreaterThan(size / part);
     assertThat(leads(leader)).isTrue();
+  }
+
+  @Test
+  void followerAsksOnlyForACommitThatItDoesNotKnow() {
+    RaftNode<?> leader = nodes.stream().filter(WorkPerRequestTest::leads).findFirst().orElseThrow();
+    RaftNode<?> follower = nodes.stream().filter(n -> !leads(n)).findFirst().orElseThrow();
+    repeat(Request.COMMAND, 1, 16);
+    // ReadIndex and its reply, a round to two followers, and a heartbeat with its response.
+    for (long expected : new long[] {8, 0}) {
+      messages.set(0);
+      List<CompletableFuture<?>> reads = new ArrayList<>();
+      for (int i = 0; i < 64; i++) {
+        reads.add(follower.readAfter(leader.token(), state -> true));
+      }
+      environment.runUntilIdle();
+      assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+      assertThat(messages).hasValue(expected);
+    }
   }
 
   private static void check(SoftAssertions softly, String work, long total, long max) {
