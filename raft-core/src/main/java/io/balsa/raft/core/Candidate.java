@@ -105,6 +105,17 @@ final class Candidate extends RoleState {
     return pre && !denied.contains(voter) && ticks <= raft.options.electionTicks() / 4;
   }
 
+  /**
+   * The first leader needs all pre-votes, so two concurrent pre-candidates ask each other. The one
+   * that is later in turn gives up, or they would split the election on a slow link.
+   */
+  @Override
+  void onPreVoteGranted(NodeId candidate) {
+    if (pre && raft.hasNeverHadLeader() && !raft.isInTurnBefore(candidate)) {
+      raft.becomeFollower(raft.term(), null, candidate + " is earlier in turn to lead");
+    }
+  }
+
   @Override
   long ticksToElection() {
     return ticksLeft;

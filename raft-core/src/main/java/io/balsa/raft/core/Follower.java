@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Two kinds of messages reset the election timer: newer messages of this term's leader, and a
- *       vote request that is granted.
+ *       vote request that is granted. In a new cluster, so does the first pre-vote that is granted.
  *   <li>A follower does not campaign while it is bound by a lease promise to a leader.
  *   <li>A read forwarded to the leader completes in the same role, or fails.
  * </ul>
@@ -41,6 +41,9 @@ final class Follower extends RoleState {
 
   /** The reason to report if the timeout ends. */
   private String electionReason = ELECTION_TIMEOUT_REASON;
+
+  /** Whether this node has left the first election of its cluster to another voter. */
+  private boolean hasYielded;
 
   private final Deque<ForwardedRead> reads = new ArrayDeque<>();
 
@@ -111,9 +114,24 @@ final class Follower extends RoleState {
 
   @Override
   void onReconfigured() {
-    if (leader == null && raft.hasNeverHadLeader()) {
+    if (leader == null && raft.hasNeverHadLeader() && !hasYielded) {
       contact = now;
       timeout = startTimeout(null);
+    }
+  }
+
+  /**
+   * The first leader needs all votes, so a second candidate would split the election. This node
+   * yields also if its own bootstrap is still to come, but only once, because the other voter may
+   * never reach all members.
+   */
+  @Override
+  void onPreVoteGranted(NodeId candidate) {
+    boolean isNew = raft.hasNeverHadLeader() || raft.configuration().members().isEmpty();
+    if (leader == null && isNew && !hasYielded) {
+      hasYielded = true;
+      contact = now;
+      timeout = raft.electionTimeout();
     }
   }
 

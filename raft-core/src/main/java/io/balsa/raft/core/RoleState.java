@@ -60,6 +60,9 @@ abstract sealed class RoleState permits Follower, Candidate, Leader, Stopped {
   /** Called after this node has granted its vote. */
   void onVoteGranted() {}
 
+  /** Called after this node has granted a pre-vote. */
+  void onPreVoteGranted(NodeId candidate) {}
+
   void onPreVoteReply(NodeId from, Message.PreVoteReply m) {}
 
   void onRequestVoteReply(NodeId from, Message.RequestVoteReply m) {}

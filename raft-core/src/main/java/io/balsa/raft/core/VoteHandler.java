@@ -80,6 +80,9 @@ final class VoteHandler {
     raft.output.send(
         from,
         new Message.PreVoteReply(raft.term(), m.round(), objection == null, raft.hearsLeader()));
+    if (objection == null) {
+      raft.grantPreVote(from);
+    }
   }
 
   void onRequestVote(NodeId from, Message.RequestVote m) {

@@ -82,6 +82,20 @@ class BootstrapPermissionTest {
     return cluster.result(cluster.<Rows>node(id).read(Rows::count));
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, n1", "3, n2", "3, n3", "5, n1", "5, n3", "5, n5"})
+  void membersThatStartFarApartNeedOneElectionAndNoElectionTimeout(int voters, String permitted) {
+    List<String> ids = List.of("n1", "n2", "n3", "n4", "n5").subList(0, voters);
+    cluster.list(ids);
+    for (String id : ids) {
+      cluster.runFor(Duration.ofMillis(2700));
+      start(id, id.equals(permitted) ? TODAY : EXPIRED);
+    }
+    cluster.runFor(Duration.ofMillis(900));
+    assertThat(ids).allSatisfy(id -> assertThat(cluster.node(id).ready()).isCompleted());
+    assertThat(cluster.node(permitted).status().term()).isEqualTo(2);
+  }
+
   @Test
   void emptyNodesWaitAndSayWhereTheyLooked() {
     THREE.forEach(this::startWithoutDate);
