@@ -2,6 +2,7 @@ package io.balsa.raft.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.coordination.CommandQueue.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,8 +28,28 @@ class CommandQueueTest {
 
   private Runnable add(Runnable command) {
     Runnable task = command::run; // a new object
-    queue.add(task);
+    queue.add(task, Kind.CLAIM);
     return task;
+  }
+
+  /** Queues commands behind a full window, and returns their positions in the order of sending. */
+  private List<Integer> orderOf(Kind... kinds) {
+    IntStream.range(0, CommandQueue.LIMIT).forEach(i -> add(() -> {}));
+    IntStream.range(0, kinds.length).forEach(i -> queue.add(() -> sent.add(i), kinds[i]));
+    IntStream.range(0, kinds.length).forEach(i -> queue.completed());
+    return sent;
+  }
+
+  @Test
+  void releasesOvertakeClaims() {
+    assertThat(orderOf(Kind.CLAIM, Kind.CLAIM, Kind.RELEASE, Kind.CLAIM, Kind.RELEASE))
+        .containsExactly(2, 4, 0, 1, 3);
+  }
+
+  @Test
+  void writesOvertakeNothingAndReleasesFollowThem() {
+    assertThat(orderOf(Kind.CLAIM, Kind.WRITE, Kind.CLAIM, Kind.RELEASE, Kind.WRITE))
+        .containsExactly(0, 1, 3, 2, 4);
   }
 
   @Test

@@ -20,6 +20,7 @@ class GrantSessionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final List<ApplicationFuture<byte[]>> sent = new ArrayList<>();
+  private byte[] lastCommand = {};
 
   /** Never runs a callback that waits. */
   private final ApplicationFuture.Callbacks slowCallbacks =
@@ -40,8 +41,13 @@ class GrantSessionTest {
     return (Session) Proxy.newProxyInstance(type[0].getClassLoader(), type, calls);
   }
 
-  /** Returns a session with two more writes than it can send. */
   private GrantSession withWaitingWrites() {
+    Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
+    return withWaiting(new Write("map", List.of(change)));
+  }
+
+  /** Returns a session with two more commands than it can send. */
+  private GrantSession withWaiting(CoordinationCommand command) {
     Session session =
         sessionOf(
             (proxy, method, arguments) -> {
@@ -49,12 +55,16 @@ class GrantSessionTest {
                 return true;
               }
               ApplicationFuture<byte[]> result = new ApplicationFuture<>(slowCallbacks);
-              return method.getName().equals("propose") && sent.add(result) ? result : null;
+              if (!method.getName().equals("propose")) {
+                return null;
+              }
+              lastCommand = (byte[]) arguments[0];
+              sent.add(result);
+              return result;
             });
     GrantSession grants = new GrantSession(new RequestSender(cluster, TIMEOUT), session, TIMEOUT);
-    Change change = new Change("key", "value", MapTable.ABSENT, Lifetime.ofProcess());
     for (int i = 0; i < CommandQueue.LIMIT + 2; i++) {
-      grants.execute(new Write("map", List.of(change)));
+      grants.execute(command);
     }
     assertThat(sent).hasSize(CommandQueue.LIMIT);
     return grants;
@@ -67,10 +77,35 @@ class GrantSessionTest {
   /** Otherwise, the writes could replace those of the next holder. */
   @Test
   void releaseFollowsEarlierWrites() {
-    withWaitingWrites().release(new CoordinationCommand.Release("lock", 1, 0));
+    CoordinationCommand.Release release = new CoordinationCommand.Release("lock", 1, 0);
+    withWaitingWrites().release(release);
     assertThat(sent).hasSize(CommandQueue.LIMIT);
     IntStream.range(0, 3).forEach(this::complete);
     assertThat(sent).hasSize(CommandQueue.LIMIT + 3);
+    assertThat(lastCommand).isEqualTo(bytesOf(release));
+  }
+
+  @Test
+  void releaseAndWithdrawalOvertakeClaims() {
+    GrantSession grants = withWaiting(new CoordinationCommand.Acquire("popular", 1, true));
+    CoordinationCommand.Release release = new CoordinationCommand.Release("lock", 1, 0);
+    CoordinationCommand withdrawal = new CoordinationCommand.Withdraw("lock", 2);
+    grants.release(release);
+    grants.execute(withdrawal);
+    complete(0);
+    assertThat(lastCommand).isEqualTo(bytesOf(release));
+    complete(1);
+    assertThat(lastCommand).isEqualTo(bytesOf(withdrawal));
+  }
+
+  private static byte[] bytesOf(CoordinationCommand command) {
+    List<byte[]> encoded = new ArrayList<>();
+    command.send(
+        bytes -> {
+          encoded.add(bytes);
+          return new CompletableFuture<>();
+        });
+    return encoded.get(0);
   }
 
   @Test
