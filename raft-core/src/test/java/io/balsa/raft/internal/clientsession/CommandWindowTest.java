@@ -15,8 +15,10 @@ import io.balsa.raft.internal.support.Deadlines;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -40,19 +42,32 @@ class CommandWindowTest {
   private final LinkedList<Sent> network = new LinkedList<>();
   private final List<Integer> executed = new ArrayList<>();
   private final List<CompletableFuture<byte[]>> calls = new ArrayList<>();
-  private final ClientSessions sessions =
-      new ClientSessions(
-          new Follower(),
-          clock,
-          Runnable::run,
-          new SplittableRandom(1),
-          Duration.ofMinutes(1),
-          new RequestLimits(64 << 20, 1 << 10, PART));
+
+  /** The bytes that the table has confirmed, by session and sequence number. */
+  private final Map<List<Object>, Integer> confirmed = new HashMap<>();
+
+  private int earlyLastParts;
+  private ClientSessions sessions = sessionsWithWindow(64 << 20);
+
+  private ClientSessions sessionsWithWindow(long bytes) {
+    return new ClientSessions(
+        new Follower(),
+        clock,
+        Runnable::run,
+        new SplittableRandom(1),
+        Duration.ofMinutes(1),
+        new RequestLimits(64 << 20, 1 << 10, PART).share(bytes));
+  }
 
   private final class Follower implements ClientSessions.Access {
     @Override
     public CompletableFuture<ClientResponse> execute(
         ClientRequest.SessionRequest request, long deadline) {
+      if (request instanceof ClientRequest.Propose part
+          && part.offset() + PART >= part.size()
+          && confirmed.getOrDefault(idOf(part), 0) < part.offset()) {
+        earlyLastParts++;
+      }
       network.add(new Sent(request, new CompletableFuture<>()));
       return network.getLast().response;
     }
@@ -80,10 +95,18 @@ class CommandWindowTest {
   private void deliver(Sent sent) {
     byte[] response = table.apply(++index, SessionEntry.of(sent.request, 1 << 10), this::apply);
     try {
-      sent.response.complete(SessionResponse.decode(index, response));
+      ClientResponse decoded = SessionResponse.decode(index, response);
+      if (decoded instanceof ClientResponse.Received received && !sent.response.isDone()) {
+        confirmed.merge(idOf((ClientRequest.Propose) sent.request), received.bytes(), Math::max);
+      }
+      sent.response.complete(decoded);
     } catch (RaftException e) {
       sent.response.completeExceptionally(e);
     }
+  }
+
+  private static List<Object> idOf(ClientRequest.Propose part) {
+    return List.of(part.session(), part.sequence());
   }
 
   private byte[] apply(long at, long session, byte[] command) {
@@ -155,6 +178,67 @@ class CommandWindowTest {
     deliverAll();
     assertThat(executed).containsExactly(0, 1, 2);
     assertThat(index).isEqualTo(1 + 3 + 2);
+  }
+
+  /** Returns the number of requests in each round trip, until the session has no more. */
+  private List<Integer> roundTrips(int millis) {
+    List<Integer> counts = new ArrayList<>();
+    while (!network.isEmpty()) {
+      assertThat(counts).as("round trips without an end").hasSizeLessThan(100);
+      List<Sent> inFlight = List.copyOf(network);
+      network.clear();
+      counts.add(inFlight.size());
+      pass(millis);
+      inFlight.forEach(this::deliver);
+    }
+    return counts;
+  }
+
+  @Test
+  void partsTravelTogetherExceptTheFirstAndTheLast() {
+    open();
+    propose(30 * PART + 1, TIMEOUT);
+    assertThat(roundTrips(20)).containsExactly(1, 2, 4, 8, 8, 7, 1);
+    assertThat(executed).containsExactly(0, 1);
+    propose(5 * PART, TIMEOUT);
+    assertThat(roundTrips(20)).containsExactly(1, 3, 1);
+  }
+
+  @Test
+  void partsStayWithinTheBytesOfTheWindow() {
+    sessions = sessionsWithWindow(4 * PART - 1);
+    open();
+    propose(13 * PART, TIMEOUT);
+    assertThat(roundTrips(20)).containsExactly(1, 2, 3, 3, 3, 1);
+  }
+
+  @Test
+  void partsThatTakeMuchLongerThanACommandTravelAlone() {
+    open();
+    propose(6 * PART, TIMEOUT);
+    assertThat(roundTrips(400)).containsExactly(1, 1, 1, 1, 1, 1);
+  }
+
+  @Test
+  void failedPartIsRepeatedAlone() {
+    open();
+    propose(10 * PART, TIMEOUT);
+    IntStream.range(0, 3).forEach(part -> deliver(network.remove()));
+    network.remove().response.completeExceptionally(NotExecutedException.overload("full"));
+    assertThat(roundTrips(20)).containsExactly(3, 1, 2, 3, 1);
+    assertThat(executed).containsExactly(0, 1);
+  }
+
+  @Test
+  void partThatIsRefusedPermanentlyEndsItsCommand() {
+    open();
+    propose(10 * PART, TIMEOUT);
+    IntStream.range(0, 3).forEach(part -> deliver(network.remove()));
+    network.remove().response.completeExceptionally(NotExecutedException.permanent("refused"));
+    IntStream.range(0, 3).forEach(part -> deliver(network.remove()));
+    network.remove().response.completeExceptionally(NotExecutedException.permanent("refused"));
+    assertThat(failure(1)).isInstanceOf(NotExecutedException.class).hasMessage("refused");
+    assertThat(network).isEmpty();
   }
 
   @Test
@@ -316,7 +400,8 @@ class CommandWindowTest {
     for (int step = 0; step < 20_000; step++) {
       int choice = random.nextInt(100);
       if (choice < 10) {
-        propose(choice == 0 ? 3 * PART : 4, Duration.ofMillis(random.nextInt(1, 10_000)));
+        int bytes = choice == 0 ? random.nextInt(2, 7) * PART : 4;
+        propose(bytes, Duration.ofMillis(random.nextInt(1, 10_000)));
       } else if (choice < 30 || network.isEmpty()) {
         pass(random.nextInt(2000) == 0 ? 45_000 : 20);
       } else if (choice == 30) {
@@ -344,5 +429,6 @@ class CommandWindowTest {
       }
     }
     assertThat(sessions.pendingBytes()).isZero();
+    assertThat(earlyLastParts).isZero();
   }
 }
