@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -29,6 +30,23 @@ class CommandsTest {
       found.add(spec);
     }
     command.getSubcommands().values().forEach(subcommand -> collect(subcommand, found));
+  }
+
+  @Test
+  void buildsOnlyTheNamedCommandWithTheSameHelp() {
+    Map<String, CommandLine> all = Balsa.commandLine(System.out, System.err).getSubcommands();
+    assertThat(subcommandsFor("status")).containsOnlyKeys("status");
+    all.forEach(
+        (name, command) ->
+            assertThat(subcommandsFor(name).get(name).getUsageMessage())
+                .isEqualTo(command.getUsageMessage()));
+    for (String word : List.of("help", "generate-completion", "--help", "stauts")) {
+      assertThat(subcommandsFor(word)).as(word).containsOnlyKeys(all.keySet());
+    }
+  }
+
+  private static Map<String, CommandLine> subcommandsFor(String word) {
+    return Balsa.commandLine(System.out, System.err, word).getSubcommands();
   }
 
   @Test
