@@ -21,6 +21,7 @@ import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.environment.Environment;
 import io.balsa.raft.internal.environment.Limits;
 import io.balsa.raft.internal.environment.Runner;
+import io.balsa.raft.internal.event.Arrivals;
 import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.event.Mailbox;
 import io.balsa.raft.internal.event.OutcomeBatcher;
@@ -130,6 +131,7 @@ class RunningDriverTest {
             applier,
             outcomes,
             new ByteBudget(1 << 20),
+            new Arrivals(IDLE),
             null,
             null);
     reads = new ReadDispatcher(applier, stalenessTracker);

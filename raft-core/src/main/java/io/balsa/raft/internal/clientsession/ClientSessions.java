@@ -40,11 +40,35 @@ public final class ClientSessions {
      */
     CompletableFuture<ClientResponse> execute(ClientRequest.SessionRequest request, long deadline);
 
-    /** Sends a command whose caller has waited since {@code calledAt}, on the monotonic clock. */
-    default CompletableFuture<ClientResponse> propose(
-        ClientRequest.Propose command, long calledAt, long deadline) {
-      return execute(command, deadline);
+    /**
+     * Runs a task soon on the thread that calls {@link #tick}, unless the ticks have ended.
+     *
+     * @param task a task that sends a run
+     */
+    void schedule(Runnable task);
+
+    /**
+     * Sends consecutive attempts of one session, on the thread that calls {@link #tick}. Throws
+     * nothing. The session itself ends an attempt that has no response soon after its deadline.
+     *
+     * @param run the attempts, at least one
+     */
+    default void propose(List<Attempt> run) {
+      for (Attempt attempt : run) {
+        execute(attempt.request(), attempt.deadline())
+            .whenComplete(
+                (response, failure) -> {
+                  attempt.respond(response, failure);
+                  attempt.delivery().run();
+                });
+      }
     }
+
+    /** Reports that a session has accepted a command, which its next run will contain. */
+    default void onAccepted() {}
+
+    /** Reports a command whose attempt had no response within its timeout. */
+    default void onTimedOut() {}
 
     /** Returns whether the process knows a leader. The wait for one is no overload. */
     default boolean hasLeader() {
@@ -180,18 +204,19 @@ public final class ClientSessions {
     }
     var command =
         new PendingCommand(copy, clock.now(), deadline, new ApplicationFuture<>(callbacks));
-    ClientSession owner;
+    Runnable next;
     try {
-      owner = session == null ? addToImplicit(command) : session.add(command);
+      next = session == null ? addToImplicit(command) : session.add(command);
     } catch (RaftException closed) {
       limits.release(copy);
       return CompletableFuture.failedFuture(closed);
     }
-    owner.advance();
+    access.onAccepted();
+    next.run();
     return command.future;
   }
 
-  private synchronized ClientSession addToImplicit(PendingCommand command) {
+  private synchronized Runnable addToImplicit(PendingCommand command) {
     closeImplicitIfStale(command.calledAt);
     if (implicit == null) {
       implicit = create(implicitTimeout, formerImplicit);
@@ -212,13 +237,18 @@ public final class ClientSessions {
     }
   }
 
-  /** Passes the outcome of a command to its caller. */
-  void complete(PendingCommand command) {
-    limits.release(command.bytes);
-    if (command.attempts == 0) {
-      access.onFailed(command.failure);
+  /** Passes the outcomes of commands to their callers. */
+  void complete(List<PendingCommand> commands) {
+    limits.release(commands);
+    for (int i = 0; i < commands.size(); i++) {
+      PendingCommand command = commands.get(i);
+      if (command.attempts == 0) {
+        access.onFailed(command.failure);
+      } else if (command.hasTimedOut) {
+        access.onTimedOut();
+      }
+      command.complete();
     }
-    command.complete();
   }
 
   /** Ends the ticks for an ended session, once its commands have an outcome. */

@@ -24,6 +24,11 @@ final class PollThread implements Runner {
   private volatile @Nullable Thread thread;
   private volatile boolean stopped;
 
+  /** Confined to the thread: the request of {@link #wakeAfter}. */
+  private boolean hasTimer;
+
+  private long wakeAt;
+
   /**
    * Creates a thread.
    *
@@ -85,7 +90,11 @@ final class PollThread implements Runner {
   }
 
   private void sleep() {
-    if (periodNanos == 0) {
+    if (hasTimer) {
+      long left = wakeAt - System.nanoTime();
+      hasTimer = left > 0;
+      LockSupport.parkNanos(this, left);
+    } else if (periodNanos == 0) {
       LockSupport.park(this);
     } else {
       LockSupport.parkNanos(this, periodNanos);
@@ -100,6 +109,12 @@ final class PollThread implements Runner {
     if (!due.get() && !due.getAndSet(true)) {
       LockSupport.unpark(thread);
     }
+  }
+
+  @Override
+  public void wakeAfter(long nanos) {
+    hasTimer = true;
+    wakeAt = System.nanoTime() + nanos;
   }
 
   @Override

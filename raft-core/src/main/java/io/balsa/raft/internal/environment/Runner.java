@@ -23,6 +23,14 @@ public interface Runner {
   void wake();
 
   /**
+   * Asks for a poll after a time that is shorter than the period, in place of an earlier such
+   * request. The poll method calls this method. By default, the next periodic poll must do.
+   *
+   * @param nanos the time in nanoseconds, which a runner may round up to a millisecond
+   */
+  default void wakeAfter(long nanos) {}
+
+  /**
    * Suspends the periodic polls until the next {@link #wake}. The poll method calls this method. By
    * default, the call has no effect, because a few periodic polls cost nothing.
    *

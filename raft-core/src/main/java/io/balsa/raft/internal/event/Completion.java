@@ -29,6 +29,16 @@ public interface Completion {
   void failed(RaftException why);
 
   /**
+   * Like {@link #executed}, but the outcome may wait for later ones of its run.
+   *
+   * @return the task that passes the waiting outcomes on, the same for a whole run; or null
+   */
+  default Runnable executedInRun(long index, byte[] response) {
+    executed(index, response);
+    return null;
+  }
+
+  /**
    * Sends the outcome to the node that has forwarded the request.
    *
    * @param maxResultBytes see {@link Packet.Proposal#maxResultBytes}

@@ -111,7 +111,7 @@ public final class ForwardedRequests {
       return false;
     }
     for (Proposal proposal : batch) {
-      sent.put(++lastId, new Sent(proposal, leader, proposal.future.deadline()));
+      sent.put(++lastId, new Sent(proposal, leader, proposal.deadline));
     }
     return true;
   }
@@ -122,6 +122,7 @@ public final class ForwardedRequests {
    */
   public List<Proposal> settle(List<Packet.Outcome> outcomes) {
     List<Proposal> retryable = new ArrayList<>();
+    ResultRun results = new ResultRun();
     for (Packet.Outcome received : outcomes) {
       boolean isPart = received.resultBytes() != 0 && sent.containsKey(received.id());
       Packet.Outcome outcome = isPart ? incomplete.add(received) : received;
@@ -134,7 +135,7 @@ public final class ForwardedRequests {
         if (of.request instanceof Proposal proposal && proposal.isResult(outcome.response())) {
           measurements.executedBy(of.leader, proposal.startedAt, outcome.index());
         }
-        of.request.executed(outcome.index(), outcome.response());
+        results.executed(of.request, outcome.index(), outcome.response());
       } else if (outcome.failure() == Failure.NOT_EXECUTED
           && of.request instanceof Proposal proposal) {
         retryable.add(proposal);
@@ -146,6 +147,7 @@ public final class ForwardedRequests {
         of.request.failed(why);
       }
     }
+    results.end();
     return retryable;
   }
 

@@ -17,6 +17,8 @@ import java.util.function.IntSupplier;
  * @param limitsUncommitted whether the uncommitted entries fill at most one fsync. An overload then
  *     waits in its group, and not in the connections and the log of all groups
  * @param trimsCache whether entries leave the cache as soon as no follower needs them
+ * @param gathersBatches whether a leader waits for the callers of its last batch. Groups that share
+ *     a log also share their fsyncs without that
  * @param spreadsLeaders see {@link io.balsa.raft.core.RaftOptions#spreadsLeaders}
  * @param sizeWindow see {@link io.balsa.raft.core.RaftOptions#sizeWindow}
  * @param retainedOnDisk the default of the retained log for a state on disk, in bytes for all
@@ -33,6 +35,7 @@ public record Tuning(
     boolean batchesTicks,
     boolean limitsUncommitted,
     boolean trimsCache,
+    boolean gathersBatches,
     boolean spreadsLeaders,
     int sizeWindow,
     long retainedOnDisk,
@@ -48,6 +51,7 @@ public record Tuning(
         /* batchesTicks= */ false,
         /* limitsUncommitted= */ false,
         /* trimsCache= */ false,
+        /* gathersBatches= */ true,
         /* spreadsLeaders= */ false,
         /* sizeWindow= */ 1 << 16,
         retainedOnDisk(limits),
@@ -65,6 +69,7 @@ public record Tuning(
         /* batchesTicks= */ true,
         /* limitsUncommitted= */ true,
         /* trimsCache= */ true,
+        /* gathersBatches= */ false,
         /* spreadsLeaders= */ true,
         /* sizeWindow= */ 1 << 12,
         retainedOnDisk(limits),

@@ -35,7 +35,18 @@ class ClientSessionTest {
   private final Deadlines clock = new Deadlines(() -> now, Duration.ofSeconds(5));
   private final ClientSessions sessions =
       new ClientSessions(
-          this::execute,
+          new ClientSessions.Access() {
+            @Override
+            public CompletableFuture<ClientResponse> execute(
+                ClientRequest.SessionRequest request, long deadline) {
+              return ClientSessionTest.this.execute(request, deadline);
+            }
+
+            @Override
+            public void schedule(Runnable task) {
+              task.run();
+            }
+          },
           clock,
           Runnable::run,
           new SplittableRandom(1),

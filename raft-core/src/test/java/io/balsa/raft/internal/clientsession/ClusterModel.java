@@ -106,6 +106,11 @@ final class ClusterModel implements ClientSessions.Access {
   }
 
   @Override
+  public void schedule(Runnable task) {
+    task.run();
+  }
+
+  @Override
   public boolean hasLeader() {
     return outage != Outage.NO_LEADER;
   }

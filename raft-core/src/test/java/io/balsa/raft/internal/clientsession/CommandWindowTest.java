@@ -73,6 +73,11 @@ class CommandWindowTest {
     }
 
     @Override
+    public void schedule(Runnable task) {
+      task.run();
+    }
+
+    @Override
     public boolean hasLeader() {
       return hasLeader;
     }

@@ -58,7 +58,7 @@ class MeasurementsTest {
     measurements.onReady();
     Proposal command = commit(12, 1912, 2312);
     millis = 2340;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17, measurements.now());
     assertThat(events.latest().get(0).kind()).isEqualTo(NodeEvent.Kind.SLOW_REQUEST);
     assertThat(texts())
         .containsExactly(
@@ -72,7 +72,7 @@ class MeasurementsTest {
     measurements.onReady();
     Proposal command = commit(0, 5000, 600);
     millis = 700;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17, measurements.now());
     assertThat(texts().get(0)).endsWith("disk 600 ms, other nodes 0 ms, state machine 100 ms");
   }
 
@@ -81,7 +81,7 @@ class MeasurementsTest {
     measurements.onReady();
     Proposal command = commit(1, 2, 3);
     millis = 500;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17, measurements.now());
     measurements.executedBy(new NodeId("n2"), command.startedAt, 17);
     measurements.completedRead(measurements.read, 0, 17);
     measurements.resumed(500_000_000);
@@ -130,7 +130,7 @@ class MeasurementsTest {
   void commandIsMeasuredInEachPart() {
     Proposal command = commit(10, 15, 30);
     millis = 70;
-    measurements.executed(true, command.startedAt, command.times, 17);
+    measurements.executed(true, command.startedAt, command.times, 17, measurements.now());
     NodeMetrics metrics = measurements.read();
     assertThat(metrics.queue().total()).isEqualTo(Duration.ofMillis(10));
     assertThat(metrics.replication().total()).isEqualTo(Duration.ofMillis(20));

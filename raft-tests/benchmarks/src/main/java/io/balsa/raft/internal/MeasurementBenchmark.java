@@ -42,7 +42,7 @@ public class MeasurementBenchmark {
   @Benchmark
   public long command() {
     long startedAt = measurements.now();
-    measurements.executed(true, times.appendedAt, times, 1);
+    measurements.executed(true, times.appendedAt, times, 1, measurements.now());
     return startedAt;
   }
 }

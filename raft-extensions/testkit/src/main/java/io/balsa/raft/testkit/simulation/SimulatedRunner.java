@@ -46,9 +46,7 @@ final class SimulatedRunner implements Runner {
 
   private void tick() {
     if (!isStopped()) {
-      if (process.timersWork()) {
-        wake();
-      }
+      onTimer();
       timeline.after(period, this::tick);
     }
   }
@@ -60,6 +58,17 @@ final class SimulatedRunner implements Runner {
       if (poll != null) {
         timeline.after(delay.getAsLong(), this::run);
       }
+    }
+  }
+
+  @Override
+  public void wakeAfter(long nanos) {
+    timeline.after(nanos, this::onTimer);
+  }
+
+  private void onTimer() {
+    if (process.timersWork()) {
+      wake();
     }
   }
 

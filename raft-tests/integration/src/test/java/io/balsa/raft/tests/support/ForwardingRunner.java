@@ -21,6 +21,11 @@ public class ForwardingRunner implements Runner {
   }
 
   @Override
+  public void wakeAfter(long nanos) {
+    real.wakeAfter(nanos);
+  }
+
+  @Override
   public void stop() {
     real.stop();
   }

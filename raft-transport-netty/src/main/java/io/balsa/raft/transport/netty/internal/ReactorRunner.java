@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.environment.Runner;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class ReactorRunner implements Runner {
   private final LoopTask task;
   private volatile @Nullable Runnable poll;
   private volatile boolean stopped;
+  private @Nullable Future<?> timer;
 
   /**
    * Creates a runner.
@@ -56,6 +58,14 @@ public final class ReactorRunner implements Runner {
   @Override
   public void wake() {
     task.request();
+  }
+
+  @Override
+  public void wakeAfter(long nanos) {
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    timer = reactor.schedule(this::run, Duration.ofNanos(nanos));
   }
 
   @Override
