@@ -8,6 +8,8 @@ import io.balsa.raft.internal.request.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the commands that fail {@link StateMachine#checkKnown} out of the leader's log, where they
@@ -23,6 +25,7 @@ import java.util.function.IntFunction;
  * appended the same command. The caller's session knows whether an earlier attempt had an unknown
  * outcome, and then reports that instead of the refusal.
  */
+@NullMarked
 public final class CommandFilter {
   /** The size of a batch, after which committed commands and queries get their turn. */
   private static final long BATCH_BYTES = 1 << 20;
@@ -34,12 +37,12 @@ public final class CommandFilter {
   private final boolean hasCheck;
 
   /** Returns the refusal of a command of a log format, or null if the format is active. */
-  private final IntFunction<NotExecutedException> formatRefusal;
+  private final IntFunction<@Nullable NotExecutedException> formatRefusal;
 
   public CommandFilter(
       Applier applier,
       boolean hasCheck,
-      IntFunction<NotExecutedException> formatRefusal,
+      IntFunction<@Nullable NotExecutedException> formatRefusal,
       Measurements measurements) {
     this.applier = applier;
     this.formatRefusal = formatRefusal;

@@ -89,6 +89,10 @@ public final class SessionEntry {
     return data.length > 0 && (data[0] == COMMAND || data[0] == PART);
   }
 
+  public static boolean isPart(byte[] data) {
+    return data.length > 0 && data[0] == PART;
+  }
+
   public static boolean isClose(byte[] data) {
     return data.length > 0 && data[0] == CLOSE;
   }
