@@ -157,6 +157,7 @@ public final class NodeOptions {
             .storage(FileStorage.open(data))
             .transport(NettyTransport.insecure(address))
             .electionTimeout(Duration.ofMillis(electionTimeout))
+            .retainedLog(0) // only so that the demonstration can compact a short log
             .start();
     HttpService.Endpoint requests = endpoint.apply(node);
     HttpService http = HttpService.start(server, node, value, requests);

@@ -57,6 +57,7 @@ final class CounterProcess implements StateMachine {
             .storage(FileStorage.open(directory, new RocksLog(directory.resolve("log"))))
             .transport(NetworkTransport.of(new GrpcNetwork(address)))
             .bootstrapUntil(LocalDate.MAX)
+            .retainedLog(0)
             .requestTimeout(Duration.ofMinutes(2));
     List<String> members = List.of(args).subList(3, args.length);
     builder = members.isEmpty() ? builder.joinExistingCluster(address) : builder.members(members);

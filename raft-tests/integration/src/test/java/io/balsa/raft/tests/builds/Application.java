@@ -87,6 +87,7 @@ public final class Application {
                 .members(options.get("--members").split(",", -1))
                 .storage(FileStorage.open(Path.of(options.get("--data"))))
                 .transport(NettyTransport.insecure(addresses.get(id)))
+                .retainedLog(0)
                 .start();
         Coordination coordination = Coordination.of(node, locks)) {
       System.out.println("ready");
