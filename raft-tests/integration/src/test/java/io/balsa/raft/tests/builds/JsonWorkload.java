@@ -85,6 +85,9 @@ final class JsonWorkload extends Workload {
           || (e.getCause() instanceof NotExecutedException refusal && refusal.isPermanent())) {
         return true;
       }
+      if (e.getMessage().contains("does not know this command")) {
+        return false; // a refused retry: the leader before may have appended the command
+      }
       throw e;
     }
   }
