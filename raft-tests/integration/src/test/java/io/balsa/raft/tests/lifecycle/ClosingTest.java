@@ -54,7 +54,8 @@ class ClosingTest {
 
   private static RaftNode<?> started(RaftNode.Builder<?> builder) throws IOException {
     RaftNode<?> node = builder.start();
-    Await.until("it leads", () -> node.status().commitIndex() > 0);
+    Await.until(
+        "it has its first snapshot and its log format", () -> node.status().appliedIndex() >= 3);
     return node;
   }
 
@@ -188,6 +189,9 @@ class ClosingTest {
         new Counter() {
           @Override
           public SnapshotWriter snapshot() {
+            if (value() == 0) {
+              return super.snapshot(); // the first one
+            }
             return out -> {
               while (true) {
                 out.write(1);
