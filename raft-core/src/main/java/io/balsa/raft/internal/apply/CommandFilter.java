@@ -2,9 +2,13 @@ package io.balsa.raft.internal.apply;
 
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.monitor.Measurements;
+import io.balsa.raft.internal.protocol.ClientRequest.Propose;
 import io.balsa.raft.internal.request.Proposal;
 import io.balsa.raft.internal.request.Verdict;
+import io.balsa.raft.internal.session.SessionEntry;
+import io.balsa.raft.internal.support.StateModule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -30,23 +34,30 @@ public final class CommandFilter {
   /** The size of a batch, after which committed commands and queries get their turn. */
   private static final long BATCH_BYTES = 1 << 20;
 
+  /** The size up to which the event loop decodes a command of a module itself. */
+  private static final int SMALL_BYTES = 4096;
+
   private final Applier applier;
   private final Measurements measurements;
 
   /** Whether the state machine overrides the check. If not, no proposal waits for a verdict. */
   private final boolean hasCheck;
 
+  /** The state machine, if it is a module that no decorator of the application wraps. */
+  private final @Nullable StateModule module;
+
   /** Returns the refusal of a command of a log format, or null if the format is active. */
   private final IntFunction<@Nullable NotExecutedException> formatRefusal;
 
   public CommandFilter(
       Applier applier,
-      boolean hasCheck,
+      StateMachine machine,
       IntFunction<@Nullable NotExecutedException> formatRefusal,
       Measurements measurements) {
     this.applier = applier;
     this.formatRefusal = formatRefusal;
-    this.hasCheck = hasCheck;
+    hasCheck = Decorators.checksCommands(machine);
+    module = machine instanceof StateModule outermost ? outermost : null;
     this.measurements = measurements;
   }
 
@@ -60,7 +71,8 @@ public final class CommandFilter {
     }
     boolean isIdle = !applier.hasChecks(); // first, or a batch that just ends is checked again
     int end = 0;
-    while (end < waiting.size() && !waiting.get(end).lacksVerdict()) {
+    while (end < waiting.size()
+        && (!waiting.get(end).lacksVerdict() || passAtOnce(waiting.get(end)))) {
       end++;
     }
     if (end < waiting.size() && isIdle) {
@@ -69,6 +81,21 @@ public final class CommandFilter {
     List<Proposal> decided = waiting.subList(0, end);
     decided.removeIf(this::failIfRefused);
     return decided;
+  }
+
+  /** Spares a small command of the library the two context switches of a check. */
+  private boolean passAtOnce(Proposal proposal) {
+    if (module != null
+        && proposal.type == EntryType.SESSION
+        && proposal.command.length <= SMALL_BYTES
+        && SessionEntry.request(proposal.command) instanceof Propose request
+        && request.offset() == 0
+        && request.size() == 0
+        && module.knows(request.command())) {
+      proposal.verdict = new Verdict.Known(module.formatOf(request.command()));
+      return true;
+    }
+    return false;
   }
 
   private static List<Proposal> batch(List<Proposal> waiting, int begin) {

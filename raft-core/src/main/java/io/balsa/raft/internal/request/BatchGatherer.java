@@ -74,8 +74,10 @@ public final class BatchGatherer {
    * Follows the last batch. Must see its commit before its callers get their results.
    *
    * @param arrivals the number of commands that have ever arrived at this node
+   * @param unchecked how many of them are still being checked. A batch would leave without these
    */
-  public void update(long persistedIndex, long commitIndex, long arrivals, long now) {
+  public void update(
+      long persistedIndex, long commitIndex, long arrivals, int unchecked, long now) {
     if (stage == Stage.SYNCING && Math.max(persistedIndex, commitIndex) >= lastIndex) {
       stage = Stage.COMMITTING;
       syncNanos = now - appendedAt;
@@ -87,7 +89,7 @@ public final class BatchGatherer {
       committedAt = now;
       awaited = arrivals + commands;
     }
-    if (stage == Stage.RETURNING && arrivals >= awaited) {
+    if (stage == Stage.RETURNING && arrivals - unchecked >= awaited) {
       judge(now - committedAt <= syncNanos);
     } else if (mayHold() && now - deadline >= 0) {
       judge(false);

@@ -44,6 +44,15 @@ public interface StateModule {
   int formatOf(byte[] command);
 
   /**
+   * Returns whether a command is one of the module's that {@link StateMachine#checkKnown} lets
+   * pass. Runs no code of the application, and may be called from any thread at any time.
+   *
+   * @param command any command, also one of the application
+   * @return false if only {@code checkKnown} can tell
+   */
+  boolean knows(byte[] command);
+
+  /**
    * Reports the active {@link LogFormat}, after its activation and before each restore.
    *
    * @param format the format of the following commands

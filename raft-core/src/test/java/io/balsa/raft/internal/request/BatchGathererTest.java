@@ -17,7 +17,7 @@ class BatchGathererTest {
 
   private void pass(long micros) {
     now += micros;
-    gatherer.update(persisted, committed, arrivals, now * 1000);
+    gatherer.update(persisted, committed, arrivals, 0, now * 1000);
   }
 
   private void appendAndSync(int commands, long syncTime) {

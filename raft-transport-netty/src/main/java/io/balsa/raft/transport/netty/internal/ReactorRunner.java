@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import io.balsa.raft.internal.environment.Runner;
 import java.time.Duration;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,11 @@ public final class ReactorRunner implements Runner {
     if (timer != null) {
       timer.cancel(false);
     }
-    timer = reactor.schedule(this::run, Duration.ofNanos(nanos));
+    try {
+      timer = reactor.schedule(this::run, Duration.ofNanos(nanos));
+    } catch (RejectedExecutionException e) {
+      timer = null; // the transport has ended, and continueWithoutConnections polls
+    }
   }
 
   @Override
