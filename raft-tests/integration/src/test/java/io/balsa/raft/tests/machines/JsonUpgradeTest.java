@@ -202,21 +202,31 @@ class JsonUpgradeTest {
     record Image(Map<String, Booking> bookings, int format, Map<String, Integer> attempts) {}
 
     int format;
-    Map<String, Integer> attempts = new TreeMap<>();
+    final Map<String, Integer> attempts = new TreeMap<>();
+    long sum; // of the hashes of the attempts
 
     @Override
     public Booking execute(CommandContext context, Reserve command) {
       Booking booking = super.execute(context, command); // validates the command
       if (context.version() >= 2) {
         format = 2;
-        attempts.merge(command.user, 1, Integer::sum);
+        count(command.user, 1);
       }
       return booking;
     }
 
+    void count(String user, int more) {
+      int total = attempts.merge(user, more, Integer::sum);
+      sum += hash(user, total) - hash(user, total - more);
+    }
+
+    static long hash(String user, int total) {
+      return total == 0 ? 0 : new EntryHash().add(user).add(total).toLong();
+    }
+
     @Override
     public long digest() {
-      return format == 2 ? 31 * super.digest() + attempts.hashCode() : super.digest();
+      return format == 2 ? super.digest() + sum : super.digest();
     }
 
     @Override
@@ -230,7 +240,9 @@ class JsonUpgradeTest {
       Image image = JsonCodec.restore(snapshot, Image.class);
       bookings = new TreeMap<>(image.bookings);
       format = image.format;
-      attempts = new TreeMap<>(Objects.requireNonNullElse(image.attempts, Map.of()));
+      attempts.clear();
+      sum = 0;
+      Objects.requireNonNullElse(image.attempts, Map.<String, Integer>of()).forEach(this::count);
     }
   }
 
