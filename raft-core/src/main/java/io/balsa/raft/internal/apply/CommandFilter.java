@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * would suspend every replica with the same release. The same goes for commands of a log format
  * that is not active, which only the leader may know. Confined to the event loop.
  *
- * <p>The apply thread gives each command a {@link Verdict}. Meanwhile, the proposals keep their
- * places in the queue of the event loop, so they expire and are forwarded like all others. For the
- * same reason, only the event loop fails a refused proposal. One batch is checked at a time, so
- * that a blocked state machine collects no expired proposals.
+ * <p>The apply thread gives each command a {@link Verdict}, apart from the small ones of a module.
+ * Meanwhile, the proposals keep their places in the queue of the event loop, so they expire and are
+ * forwarded like all others. For the same reason, only the event loop fails a refused proposal. One
+ * batch is checked at a time, so that a blocked state machine collects no expired proposals.
  *
  * <p>A refusal speaks only for this attempt: an earlier leader with a later release may have
  * appended the same command. The caller's session knows whether an earlier attempt had an unknown

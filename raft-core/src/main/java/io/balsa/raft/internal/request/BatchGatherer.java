@@ -74,7 +74,7 @@ public final class BatchGatherer {
    * Follows the last batch. Must see its commit before its callers get their results.
    *
    * @param arrivals the number of commands that have ever arrived at this node
-   * @param unchecked how many of them are still being checked. A batch would leave without these
+   * @param unchecked how many of them a check still holds up. A batch would leave without these
    */
   public void update(
       long persistedIndex, long commitIndex, long arrivals, int unchecked, long now) {

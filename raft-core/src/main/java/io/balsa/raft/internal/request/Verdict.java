@@ -3,7 +3,7 @@ package io.balsa.raft.internal.request;
 import io.balsa.raft.internal.support.LogFormat;
 import org.jspecify.annotations.NullMarked;
 
-/** What the apply thread has found out about a proposal. */
+/** What the check has found out about a proposal. */
 @NullMarked
 public sealed interface Verdict {
   Verdict PASSED = new Known(LogFormat.FIRST);

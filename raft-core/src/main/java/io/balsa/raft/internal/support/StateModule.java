@@ -8,7 +8,7 @@ import java.util.List;
  * Implemented by a state machine or a decorator that adds a state of its own to snapshots, such as
  * the locks of {@code raft-coordination}. A node without the module refuses a snapshot with this
  * state, because its state machine would misread or lose the state. The node calls the methods
- * between two commands.
+ * between two commands, unless they say otherwise.
  */
 public interface StateModule {
 
@@ -36,7 +36,8 @@ public interface StateModule {
   void endSessions(CommandContext context, List<Long> sessions);
 
   /**
-   * Returns the {@link LogFormat} that must be active before a command may enter the log.
+   * Returns the {@link LogFormat} that must be active before a command may enter the log. Looks
+   * only at the command, and may be called from any thread at any time.
    *
    * @param command any command, also one of the application
    * @return {@link LogFormat#FIRST} for a command of another module

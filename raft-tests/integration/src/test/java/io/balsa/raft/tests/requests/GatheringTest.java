@@ -28,15 +28,18 @@ class GatheringTest {
   private static final int CALLERS = 16;
   private static final int ROUNDS = 50;
 
-  private static final class CheckingCounter extends TestCluster.Counter {
+  private final class CheckingCounter extends TestCluster.Counter {
     @Override
-    public void checkKnown(byte[] command) {}
+    public void checkKnown(byte[] command) {
+      environment.pause(checkTime);
+    }
   }
 
   private final SingleThreadEnvironment environment = new SingleThreadEnvironment();
   private final List<RaftNode<?>> nodes = new ArrayList<>();
   private final List<SimulatedDisk> disks = new ArrayList<>();
   private RaftNode<?> leader;
+  private Duration checkTime = Duration.ZERO;
   private int results;
   private int syncs;
 
@@ -66,6 +69,23 @@ class GatheringTest {
   void callersShareOneFsync(boolean hasCheck) throws IOException {
     start(hasCheck ? CheckingCounter::new : TestCluster.Counter::new);
     environment.runUntil(leader.propose(new byte[Long.BYTES])::isDone); // opens the session
+    assertCallersShareOneFsync();
+  }
+
+  @Test
+  void loneCallerWithSlowChecksDoesNotTurnGatheringOff() throws IOException {
+    start(CheckingCounter::new);
+    disks.get(nodes.indexOf(leader)).beforeForce(() -> environment.pause(Duration.ofMillis(1)));
+    checkTime = Duration.ofMillis(2);
+    for (int i = 0; i < 300; i++) {
+      environment.runUntil(leader.propose(new byte[Long.BYTES])::isDone);
+    }
+    checkTime = Duration.ZERO;
+    environment.runUntilIdle();
+    assertCallersShareOneFsync();
+  }
+
+  private void assertCallersShareOneFsync() {
     disks
         .get(nodes.indexOf(leader))
         .beforeForce(

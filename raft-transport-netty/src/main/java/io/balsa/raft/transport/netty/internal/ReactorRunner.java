@@ -63,10 +63,10 @@ public final class ReactorRunner implements Runner {
 
   @Override
   public void wakeAfter(long nanos) {
-    if (timer != null) {
-      timer.cancel(false);
-    }
     try {
+      if (timer != null) {
+        timer.cancel(false);
+      }
       timer = reactor.schedule(this::run, Duration.ofNanos(nanos));
     } catch (RejectedExecutionException e) {
       timer = null; // the transport has ended, and continueWithoutConnections polls
