@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import java.time.Duration;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
@@ -38,6 +39,7 @@ import java.util.function.Function;
 public final class NettyNetwork implements Network {
   private static final BackgroundLogger LOG = new BackgroundLogger(NettyNetwork.class);
   private static final int MAX_CAUSES = 8;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Reads up to 64 KiB from a connection before it is the turn of the others. A process that has
@@ -237,10 +239,11 @@ public final class NettyNetwork implements Network {
     }
   }
 
+  /** Waits, because Netty warns of a connection that it accepts while the event loop ends. */
   @Override
   public void close() {
     if (server != null && reactor.isRunning()) {
-      server.close();
+      reactor.call(server::close, CLOSE_TIMEOUT);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.transport.netty.codec.HostPort;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.transport.netty.TestNode;
@@ -78,6 +80,26 @@ class ReactorRunnerTest {
             new NoClassDefFoundError("Missing").initCause(new OutOfMemoryError())));
     assertThat(reactor.isRunning()).isFalse();
     assertThat(reactor.failure()).contains("Missing");
+  }
+
+  @Test
+  void closedNetworkAcceptsNothingWhileABusyEventLoopEnds() throws Exception {
+    HostPort address = new HostPort("127.0.0.1", 0);
+    var network = new NettyNetwork(reactor, Security.none(), InetAddress::getAllByName, address);
+    network.listen(connection -> null);
+    CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
+    Thread closer =
+        new Thread(
+            () -> {
+              network.close();
+              isOpen.complete(network.server().isOpen());
+            });
+    reactor.execute(
+        () -> {
+          closer.start();
+          TestNode.until(() -> isOpen.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+        });
+    assertThat(isOpen.join()).isFalse();
   }
 
   @Test
