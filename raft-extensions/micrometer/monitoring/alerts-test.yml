@@ -6,6 +6,7 @@ tests:
       - {series: 'balsa_raft_state{node="n1", state="BLOCKED"}', values: 0x4 1x14 0x20}
       - {series: 'balsa_raft_leader_changes_total{node="n1", reason="silence"}', values: 0x4 1+1x14 15x20}
       - {series: 'balsa_raft_requests_slow_total{node="n1"}', values: 0x4 1+1x14 15x20}
+      - {series: 'balsa_raft_commands_skipped_total{node="n1"}', values: 0x4 1x35}
       - {series: 'balsa_host_requests_rejected_total{node="n1"}', values: 0x4 1+1x14 15x20}
       - {series: 'balsa_host_groups_not_ready_groups{node="n1"}', values: 0x4 7x14 0x20}
       - {series: 'balsa_host_condition_groups{node="n1", condition="DISK"}', values: 0x4 7x14 0x20}
@@ -21,6 +22,7 @@ tests:
           - {labels: '{alertname="BalsaLeaderFlapping"}', value: 1}
           - {labels: '{alertname="BalsaSlowRequests"}', value: 1}
           - {labels: '{alertname="BalsaRequestsRejected"}', value: 1}
+          - {labels: '{alertname="BalsaCommandSkipped"}', value: 1}
           - {labels: '{alertname="BalsaGroupsNotReady"}', value: 1}
           - {labels: '{alertname="BalsaGroupsCondition"}', value: 1}
       - {expr: ALERTS, eval_time: 40m, exp_samples: []}

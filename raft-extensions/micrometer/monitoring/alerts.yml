@@ -57,6 +57,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} keeps refusing requests"
           runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#requests-fail
+      - alert: BalsaCommandSkipped
+        expr: increase(balsa_raft_commands_skipped_total[15m]) > 0 or increase(balsa_host_commands_skipped_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a command has thrown an exception on {{ $labels.node }}"
+          runbook_url: https://balsa-raft.github.io/balsa/operate/troubleshooting.html#conditions
       - alert: BalsaGroupsNotReady
         expr: balsa_host_groups_not_ready_groups > 0
         for: 1m

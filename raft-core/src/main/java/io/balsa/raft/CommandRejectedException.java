@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * NodeStatus.State#DIVERGED diverged}. So a release that changes the validation must keep the old
  * rules until its {@linkplain CommandContext#version() version} is active.
  */
-public final class CommandRejectedException extends NotExecutedException {
+public sealed class CommandRejectedException extends NotExecutedException
+    permits CommandFailedException {
   private static final long serialVersionUID = 1L;
   private static final int MAX_REASON = 1000;
 

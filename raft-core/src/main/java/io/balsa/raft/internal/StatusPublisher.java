@@ -50,7 +50,7 @@ public final class StatusPublisher {
           + " blocked. Restart the process if this continues";
 
   /** Completes when the node can serve requests for the first time. */
-  public final CompletableFuture<Void> ready = new CompletableFuture<>();
+  public volatile CompletableFuture<Void> ready = new CompletableFuture<>();
 
   private final NodeContext context;
   private final ListenerNotifier listeners;
@@ -108,6 +108,10 @@ public final class StatusPublisher {
     } else if (published.health().state() == State.OUTDATED
         || published.health().state() == State.DIVERGED) {
       ready.completeExceptionally(new NotExecutedException(published.health().problem()));
+    } else if (published.health().state() == State.HALTED) {
+      CompletableFuture<Void> waiting = ready;
+      ready = new CompletableFuture<>(); // a halt can end
+      waiting.completeExceptionally(new NotExecutedException(published.health().problem()));
     }
   }
 

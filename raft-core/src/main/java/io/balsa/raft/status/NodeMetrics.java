@@ -94,6 +94,12 @@ public interface NodeMetrics {
    */
   long differentResults();
 
+  /**
+   * Returns the number of commands that have thrown an exception, and that the cluster has undone;
+   * see {@link NodeStatus.Condition#COMMAND_SKIPPED}.
+   */
+  long skippedCommands();
+
   /** Returns the free space on the disk of the log, or -1 if the storage does not know it. */
   long freeDiskBytes();
 

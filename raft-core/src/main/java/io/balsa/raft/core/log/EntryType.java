@@ -30,7 +30,9 @@ public enum EntryType {
    * Stores the log time, ends expired sessions, and fires the timers of the state machine that are
    * due.
    */
-  TIMER;
+  TIMER,
+  /** Names an earlier command that has thrown on every member, and counts as rejected. */
+  SKIP;
 
   private static final EntryType[] BY_CODE = values();
 

@@ -1,7 +1,7 @@
 package io.balsa.raft.internal.apply;
 
-import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.CorruptDataException;
+import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.core.log.Entry;
@@ -138,6 +138,7 @@ public final class RecoveryCompletion {
     }
     long last = store.recovered().lastIndex();
     long next = snapshot == null ? 1 : snapshot.index() + 1;
+    findSkips(next, last);
     long batchEnd = Math.max(0, state.appliedIndexAtStartup());
     while (next <= last) {
       clean.restore();
@@ -153,6 +154,18 @@ public final class RecoveryCompletion {
     }
   }
 
+  private void findSkips(long first, long last) throws IOException {
+    long next = first;
+    while (next <= last && !state.isOnDisk()) {
+      for (Entry entry : store.read(next, last, settings.limits().batchBytes())) {
+        if (entry.type() == EntryType.SKIP) {
+          state.skips.add(Skip.of(entry));
+        }
+        next++;
+      }
+    }
+  }
+
   private void apply(Entry entry) {
     if (entry.type() == EntryType.NO_OP && entry.data().length > 0) {
       // The tool's report, which is about to leave the log.
@@ -161,8 +174,8 @@ public final class RecoveryCompletion {
     }
     try {
       state.apply(entry);
-    } catch (CommandRejectedException e) {
-      if (entry.type() != EntryType.COMMAND) {
+    } catch (NotExecutedException e) {
+      if (entry.type() != EntryType.COMMAND || state.failedCall() != null) {
         throw e;
       }
     }

@@ -47,6 +47,17 @@ final class SnapshotInput extends InputStream {
         .formatted(position, size);
   }
 
+  /** Throws if the state has more than the snapshot, from which it was just restored. */
+  void checkNothingIsLeft(StateMachine restored) throws IOException {
+    long size = position + in.transferTo(OutputStream.nullOutputStream());
+    long now = sizeOfSnapshot(restored);
+    if (now > size && now != Long.MAX_VALUE) {
+      throw new IOException(
+          "restore(...) must replace the whole state, but it has read %d bytes and now writes %d"
+              .formatted(size, now));
+    }
+  }
+
   private static long sizeOfSnapshot(StateMachine machine) {
     var counter =
         new OutputStream() {

@@ -47,6 +47,9 @@ public final class LogWriter {
     /** Records that the state on disk is wrong. */
     record MarkDiverged(String problem) implements Task {}
 
+    /** Records that the replica has halted, or removes that mark. */
+    record MarkHalt(boolean isMarked) implements Task {}
+
     /** Asks the storage for its warning and the used space. */
     record Inspect() implements Task {}
 
@@ -112,6 +115,7 @@ public final class LogWriter {
     long bytes = 0;
     long compactionIndex = 0;
     String divergence = null;
+    Task.MarkHalt halt = null;
     boolean inspects = false;
     while (bytes < fsyncBytes && !queue.isEmpty()) {
       Task task = queue.remove();
@@ -122,11 +126,14 @@ public final class LogWriter {
         compactionIndex = compact.index();
       } else if (task instanceof Task.MarkDiverged mark) {
         divergence = mark.problem();
+      } else if (task instanceof Task.MarkHalt mark) {
+        halt = mark;
       } else if (task instanceof Task.Inspect) {
         inspects = true;
       } else {
         saves.clear(); // they were issued before the failure
         compactionIndex = 0;
+        halt = null;
         reopen();
       }
     }
@@ -137,6 +144,10 @@ public final class LogWriter {
     }
     if (divergence != null) {
       markDiverged(divergence);
+    }
+    if (!failed && halt != null) {
+      boolean isMarked = halt.isMarked();
+      attempt(() -> markHalt(isMarked));
     }
     if (!failed && compactionIndex > 0) {
       long last = compactionIndex;
@@ -170,6 +181,11 @@ public final class LogWriter {
       disk.setReadFailure(
           "the latest snapshot is unreadable, so the next start of this node can fail: " + e);
     }
+  }
+
+  private void markHalt(boolean isMarked) throws IOException {
+    store.markHalt(isMarked);
+    loop.put(new LoopEvent.HaltMarked(store));
   }
 
   private void markDiverged(String problem) {

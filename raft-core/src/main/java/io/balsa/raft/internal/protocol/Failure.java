@@ -1,6 +1,7 @@
 package io.balsa.raft.internal.protocol;
 
 import io.balsa.raft.ClosedException;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
@@ -31,7 +32,9 @@ public enum Failure {
   /** The request was not executed for another reason, for example without a leader. Retry later. */
   NOT_EXECUTED,
   /** The state machine has rejected the command. No earlier attempt has executed it. */
-  REJECTED;
+  REJECTED,
+  /** The state machine has thrown another exception, and the cluster has undone the command. */
+  UNDONE;
 
   /**
    * Returns the kind of failure of an exception.
@@ -40,7 +43,9 @@ public enum Failure {
    * @return the failure, from which {@link #exception} creates the same type of exception
    */
   public static Failure of(RaftException why) {
-    if (why instanceof CommandRejectedException) {
+    if (why instanceof CommandFailedException) {
+      return UNDONE;
+    } else if (why instanceof CommandRejectedException) {
       return REJECTED;
     } else if (why instanceof NotExecutedException refusal) {
       if (refusal.isPermanent()) {
@@ -73,6 +78,7 @@ public enum Failure {
       case RESPONSE_LOST -> new ResponseLostException(reason);
       case NOT_EXECUTED -> new NotExecutedException(reason);
       case REJECTED -> new CommandRejectedException(reason);
+      case UNDONE -> new CommandFailedException(reason);
     };
   }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.request;
 
+import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
@@ -141,7 +142,7 @@ public final class ForwardedRequests {
         retryable.add(proposal);
       } else {
         RaftException why = outcome.exception(of.leader);
-        if (of.request instanceof Proposal && outcome.failure() != Failure.REJECTED) {
+        if (of.request instanceof Proposal && !(why instanceof CommandRejectedException)) {
           measurements.failed(why.getMessage());
         }
         of.request.failed(why);

@@ -43,7 +43,7 @@ public final class SessionResponse {
   }
 
   /** Returns the response to a command that has overtaken an earlier one of its session. */
-  static byte[] tooEarly() {
+  public static byte[] tooEarly() {
     return of(TOO_EARLY, new byte[0]);
   }
 

@@ -118,6 +118,22 @@ public interface LogStore extends AutoCloseable {
   String divergence() throws IOException;
 
   /**
+   * Records durably that a command has thrown, so that the members may skip it.
+   *
+   * @param isMarked false to remove the mark
+   * @throws IOException if the file system fails
+   */
+  void markHalt(boolean isMarked) throws IOException;
+
+  /**
+   * Returns what {@link #markHalt} has recorded last.
+   *
+   * @return whether the mark exists
+   * @throws IOException if the file system fails
+   */
+  boolean hasHaltMark() throws IOException;
+
+  /**
    * Returns the snapshots that belong to the log.
    *
    * @return the store of the snapshots, open as long as this store

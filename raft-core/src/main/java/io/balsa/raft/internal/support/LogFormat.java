@@ -15,7 +15,7 @@ public final class LogFormat {
 
   /**
    * Checkpoints with the contents of results, timer names of any length, map updates that depend on
-   * grants, and limits for the memory of locks, maps and counters.
+   * grants, limits for the memory of locks, maps and counters, and entries of type SKIP.
    */
   public static final int SECOND = 2;
 

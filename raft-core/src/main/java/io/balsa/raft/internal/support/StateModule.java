@@ -27,6 +27,13 @@ public interface StateModule {
   boolean isInSnapshot();
 
   /**
+   * Returns whether the digest covers the state of the application, too; thread-safe.
+   *
+   * @return false if the application has no digest, although that of the module may be in use
+   */
+  boolean hasCompleteDigest();
+
+  /**
    * Reports ended sessions to the module alone, because the call of {@link
    * StateMachine#sessionsEnded} was skipped or rejected. So the module may know of them already.
    *

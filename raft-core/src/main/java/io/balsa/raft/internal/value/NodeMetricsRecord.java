@@ -36,7 +36,8 @@ public record NodeMetricsRecord(
     int sessions,
     int clients,
     int busyThreads,
-    @Nullable Instant certificateExpiry)
+    @Nullable Instant certificateExpiry,
+    long skippedCommands)
     implements NodeMetrics {
 
   public NodeMetricsRecord {

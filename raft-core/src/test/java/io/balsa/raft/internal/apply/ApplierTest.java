@@ -473,7 +473,7 @@ class ApplierTest {
                 assertThatThrownBy(read.future::join)
                     .hasMessageContaining("16384 waiting queries"));
     reads.get(0).future.cancel(false); // its caller no longer waits
-    applier.waitingQueries.removeExpired(-1);
+    applier.queries.waiting.removeExpired(-1);
     ReadRequest.When<Integer> next = awaitNumber(1, runs);
     applier.poll();
     assertThat(next.future).isNotDone();
@@ -484,8 +484,8 @@ class ApplierTest {
   void waitingQueryIsRemovedAtItsDeadline() {
     awaitNumber(1, new AtomicInteger());
     applier.poll();
-    applier.waitingQueries.removeExpired(0);
-    assertThat(applier.waitingQueries.takeAll()).isEmpty();
+    applier.queries.waiting.removeExpired(0);
+    assertThat(applier.queries.waiting.takeAll()).isEmpty();
   }
 
   @ParameterizedTest

@@ -67,6 +67,16 @@ public class NoStore implements LogStore {
   }
 
   @Override
+  public void markHalt(boolean isMarked) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public boolean hasHaltMark() {
+    return false;
+  }
+
+  @Override
   public String divergence() {
     throw new AssertionError();
   }

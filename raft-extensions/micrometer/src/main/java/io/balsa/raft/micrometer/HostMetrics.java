@@ -91,6 +91,11 @@ public final class HostMetrics implements MeterBinder {
         "results.different",
         "Checkpoints at which a leader of this host found different results on another node",
         NodeMetrics::differentResults);
+    counter(
+        registry,
+        "commands.skipped",
+        "Commands that threw an exception and were undone",
+        NodeMetrics::skippedCommands);
     GroupTotal commands = new GroupTotal(host, metrics -> metrics.commit().count());
     GroupTotal micros = new GroupTotal(host, metrics -> metrics.commit().totalMicros());
     FunctionTimer.builder(

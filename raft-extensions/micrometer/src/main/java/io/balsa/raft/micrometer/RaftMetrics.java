@@ -246,6 +246,11 @@ public final class RaftMetrics implements MeterBinder {
         "results.different",
         "Checkpoints at which this leader found different results on another node",
         NodeMetrics::differentResults);
+    counter(
+        registry,
+        "commands.skipped",
+        "Commands that threw an exception and were undone",
+        NodeMetrics::skippedCommands);
   }
 
   private void leaderChanges(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.OutcomeUnknownException;
@@ -136,6 +137,7 @@ class StarterTest {
         case "refused" -> new NotExecutedException("no leader");
         case "invalid" -> NotExecutedException.permanent("For input string: card 4111");
         case "rejected" -> new CommandRejectedException("seat is required");
+        case "undone" -> new CommandFailedException("For input string: card 4111");
         case "undecodable" -> undecodable();
         case "foreign" -> new IllegalArgumentException("no such order");
         case "wrapped" -> new IllegalStateException(new NotExecutedException("no leader"));
@@ -333,6 +335,9 @@ class StarterTest {
     assertThat(get("/fail/rejected").body()).contains("seat is required");
     assertThat(get("/fail/invalid").body()).doesNotContain("4111");
     assertThat(get("/fail/undecodable").body()).doesNotContain("4111");
+    HttpResponse<String> undone = get("/fail/undone");
+    assertThat(undone.statusCode()).isEqualTo(500);
+    assertThat(undone.body()).doesNotContain("4111");
     assertThat(get("/add/" + (80 << 20)).body()).doesNotContain("heap");
   }
 

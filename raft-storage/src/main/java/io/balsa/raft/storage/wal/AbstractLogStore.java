@@ -30,6 +30,9 @@ public abstract class AbstractLogStore implements LogStore {
   /** Exists if the state of the node differs from that of the majority. */
   private final Path diverged;
 
+  /** Exists while the members may skip a command that has thrown on this node. */
+  private final Path halted;
+
   private final String location;
   private final Identity identity;
   private final Closeable onClose;
@@ -43,6 +46,7 @@ public abstract class AbstractLogStore implements LogStore {
       Closeable onClose)
       throws IOException {
     this.diverged = directory.group(number).resolve(DIVERGED);
+    this.halted = directory.group(number).resolve("halted");
     this.location = directory.path().toString();
     this.identity = identity;
     this.onClose = onClose;
@@ -80,13 +84,27 @@ public abstract class AbstractLogStore implements LogStore {
 
   @Override
   public final void markDiverged(String problem) throws IOException {
-    if (problem.isEmpty()) {
-      Files.deleteIfExists(diverged);
-      FileIo.syncDirectory(diverged.getParent());
+    mark(diverged, problem);
+  }
+
+  private static void mark(Path file, String text) throws IOException {
+    if (text.isEmpty()) {
+      Files.deleteIfExists(file);
+      FileIo.syncDirectory(file.getParent());
       return;
     }
-    FileIo.createDurably(diverged.getParent());
-    FileIo.replace(diverged, ByteBuffer.wrap(problem.getBytes(StandardCharsets.UTF_8)));
+    FileIo.createDurably(file.getParent());
+    FileIo.replace(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Override
+  public final void markHalt(boolean isMarked) throws IOException {
+    mark(halted, isMarked ? "a command has thrown an exception\n" : "");
+  }
+
+  @Override
+  public final boolean hasHaltMark() throws IOException {
+    return FileIo.exists(halted);
   }
 
   @Override

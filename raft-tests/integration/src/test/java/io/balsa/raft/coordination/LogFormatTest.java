@@ -45,6 +45,7 @@ class LogFormatTest {
                         r.lags(),
                         r.diskHangs(),
                         r.downloadFails(),
+                        0,
                         0)
                     : packet;
             return super.send(to, channel, sent);

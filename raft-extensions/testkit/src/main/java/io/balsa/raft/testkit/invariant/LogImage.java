@@ -58,6 +58,11 @@ final class LogImage {
     return types[(int) index] == EntryType.COMMAND.code();
   }
 
+  /** Returns the index of the command that an entry skips, or 0. */
+  long skippedBy(long index) {
+    return types[(int) index] == EntryType.SKIP.code() ? commands[(int) index] : 0;
+  }
+
   /** Returns whether an entry may execute several commands, which it does not contain. */
   boolean firesTimers(long index) {
     return index <= last && types[(int) index] == EntryType.TIMER.code();
@@ -80,7 +85,9 @@ final class LogImage {
 
   private static long commandIn(Entry entry) {
     byte[] data = entry.data();
-    if (isPart(entry)) {
+    if (entry.type() == EntryType.SKIP) {
+      return ByteBuffer.wrap(data).getLong();
+    } else if (isPart(entry)) {
       return hash(data, PART_OVERHEAD, data.length);
     }
     boolean ofSession =

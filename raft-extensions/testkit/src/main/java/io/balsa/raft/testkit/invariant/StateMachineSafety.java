@@ -6,7 +6,9 @@ import io.balsa.raft.model.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * "If a server has applied a log entry at a given index to its state machine, no other server will
@@ -17,6 +19,8 @@ import java.util.Set;
  *   <li>The state machine applies or rejects each committed command once, in order, without a gap.
  *   <li>A restarted process has a new state machine. Reopening only the storage keeps the state
  *       machine.
+ *   <li>No node has executed a skipped command, or one between that and its skip, and none will. A
+ *       state machine goes back only to undo such a command.
  * </ul>
  */
 final class StateMachineSafety implements Invariant {
@@ -31,6 +35,9 @@ final class StateMachineSafety implements Invariant {
   private final Evidence evidence;
   private final Map<NodeId, Progress> progress = new HashMap<>();
   private final Set<Long> rejected = new HashSet<>();
+  private final Set<Long> executed = new HashSet<>();
+  private final NavigableSet<Long> skipped = new TreeSet<>();
+  private long searchedForSkips;
 
   StateMachineSafety(Evidence evidence) {
     this.evidence = evidence;
@@ -41,6 +48,7 @@ final class StateMachineSafety implements Invariant {
     if (evidence.contradiction() != null) {
       throw new InvariantViolation(NAME, evidence.contradiction());
     }
+    findSkips();
     if (observation instanceof Observation.Decided o) {
       if (o.decision() instanceof Decision.Committed
           || o.decision() instanceof Decision.Persisted) {
@@ -61,6 +69,20 @@ final class StateMachineSafety implements Invariant {
       compare(evidence.node(o.node()), p, Math.min(o.commitIndex(), o.lastIndex()));
     } else if (observation instanceof Observation.Killed o) {
       progress(o.node()).applied = 0;
+    }
+  }
+
+  private void findSkips() {
+    LogImage committed = evidence.committed().log();
+    while (searchedForSkips < committed.last()) {
+      long skip = ++searchedForSkips;
+      for (long index = committed.skippedBy(skip); index > 0 && index < skip; index++) {
+        if (executed.contains(index) && !committed.firesTimers(index)) {
+          throw new InvariantViolation(
+              NAME, "entry " + skip + " skips the executed command at " + index);
+        }
+        skipped.add(index);
+      }
     }
   }
 
@@ -96,7 +118,10 @@ final class StateMachineSafety implements Invariant {
     boolean isTimer = committed.firesTimers(index);
     if (!isTimer && !committed.holdsCommand(index, o.command())) {
       throw wrong(o, "but another entry is committed there");
+    } else if (!isTimer && skipped.contains(index)) {
+      throw wrong(o, "but the members have skipped it");
     }
+    executed.add(index);
     if (p.mayRestart && index <= p.applied) {
       p.applied = 0;
     }
@@ -105,7 +130,7 @@ final class StateMachineSafety implements Invariant {
       throw wrong(o, "after it had applied " + p.applied);
     }
     for (long i = p.applied + 1; i < index; i++) {
-      if (committed.isCommand(i) && !rejected.contains(i)) {
+      if (committed.isCommand(i) && !rejected.contains(i) && !skipped.contains(i)) {
         throw wrong(o, "but did not apply the command at " + i + " before");
       }
     }
@@ -118,7 +143,7 @@ final class StateMachineSafety implements Invariant {
       throw new InvariantViolation(
           NAME, o.node() + " restores the state at " + o.index() + ", which is not committed");
     }
-    if (!p.mayRestart && o.index() < p.applied) {
+    if (!p.mayRestart && o.index() < p.applied && skipped.higher(o.index()) == null) {
       throw new InvariantViolation(
           NAME,
           o.node()

@@ -40,6 +40,7 @@ public final class WatchedStorage implements NodeStorage {
   private final NodeStorage storage;
   private final Consumer<Observation> observer;
   private volatile @Nullable WatchedLog open;
+  private @Nullable UUID incarnation;
 
   /**
    * Creates a storage that reports its operations.
@@ -61,6 +62,7 @@ public final class WatchedStorage implements NodeStorage {
     List<Entry> log = readAll(store, found.start().index() + 1, found.lastIndex());
     WatchedLog watched = new WatchedLog(node, store);
     open = watched;
+    incarnation = store.identity().incarnation();
     observer.accept(
         new Observation.Started(
             node,
@@ -70,6 +72,11 @@ public final class WatchedStorage implements NodeStorage {
             log,
             found.commitIndex()));
     return watched;
+  }
+
+  /** Returns the incarnation of the node, or null before its log is open. */
+  public @Nullable UUID incarnation() {
+    return incarnation;
   }
 
   private static List<Entry> readAll(LogStore store, long firstIndex, long lastIndex)
@@ -266,6 +273,16 @@ public final class WatchedStorage implements NodeStorage {
     @Override
     public void markDiverged(String problem) throws IOException {
       store.markDiverged(problem);
+    }
+
+    @Override
+    public void markHalt(boolean isMarked) throws IOException {
+      store.markHalt(isMarked);
+    }
+
+    @Override
+    public boolean hasHaltMark() throws IOException {
+      return store.hasHaltMark();
     }
 
     @Override

@@ -1,9 +1,14 @@
 package io.balsa.raft.testkit.schedule;
 
 import io.balsa.raft.core.Decision;
+import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Role;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Counts the events of a run. */
 public final class RunStatistics {
@@ -21,6 +26,7 @@ public final class RunStatistics {
   private long groupsMoved;
   private long groupsDeleted;
   private boolean isDigestHidden;
+  private final Set<LogPosition> skips = new HashSet<>();
 
   public void fault(Fault fault) {
     faults.merge(fault, 1, Integer::sum);
@@ -69,6 +75,17 @@ public final class RunStatistics {
 
   public long groupsDeleted() {
     return groupsDeleted;
+  }
+
+  public void written(Entry entry) {
+    if (entry.type() == EntryType.SKIP) {
+      skips.add(entry.position());
+    }
+  }
+
+  /** Returns the number of entries that skip a command. */
+  public int skips() {
+    return skips.size();
   }
 
   public void digestHidden() {

@@ -41,7 +41,7 @@ final class CheckedMachine implements StateMachine {
     name = "the state machine of " + node;
   }
 
-  /** An exception for a command would stop all nodes, and again after each restart. */
+  /** An exception for a command would pause all nodes, or even stop them. */
   @Override
   public byte @Nullable [] apply(CommandContext context, byte[] command) {
     byte[] copy = command.clone();
@@ -57,7 +57,7 @@ final class CheckedMachine implements StateMachine {
       report(
           "throws an exception at index "
               + context.index()
-              + ", which stops the node: "
+              + ", which pauses or stops the nodes: "
               + e
               + advice,
           e);

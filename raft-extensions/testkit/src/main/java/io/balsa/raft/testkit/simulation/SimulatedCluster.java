@@ -63,6 +63,7 @@ final class SimulatedCluster<M extends StateMachine> {
   private final StaleReaders<M> staleReaders;
   private final boolean statesAreOnDisk;
   private final boolean hidesDigest;
+  private final Bugs bugs;
   private final BackgroundGroups backgroundGroups;
   private final @Nullable SimulatedHost<M> lateNode;
   private RunParameters parameters;
@@ -108,6 +109,7 @@ final class SimulatedCluster<M extends StateMachine> {
     faultInjector = new FaultInjector<>(this);
     clients = new Clients<>(this, settings.workload(), settings.remoteClients().open(this));
     statesAreOnDisk = settings.workload().mayBeOnDisk() && random.nextInt(4) == 0;
+    bugs = new Bugs(this, seed, settings.hasBugs(seed) && !statesAreOnDisk);
     staleReaders = new StaleReaders<>(this, random.split());
     SimulatedHost<M> any = hosts.get(random.nextInt(hosts.size()));
     lateNode = parameters.lateNode() && parameters.mayCorrupt() && hosts.size() > 2 ? any : null;
@@ -143,6 +145,10 @@ final class SimulatedCluster<M extends StateMachine> {
 
   StaleReaders<M> staleReaders() {
     return staleReaders;
+  }
+
+  Bugs bugs() {
+    return bugs;
   }
 
   BackgroundGroups backgroundGroups() {
@@ -241,6 +247,9 @@ final class SimulatedCluster<M extends StateMachine> {
       try {
         invariants.observe(observation);
         logTime.observe(observation);
+        if (observation instanceof Observation.Written written) {
+          written.entries().forEach(counts::written);
+        }
       } catch (RuntimeException | Error e) {
         fail(e);
       }
@@ -256,6 +265,7 @@ final class SimulatedCluster<M extends StateMachine> {
       NodeId id = process.host().id();
       trace.decided(id, decision, view);
       counts.decided(decision);
+      bugs.decided(view);
       if (decision instanceof Decision.RoleChanged r && r.to() == Role.LEADER) {
         faultTimeline.leads(id, view.term());
       }
@@ -374,6 +384,7 @@ final class SimulatedCluster<M extends StateMachine> {
   void endFaults() {
     parameters = parameters.withoutFaults();
     network.heal();
+    bugs.end();
     for (SimulatedHost<M> host : hosts) {
       host.heal();
       if (host == lateNode

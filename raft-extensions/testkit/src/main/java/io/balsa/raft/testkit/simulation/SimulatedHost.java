@@ -59,6 +59,9 @@ final class SimulatedHost<M extends StateMachine> {
   private @Nullable CallbackPoint throwsAt;
   private long throwsUntil;
 
+  /** The time at which the operator restarts the halted node. */
+  private long restartsAt = Long.MAX_VALUE;
+
   SimulatedHost(SimulatedCluster<M> cluster, NodeId id) {
     this.cluster = cluster;
     this.id = id;
@@ -352,14 +355,29 @@ final class SimulatedHost<M extends StateMachine> {
       return;
     }
     NodeStatus.Health health = process.node().status().health();
-    if (health.state() == NodeStatus.State.FAILED) {
+    long thrownAt = process.machine().thrownAt();
+    if (health.state() != NodeStatus.State.HALTED) {
+      restartsAt = Long.MAX_VALUE;
+    }
+    if (health.state() == NodeStatus.State.HALTED) {
+      restartsAt = Math.min(restartsAt, cluster.timeline().now() + cluster.bugs().patience());
+      if (cluster.timeline().now() >= restartsAt) {
+        cluster.note(id, "halted: " + health.problem());
+        stop();
+        cluster.bugs().onIncident(thrownAt);
+        start();
+      }
+    } else if (health.state() == NodeStatus.State.FAILED) {
       cluster.note(id, "failed: " + health.problem());
-      if (!process.hasFailed() && !isCausedByDisk(health.problem())) {
+      boolean hasThrown =
+          health.problem().contains("threw an exception at index " + thrownAt + ":");
+      if (!process.hasFailed() && !hasThrown && !isCausedByDisk(health.problem())) {
         cluster.fail(
             new AssertionError(
                 id + " failed without a fault of the disk or of user code: " + health.problem()));
       }
       stop();
+      cluster.bugs().onIncident(thrownAt);
       if (corrupt && health.problem().contains(CorruptDataException.class.getSimpleName())) {
         exclude();
       } else {
@@ -447,7 +465,7 @@ final class SimulatedHost<M extends StateMachine> {
   }
 
   void heal() {
-    if (directoryDeleted) {
+    if (directoryDeleted || (isUp() && process().machine().thrownAt() > 0)) {
       crash(false);
     }
     disk.heal();

@@ -132,6 +132,11 @@ public final class Simulation {
     return new Simulation(settings.withHiddenDigests());
   }
 
+  /** Returns the same simulation, in which some commands of two other seeds in five throw. */
+  Simulation withBugs() {
+    return new Simulation(settings.withBugs());
+  }
+
   /**
    * Runs one simulation for each seed from 1 to {@code seeds}.
    *

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaks returns the resources that idle objects have not released
  * @param mixesReleases whether each leader refuses some commands that other leaders know
  * @param hidesDigests whether the nodes of some seeds see no digest
+ * @param hasBugs whether the state machine of some seeds throws for some commands
  */
 record SimulationSettings<M extends StateMachine>(
     Workload<M, ?, ?, ?> workload,
@@ -27,36 +28,62 @@ record SimulationSettings<M extends StateMachine>(
     RemoteClients.Opener remoteClients,
     Function<Object[], List<String>> leaks,
     boolean mixesReleases,
-    boolean hidesDigests) {
+    boolean hidesDigests,
+    boolean hasBugs) {
 
   SimulationSettings(
       Workload<M, ?, ?, ?> workload, Simulation.Opener storage, UnaryOperator<Packet> codec) {
-    this(workload, storage, null, codec, RemoteClients.NONE, roots -> List.of(), false, false);
+    this(
+        workload,
+        storage,
+        null,
+        codec,
+        RemoteClients.NONE,
+        roots -> List.of(),
+        false,
+        false,
+        false);
   }
 
   SimulationSettings<M> withHosts(Simulation.HostOpener opener) {
     return new SimulationSettings<>(
-        workload, storage, opener, codec, remoteClients, leaks, mixesReleases, hidesDigests);
+        workload,
+        storage,
+        opener,
+        codec,
+        remoteClients,
+        leaks,
+        mixesReleases,
+        hidesDigests,
+        hasBugs);
   }
 
   SimulationSettings<M> withRemoteClients(RemoteClients.Opener opener) {
     return new SimulationSettings<>(
-        workload, storage, hosts, codec, opener, leaks, mixesReleases, hidesDigests);
+        workload, storage, hosts, codec, opener, leaks, mixesReleases, hidesDigests, hasBugs);
   }
 
   SimulationSettings<M> withLeaks(Function<Object[], List<String>> check) {
     return new SimulationSettings<>(
-        workload, storage, hosts, codec, remoteClients, check, mixesReleases, hidesDigests);
+        workload,
+        storage,
+        hosts,
+        codec,
+        remoteClients,
+        check,
+        mixesReleases,
+        hidesDigests,
+        hasBugs);
   }
 
   SimulationSettings<M> withMixedReleases() {
     return new SimulationSettings<>(
-        workload, storage, hosts, codec, remoteClients, leaks, true, hidesDigests);
+        workload, storage, hosts, codec, remoteClients, leaks, true, hidesDigests, hasBugs);
   }
 
   SimulationSettings<M> withHiddenDigests() {
     return new SimulationSettings<>(
-        workload, storage, hosts, codec, remoteClients, leaks, mixesReleases, true);
+        workload, storage, hosts, codec, remoteClients, leaks, mixesReleases, true, hasBugs);
   }
 
   /**
@@ -64,5 +91,15 @@ record SimulationSettings<M extends StateMachine>(
    */
   boolean hidesDigest(long seed) {
     return hidesDigests && Math.floorMod(seed, 5) < 2;
+  }
+
+  SimulationSettings<M> withBugs() {
+    return new SimulationSettings<>(
+        workload, storage, hosts, codec, remoteClients, leaks, mixesReleases, hidesDigests, true);
+  }
+
+  /** None of these seeds hides the digest. */
+  boolean hasBugs(long seed) {
+    return hasBugs && Math.floorMod(seed, 5) > 2;
   }
 }

@@ -176,7 +176,7 @@ final class StaleReaders<M extends StateMachine> {
             .readWhen(
                 TOPIC,
                 machine -> {
-                  seen.set(process.machine().index());
+                  seen.set(process.machine().read());
                   return seen.get() > before ? seen.get() : null;
                 });
     track(new PendingRead(process, "read when the index exceeds " + before), change, index -> {});
@@ -197,7 +197,9 @@ final class StaleReaders<M extends StateMachine> {
   private BooleanSupplier changesWithin(SimulatedProcess<M> process, Duration wait) {
     long deadline = process.clock().nanoTime() + Math.min(wait.toNanos(), timeout().toNanos());
     CompletableFuture<Long> changedAt = process.machine().nextChange();
-    return () -> changedAt.isDone() && changedAt.join() - deadline < 0;
+    BooleanSupplier isInterrupted = process.machine().interruption();
+    return () ->
+        changedAt.isDone() && changedAt.join() - deadline < 0 && !isInterrupted.getAsBoolean();
   }
 
   private Duration timeout() {
@@ -228,7 +230,7 @@ final class StaleReaders<M extends StateMachine> {
             bound,
             machine -> {
               queriedAt.set(cluster.timeline().now());
-              return process.machine().index();
+              return process.machine().read();
             }),
         read -> checkStale(process, read, queriedAt.get()));
   }
@@ -269,7 +271,7 @@ final class StaleReaders<M extends StateMachine> {
   private void readAfter(SimulatedProcess<M> process, ReadToken token) {
     track(
         new PendingRead(process, "read after " + token),
-        process.node().readAfter(token, machine -> process.machine().index()),
+        process.node().readAfter(token, machine -> process.machine().read()),
         seenIndex -> {
           if (seenIndex < commandAt(token.index())) {
             fail(process, "a read after " + token + " returned the older index " + seenIndex);

@@ -14,10 +14,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine of one process. Reports its calls to the checks and throws injected errors. */
@@ -53,10 +55,26 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   private boolean reported;
   private boolean isInBatch;
 
+  /** The release throws for bad commands after this index. */
+  private final long throwsAfter;
+
+  /** The index of the command that has thrown since the latest restore, or 0. */
+  private long thrownAt;
+
+  /** Whether the state has gone back, and no batch has ended since. */
+  private boolean isReplaying;
+
+  private long highestIndex;
+  private int interruptions;
+
+  /** The reports of {@link Tentative} calls. They count once the node shows their effects. */
+  private final List<Runnable> unreported = new ArrayList<>();
+
   WatchedMachine(SimulatedCluster<M> cluster, SimulatedProcess<M> process) {
     this.cluster = cluster;
     this.process = process;
     onDisk = cluster.statesAreOnDisk();
+    throwsAfter = cluster.bugs().nextRelease();
     machine = cluster.workload().stateMachine();
     checked =
         new CheckedMachine(machine, process.host().toString(), process::hasEnded, cluster::fail);
@@ -79,6 +97,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
       throw new UncheckedIOException(e); // impossible in memory
     }
     index = persistedState.index;
+    highestIndex = index;
     hash = persistedState.hash;
   }
 
@@ -112,13 +131,53 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     return index;
   }
 
+  /** Returns the index of the last applied command to a query. */
+  long read() {
+    show("a query");
+    return index;
+  }
+
+  private void show(String call) {
+    checkIsWhole(call);
+    reportCalls();
+  }
+
+  private void checkIsWhole(String call) {
+    if (thrownAt > 0 && !process.hasEnded()) {
+      failCall(call + " between the exception at index " + thrownAt + " and restore");
+    }
+  }
+
+  private void reportCalls() {
+    if (!process.hasEnded()) {
+      unreported.forEach(Runnable::run);
+    }
+    unreported.clear();
+  }
+
+  long thrownAt() {
+    return thrownAt;
+  }
+
+  /** Returns a condition that holds if reads have had to wait for a skip, from now on. */
+  BooleanSupplier interruption() {
+    int before = interruptions;
+    boolean isInterrupted = thrownAt > 0 || isReplaying || isOutsider();
+    return () -> isInterrupted || interruptions > before || isOutsider();
+  }
+
+  private boolean isOutsider() {
+    return !onDisk && !cluster.bugs().isMember(process, index);
+  }
+
   /** Returns the time at which the index next grows, in nanoseconds by the clock of the node. */
   CompletableFuture<Long> nextChange() {
     return nextChange;
   }
 
   private void advanceTo(long newIndex) {
-    if (newIndex > index) {
+    if (newIndex > highestIndex) {
+      highestIndex = newIndex;
       nextChange.complete(process.clock().exactNanos());
       nextChange = new CompletableFuture<>();
     }
@@ -135,6 +194,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
    */
   @Override
   public byte @Nullable [] query(byte[] query) {
+    show("query");
     if (query.length != Long.BYTES) {
       return machine.query(query);
     }
@@ -151,14 +211,26 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return null;
     }
+    checkIsWhole("apply");
+    boolean isTentative = isTentative(context);
+    thrownAt = context.index();
+    interruptions++;
     process.throwIfDue(CallbackPoint.APPLYING);
     byte[] response;
     try {
-      response = checked.apply(context, command);
+      response = checked.apply(isTentative ? Tentative.of(context) : context, command);
+      if (context.index() > throwsAfter && cluster.bugs().isBad(command)) {
+        throw new IllegalStateException("simulated bug, after the state has changed");
+      }
     } catch (CommandRejectedException e) {
-      cluster.observe(new Observation.Rejected(process.host().id(), context.index()));
+      onReturned();
+      report(
+          isTentative,
+          context.index(),
+          () -> cluster.observe(new Observation.Rejected(process.host().id(), context.index())));
       throw e;
     }
+    onReturned();
     context.changed(StaleReaders.TOPIC);
     advanceTo(context.index());
     isInBatch = true;
@@ -172,11 +244,37 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (onDisk && context.index() % PERSIST_INTERVAL == 0) {
       persist();
     }
-    cluster.staleReaders().applied(context.index());
-    cluster.clients().applied(context.index(), command);
-    cluster.trace().applied(process.host().id(), context.index(), hash);
-    cluster.observe(new Observation.Applied(process.host().id(), context.index(), command, hash));
+    long at = index;
+    long after = hash;
+    report(
+        isTentative,
+        at,
+        () -> {
+          cluster.staleReaders().applied(at);
+          cluster.clients().applied(at, command);
+          cluster.trace().applied(process.host().id(), at, after);
+          cluster.observe(new Observation.Applied(process.host().id(), at, command, after));
+        });
     return response;
+  }
+
+  private void onReturned() {
+    thrownAt = 0;
+    interruptions--;
+  }
+
+  private boolean isTentative(CommandContext context) {
+    boolean isOutsider = !onDisk && !cluster.bugs().isMember(process, context.index());
+    interruptions += isOutsider ? 1 : 0;
+    return isOutsider && !(unreported.isEmpty() && cluster.bugs().wasExecuted(context.index()));
+  }
+
+  private void report(boolean isTentative, long at, Runnable report) {
+    unreported.add(() -> cluster.bugs().onExecuted(at));
+    unreported.add(report);
+    if (!isTentative) {
+      reportCalls();
+    }
   }
 
   /**
@@ -201,12 +299,13 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return;
     }
+    checkIsWhole("sessionsEnded");
     checked.sessionsEnded(context, sessions);
     context.changed(StaleReaders.TOPIC);
     advanceTo(context.index());
     isInBatch = true;
     hash = 31 * (31 * hash + hashOf(context)) + sessions.hashCode();
-    cluster.staleReaders().applied(index);
+    report(isTentative(context), index, () -> cluster.staleReaders().applied(context.index()));
   }
 
   @Override
@@ -217,12 +316,15 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (lastIndex < index) { // it is greater after a rejection
       failCall("batchApplied(" + lastIndex + ") after the command with index " + index);
     }
+    checkIsWhole("batchApplied");
     isInBatch = false;
+    isReplaying = false;
     checked.batchApplied(lastIndex);
   }
 
   @Override
   public long digest() {
+    checkIsWhole("digest");
     return process.hasEnded() || cluster.hidesDigest() ? NO_DIGEST : machine.digest();
   }
 
@@ -250,6 +352,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
   @Override
   public SnapshotWriter snapshot() {
     checkBatchHasEnded("snapshot");
+    show("snapshot");
     countCaptures();
     process.throwIfDue(CallbackPoint.CAPTURING);
     byte[] header =
@@ -296,7 +399,14 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return;
     }
-    checkBatchHasEnded("restore");
+    boolean mayUndo = thrownAt > 0 || !unreported.isEmpty();
+    if (!mayUndo && !isReplaying) {
+      checkBatchHasEnded("restore");
+    }
+    isReplaying = mayUndo;
+    thrownAt = 0;
+    isInBatch = false;
+    unreported.clear();
     ByteBuffer header = ByteBuffer.wrap(image.readNBytes(HEADER_BYTES));
     checked.restore(new FailingInput(image));
     process.throwIfDue(CallbackPoint.RESTORED);

@@ -320,7 +320,7 @@ class BadStateMachinesTest {
   void detectsExceptionInApply() {
     mustFail(
         Throwing::new,
-        "the state machine of n\\d throws an exception at index \\d+, which stops the node:"
+        "the state machine of n\\d throws an exception at index \\d+, which pauses or stops the nodes:"
             + " java.lang.IllegalArgumentException: not for me;"
             + " throw a CommandRejectedException for an invalid command");
   }

@@ -40,6 +40,7 @@ public final class Campaign {
   private long nextProgress = System.nanoTime() + PROGRESS_NANOS;
   private long done;
   private long hiddenDigests;
+  private long skips;
   private long nanos;
   private long requests;
   private long responses;
@@ -158,7 +159,8 @@ public final class Campaign {
           simulation
               .withRemoteClients(cluster -> new NetworkClients(cluster, registers))
               .withMixedReleases()
-              .withHiddenDigests();
+              .withHiddenDigests()
+              .withBugs();
     }
     return workload instanceof MapWorkload // whose processes always watch the map
         ? simulation
@@ -183,6 +185,7 @@ public final class Campaign {
   private synchronized void add(SeedResult result, long start) {
     done++;
     hiddenDigests += result.counts().isDigestHidden() ? 1 : 0;
+    skips += result.counts().skips();
     nanos += result.nanos();
     requests += result.requests();
     responses += result.responses();
@@ -225,7 +228,7 @@ public final class Campaign {
             + " answered, %d messages, %d"
             + " refused, %d events, a leader in %.0f %% of the fault periods, %d elections, %d"
             + " truncations, %d compactions, %d installs, %d configurations, %d corrupt logs"
-            + " refused, %d groups moved, %d deleted, %d faults, %d failed; go on with --first %d%n",
+            + " refused, %d groups moved, %d deleted, %d skips, %d faults, %d failed; go on with --first %d%n",
         done,
         hiddenDigests,
         done / seconds,
@@ -244,6 +247,7 @@ public final class Campaign {
         corruptLogsRefused,
         groupsMoved,
         groupsDeleted,
+        skips,
         faults.values().stream().mapToLong(Long::longValue).sum(),
         failed.size(),
         Math.min(next.get(), end));

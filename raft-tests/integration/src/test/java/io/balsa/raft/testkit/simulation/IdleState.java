@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.simulation;
 
+import io.balsa.raft.status.NodeStatus.Condition;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -33,6 +34,11 @@ final class IdleState {
       Set.of(
           // expired permits without a chunk, until the next download
           "DownloadLimiter.permits",
+          // until the next rollback
+          "RollbackBudget.waits",
+          "Skips.byCommand",
+          // the option balsa.skip
+          "ReplicatedStateMachine.skipped",
           // abandoned uploads, until the next one
           "UploadLimiter.uploads",
           // members and their known state
@@ -193,7 +199,9 @@ final class IdleState {
   }
 
   private static boolean isEmpty(Field field, Object value) {
-    if (value instanceof Collection<?> c) {
+    if (value instanceof Map<?, ?> m && m.keySet().equals(Set.of(Condition.COMMAND_SKIPPED))) {
+      return true; // this warning outlasts a run
+    } else if (value instanceof Collection<?> c) {
       return c.isEmpty();
     } else if (value instanceof Map<?, ?> m) {
       return m.isEmpty();

@@ -90,7 +90,9 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
 
     @Override
     public byte[] apply(CommandContext context, byte[] command) {
-      order.get().applied(context.index(), command);
+      if (!(context instanceof Tentative)) {
+        order.get().applied(context.index(), command);
+      }
       ByteBuffer in = ByteBuffer.wrap(command);
       Kind kind = Kind.values()[in.get()];
       int key = in.getInt();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.CommandContext;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -24,6 +25,7 @@ import io.balsa.raft.storage.internal.SharedDirectoryStorage;
 import io.balsa.raft.testkit.MemoryNetwork;
 import io.balsa.raft.testkit.disk.CrashStates;
 import io.balsa.raft.testkit.disk.SimulatedDisk;
+import io.balsa.raft.tests.support.Bank;
 import io.balsa.raft.tests.support.Rows;
 import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.tests.support.SingleThreadEnvironment;
@@ -250,5 +252,30 @@ class PositionAfterRecoveryTest {
       assertThat(result(other.read(Rows::count))).isEqualTo(1);
       assertThat(other.status().lastIndex()).isLessThan(FAR);
     }
+  }
+
+  @Test
+  void replayLeavesOutACommandThatWasUndone() throws IOException {
+    Bank withoutLaterSnapshot =
+        new Bank(false) {
+          @Override
+          public SnapshotWriter snapshot() {
+            return to == 0
+                ? super.snapshot()
+                : out -> {
+                  throw new IOException("the disk is full");
+                };
+          }
+        };
+    cluster.list(List.of("n1"));
+    RaftNode<Bank> node = cluster.start("n1", withoutLaterSnapshot);
+    cluster.result(node.propose(Bank.PLAIN));
+    assertThatThrownBy(() -> cluster.result(node.propose(Bank.BAD)))
+        .isInstanceOf(CommandFailedException.class);
+    cluster.stop("n1");
+    recover();
+
+    assertThat(cluster.result(cluster.start("n1", new Bank(true)).read(Bank::accounts)))
+        .isEqualTo("-1/1");
   }
 }

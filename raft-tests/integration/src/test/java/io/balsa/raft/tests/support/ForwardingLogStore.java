@@ -65,6 +65,16 @@ public class ForwardingLogStore implements LogStore {
   }
 
   @Override
+  public void markHalt(boolean isMarked) throws IOException {
+    log.markHalt(isMarked);
+  }
+
+  @Override
+  public boolean hasHaltMark() throws IOException {
+    return log.hasHaltMark();
+  }
+
+  @Override
   public String divergence() throws IOException {
     return log.divergence();
   }

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.netty.internal;
 
-import java.time.Duration;
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
@@ -25,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,9 @@
 package io.balsa.raft.transport.netty.internal;
 
-import io.balsa.raft.transport.netty.codec.HostPort;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.transport.netty.TestNode;
+import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.bootstrap.ServerBootstrap;
@@ -21,6 +20,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
