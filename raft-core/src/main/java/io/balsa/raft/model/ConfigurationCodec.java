@@ -116,7 +116,10 @@ final class ConfigurationCodec {
 
   private static Member member(String text) {
     String[] words = text.split(" ", 3); // the member, its incarnation and its priority
-    Member member = Member.parse(words[0]);
+    // Not Member.parse, which refuses some addresses that earlier releases have stored.
+    int equals = words[0].indexOf('=');
+    NodeId id = new NodeId(words[0].substring(0, Math.max(equals, 0)));
+    Member member = new Member(id, words[0].substring(equals + 1));
     for (int i = 1; i < words.length; i++) {
       boolean isPriority = words[i].indexOf('-') < 0;
       member =

@@ -1,7 +1,8 @@
 package io.balsa.raft.model;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     up-to-date voter of higher priority. Elections ignore the priority.
  */
 public record Member(NodeId id, String address, @Nullable UUID incarnation, int priority) {
-  private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
   private static final int MAX_PRIORITY = 100;
   private static final int MAX_ADDRESS_LENGTH = 255;
 
@@ -32,20 +32,13 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
       throw new IllegalArgumentException(
           subject + " is not ASCII: write the host name in its xn-- form");
     }
-    int colon = address.lastIndexOf(':');
-    if (colon < 1 || address.length() > MAX_ADDRESS_LENGTH || hasSeparator(address)) {
+    if (address.length() > MAX_ADDRESS_LENGTH) {
       throw new IllegalArgumentException(subject + " is not host:port");
     }
-    if (!isPort(address.substring(colon + 1))) {
+    if (HostPort.parse(address, subject).port() == 0) {
       throw new IllegalArgumentException(subject + ": the port must be 1 to 65535");
     }
-    String host = address.substring(0, colon);
-    boolean bracketed = host.startsWith("[") && host.endsWith("]");
-    if (host.equals("[]") || (!bracketed && host.indexOf(':') >= 0)) {
-      throw new IllegalArgumentException(
-          subject + ": an IPv6 address needs brackets, as in [::1]:7000");
-    }
-    if (host.equals("0.0.0.0") || host.equals("[::]")) {
+    if (address.matches("(0\\.0\\.0\\.0|\\[::]):[0-9]+")) {
       throw new IllegalArgumentException(
           subject
               + " is a wildcard: other nodes cannot reach it;"
@@ -122,20 +115,18 @@ public record Member(NodeId id, String address, @Nullable UUID incarnation, int 
    *     error
    */
   public static Member parse(String text) {
-    int equals = text.indexOf('=');
-    if (equals < 0) {
-      throw new IllegalArgumentException("member \"" + text + "\" is not id=host:port");
-    }
-    return new Member(new NodeId(text.substring(0, equals)), text.substring(equals + 1));
+    return NodeAddress.parse(text).member();
   }
 
-  private static boolean hasSeparator(String text) {
-    return text.chars().anyMatch(c -> c <= ' ' || c == '=' || c == '/');
-  }
-
-  private static boolean isPort(String text) {
-    int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : 0;
-    return port >= 1 && port <= 65_535;
+  /**
+   * Parses member lists, such as {@code n1=host1:7001, n2=host2:7001}.
+   *
+   * @param lists each with any number of members, separated by commas, semicolons or white space
+   * @return the members of all lists, in their order
+   * @throws IllegalArgumentException if a member is not {@code id=host:port}, or has a placeholder
+   */
+  public static List<Member> parseAll(Collection<String> lists) {
+    return NodeAddress.parseAll(lists).stream().map(NodeAddress::member).toList();
   }
 
   @Override

@@ -20,11 +20,26 @@ public record NodeId(String value) implements Comparable<NodeId> {
    * @throws IllegalArgumentException if the id is empty, too long or contains another character
    */
   public NodeId {
-    if (!VALID.matcher(value).matches()) {
-      throw new IllegalArgumentException(
-          "node id must have 1 to 64 letters, digits, '.', '_' or '-': \"" + value + "\"");
-    }
+    check("node id", value);
     value = value.intern(); // each group of a host has its own ids, and each message compares them
+  }
+
+  /**
+   * Returns the name of a group after checking it by the rules for a node id.
+   *
+   * @hidden
+   */
+  @Unstable
+  public static String checkGroup(String name) {
+    check("group name", name);
+    return name.intern();
+  }
+
+  private static void check(String kind, String name) {
+    if (!VALID.matcher(name).matches()) {
+      throw new IllegalArgumentException(
+          kind + " must have 1 to 64 letters, digits, '.', '_' or '-': \"" + name + "\"");
+    }
   }
 
   // The generated methods are slow until they are compiled, and each message needs them.

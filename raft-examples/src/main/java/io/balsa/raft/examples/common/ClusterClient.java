@@ -33,9 +33,8 @@ public final class ClusterClient {
 
   @Option(
       names = "--cluster",
-      split = ",",
       scope = ScopeType.INHERIT,
-      paramLabel = "HOST:PORT",
+      paramLabel = "HOST:PORT,...",
       defaultValue = "${sys:balsa.nodes:-127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003}",
       description = "Raft addresses of one or more nodes (default: ${DEFAULT-VALUE}).")
   private List<String> addresses;
@@ -101,7 +100,7 @@ public final class ClusterClient {
   }
 
   private <T> Outcome<T> send(Request request, Function<byte[], T> decoder) throws IOException {
-    String[] nodes = addresses.stream().map(String::strip).toArray(String[]::new);
+    String[] nodes = addresses.toArray(String[]::new);
     RaftClient.Builder builder =
         RaftClient.builder(nodes).requestTimeout(Duration.ofMillis(timeout)).insecure();
     try (RaftClient client = builder.open()) {

@@ -53,8 +53,7 @@ public final class NodeOptions {
     @Option(
         names = "--members",
         required = true,
-        split = ",",
-        paramLabel = "ID=HOST:PORT",
+        paramLabel = "ID=HOST:PORT,...",
         description = "Initial members of a new cluster. Use the same list on all of them.")
     private List<String> members;
 
@@ -173,8 +172,7 @@ public final class NodeOptions {
     if (membership.join != null) {
       return membership.join;
     }
-    return membership.members.stream()
-        .map(Member::parse)
+    return Member.parseAll(membership.members).stream()
         .filter(member -> member.id().value().equals(id))
         .map(Member::address)
         .findFirst()

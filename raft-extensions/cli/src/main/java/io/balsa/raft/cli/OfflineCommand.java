@@ -29,6 +29,6 @@ final class OfflineCommand {
 
   /** Returns the name of the group, null if the command did not name any. */
   String group() {
-    return group;
+    return group == null ? null : group.strip();
   }
 }

@@ -1,6 +1,6 @@
 package io.balsa.raft.cli;
 
-import io.balsa.raft.transport.netty.codec.HostPort;
+import io.balsa.raft.model.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,10 +3,11 @@ package io.balsa.raft.transport.netty;
 import io.balsa.raft.internal.protocol.LinkUsage;
 import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.model.HostPort;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeAddress;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus.Problem;
-import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.internal.NameLookup;
 import io.balsa.raft.transport.netty.internal.NettyNetwork;
@@ -62,7 +63,7 @@ final class TcpTransport extends ReactorTransport implements NettyTransport {
   static TcpTransport open(
       String hostPort, TransportLimits limits, Security security, NameLookup.Resolver resolver)
       throws IOException {
-    HostPort requested = HostPort.parse(hostPort);
+    HostPort requested = HostPort.parse(NodeAddress.parse(hostPort).address());
     Reactor reactor = new Reactor(requested.toString(), limits);
     return new TcpTransport(
         reactor, new NettyNetwork(reactor, security, resolver, requested), security);

@@ -5,6 +5,7 @@ import io.balsa.raft.cli.view.GroupView.Problem;
 import io.balsa.raft.cli.view.GroupView.Replica;
 import io.balsa.raft.core.Configurations;
 import io.balsa.raft.model.Member;
+import io.balsa.raft.model.NodeAddress;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.GroupSummary;
 import io.balsa.raft.status.NodeStatus;
@@ -235,11 +236,11 @@ public final class HostsView {
 
   /** Returns the address in an item of {@code --nodes}, which may begin with an id. */
   public static String address(String node) {
-    return node.substring(node.indexOf('=') + 1).strip();
+    return NodeAddress.parse(node).address();
   }
 
   /** Returns the id in an item of {@code --nodes}, or null. */
   static NodeId givenId(String node) {
-    return node.contains("=") ? new NodeId(node.split("=")[0].strip()) : null;
+    return NodeAddress.parse(node).id();
   }
 }

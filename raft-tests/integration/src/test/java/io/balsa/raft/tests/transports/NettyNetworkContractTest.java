@@ -3,10 +3,10 @@ package io.balsa.raft.tests.transports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.demo.FreePorts;
+import io.balsa.raft.model.HostPort;
 import io.balsa.raft.spi.Network;
 import io.balsa.raft.testkit.NetworkContract;
 import io.balsa.raft.testkit.internal.Await;
-import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.internal.NettyNetwork;
 import io.balsa.raft.transport.netty.internal.Reactor;

@@ -1,9 +1,9 @@
 package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.model.HostPort;
 import io.balsa.raft.spi.Network;
 import io.balsa.raft.status.NodeStatus.Condition;
-import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

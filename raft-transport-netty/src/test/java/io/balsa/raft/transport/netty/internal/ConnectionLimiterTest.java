@@ -3,6 +3,7 @@ package io.balsa.raft.transport.netty.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.internal.protocol.ProcessId;
+import io.balsa.raft.model.HostPort;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.status.NodeStatus.Problem;
@@ -13,7 +14,6 @@ import io.balsa.raft.transport.netty.RawConnection;
 import io.balsa.raft.transport.netty.RecordingReceiver;
 import io.balsa.raft.transport.netty.SecureNodes;
 import io.balsa.raft.transport.netty.TestNode;
-import io.balsa.raft.transport.netty.codec.HostPort;
 import io.balsa.raft.transport.netty.codec.Refusal;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
