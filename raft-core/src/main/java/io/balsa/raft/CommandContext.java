@@ -52,7 +52,7 @@ public interface CommandContext {
    * health} for ten election timeouts, and logs it once. The node stays ready. The call does not
    * block, and changes neither the state nor the result.
    *
-   * @param problem the problem and the next step, in a sentence
+   * @param problem the problem and the next step, in a sentence; cut after 1,000 characters
    */
   void reportProblem(String problem);
 

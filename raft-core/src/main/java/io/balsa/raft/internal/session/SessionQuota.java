@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.session;
 
+import io.balsa.raft.internal.support.Text;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -40,8 +41,8 @@ final class SessionQuota {
     refused = owner;
     problem =
         ("%s has %d of %d open sessions, and gets no more: restart the program that did not close"
-                + " them, or end them with balsa end-sessions '%s'")
-            .formatted(owner, own, sessions.size(), owner);
+                + " them, or end them with balsa end-sessions %s")
+            .formatted(owner, own, sessions.size(), Text.shellWord(owner));
     return false;
   }
 

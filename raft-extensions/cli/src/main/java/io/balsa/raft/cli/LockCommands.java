@@ -41,8 +41,8 @@ final class LockCommands implements Runnable {
     for (LockInfo grant : grants) {
       rows.add(
           List.of(
-              printable(grant.name()),
-              printable(grant.holder()) + (grant.released() ? " (released)" : ""),
+              grant.name(),
+              grant.holder() + (grant.released() ? " (released)" : ""),
               Long.toString(grant.token()),
               format(grant.age()),
               Integer.toString(grant.waiters())));
@@ -74,11 +74,6 @@ final class LockCommands implements Runnable {
 
   private static String format(Duration age) {
     return "%d:%02d:%02d".formatted(age.toHours(), age.toMinutesPart(), age.toSecondsPart());
-  }
-
-  /** A name can come from a user of the application, and must not control the terminal. */
-  private static String printable(String name) {
-    return name.replaceAll("\\p{Cc}", "?");
   }
 
   @Command(

@@ -228,8 +228,8 @@ final class ProcessEntries {
       if (replace(key, latest, null)) {
         LOG.info(
             "the entry {} of the map {} has ended with the lock under which it was written",
-            Grant.printable(key.key),
-            Grant.printable(key.map));
+            key.key,
+            key.map);
       }
       return CompletableFuture.completedFuture(null);
     } else if (latest == null) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.internal.support.Text;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -83,7 +84,7 @@ final class ThreadGrants {
       throw new IllegalStateException(
           ("this thread already holds %s, and would wait for itself. Pass the grant on, or use"
                   + " asLock() in both places, which is reentrant")
-              .formatted(Grant.printable(lock)));
+              .formatted(Text.printable(lock)));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file;
 
 import io.balsa.raft.StorageException;
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.Text;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -83,7 +84,7 @@ public final class DirectoryLock implements AutoCloseable {
       throw new StorageException(
           ("%s is open in another process. Stop that process, which \"fuser %s\" shows, or use"
                   + " another directory")
-              .formatted(path.getParent(), path));
+              .formatted(path.getParent(), Text.shellWord(path)));
     }
   }
 

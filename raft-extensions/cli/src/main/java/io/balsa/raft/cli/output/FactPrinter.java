@@ -1,5 +1,6 @@
 package io.balsa.raft.cli.output;
 
+import io.balsa.raft.internal.support.Text;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,14 +26,9 @@ public record FactPrinter(PrintStream out, boolean json) {
     for (int i = 0; i < fields.length; i += 2) {
       if (fields[i + 1] != null) {
         values.put(fields[i].toString(), fields[i + 1]);
-        text.append(" " + fields[i] + " " + printable(fields[i + 1]) + " ");
+        text.append(" " + fields[i] + " " + fields[i + 1] + " ");
       }
     }
-    out.println(json ? Output.GSON.toJson(values) : text.toString().stripTrailing());
-  }
-
-  /** Removes control characters: the values come from files and must not control the terminal. */
-  public static String printable(Object value) {
-    return value.toString().replaceAll("\\p{Cc}", "?");
+    out.println(json ? Output.GSON.toJson(values) : Text.printable(text.toString()).stripTrailing());
   }
 }

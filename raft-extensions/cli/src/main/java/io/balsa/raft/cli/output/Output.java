@@ -2,10 +2,12 @@ package io.balsa.raft.cli.output;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import io.balsa.raft.internal.support.Text;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -30,8 +32,13 @@ public final class Output {
 
   /** Prints a sentence, or a JSON object with these values. */
   public void print(String text, Map<String, ?> values) {
-    out().println(json ? GSON.toJson(values) : text);
+    out().println(json ? GSON.toJson(values) : printable(text));
     out().flush();
+  }
+
+  /** Returns a text whose only control characters are its line breaks. */
+  public static String printable(String text) {
+    return String.join("\n", Stream.of(text.split("\r?\n", -1)).map(Text::printable).toList());
   }
 
   /** Prints the fields of a record as a JSON object. */
@@ -58,7 +65,7 @@ public final class Output {
       for (int i = 0; i < row.size(); i++) {
         line.append(row.get(i)).append(" ".repeat(widths.get(i) - row.get(i).length() + 2));
       }
-      out().println(line.toString().stripTrailing());
+      out().println(Text.printable(line.toString()).stripTrailing());
     }
     out().flush();
   }

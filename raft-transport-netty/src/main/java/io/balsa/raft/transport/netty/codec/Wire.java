@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.codec;
 
+import io.balsa.raft.internal.support.Text;
 import java.security.cert.CertificateException;
 
 /** The protocol versions, and the texts that describe bad input. */
@@ -33,7 +34,6 @@ public final class Wire {
    * forge log lines.
    */
   public static String printable(String text) {
-    String shortened = text.length() > MAX_REASON ? text.substring(0, MAX_REASON) : text;
-    return shortened.replaceAll("[^ -~]", "?");
+    return Text.printable(text, MAX_REASON);
   }
 }
