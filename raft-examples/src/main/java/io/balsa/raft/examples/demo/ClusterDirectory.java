@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.demo;
 
+import io.balsa.raft.storage.FileStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ public final class ClusterDirectory implements AutoCloseable {
     if (named == null) {
       return new ClusterDirectory(Files.createTempDirectory("balsa-cluster-"), false, progress);
     }
+    FileStorage.open(named).close(); // refuses a path such as ~/data, and creates nothing
     try {
       Path directory = Files.createDirectories(named).toAbsolutePath().normalize();
       return new ClusterDirectory(directory, true, progress);
