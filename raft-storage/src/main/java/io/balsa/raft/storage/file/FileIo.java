@@ -4,10 +4,12 @@ import io.balsa.raft.internal.support.BackgroundLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -20,7 +22,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.slf4j.event.Level;
@@ -47,13 +52,9 @@ public final class FileIo {
   private static final Set<PosixFilePermission> DIRECTORY =
       PosixFilePermissions.fromString("rwx------");
 
-  /** The errors of file systems that cannot sync a directory. */
-  private static final Set<String> UNSUPPORTED =
-      Set.of(
-          "Invalid argument",
-          "Operation not supported",
-          "Function not implemented",
-          "Bad file descriptor");
+  /** The devices on which this process has synced a directory. */
+  private static final Map<FileSystem, Set<String>> CAN_SYNC =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   private static final int CHUNK = 64 << 10;
 
@@ -168,12 +169,26 @@ public final class FileIo {
   /**
    * Makes the names of the files in a directory durable.
    *
+   * <p>Java tells a failed fsync from an unsupported one only by a text, which the C library
+   * translates. So a device counts as unable to sync directories if no attempt has ever succeeded
+   * there, not even a second one. A node makes the first attempt when it opens its directory.
+   *
    * @return false if the platform has no such operation
    * @throws IOException if the operation failed
    */
   public static boolean syncDirectory(Path directory) throws IOException {
+    Set<String> capable =
+        CAN_SYNC.computeIfAbsent(directory.getFileSystem(), key -> ConcurrentHashMap.newKeySet());
+    String device = device(directory.toAbsolutePath()).toString();
     try (FileChannel channel = openForReading(directory)) {
-      channel.force(true);
+      IOException failure = tryForce(channel);
+      if (failure != null && !capable.contains(device) && tryForce(channel) != null) {
+        return false;
+      }
+      capable.add(device);
+      if (failure != null) {
+        throw failure; // a second fsync does not repeat the lost write
+      }
       return true;
     } catch (AccessDeniedException e) {
       // Windows refuses to open any directory, also a readable one.
@@ -181,11 +196,17 @@ public final class FileIo {
         return false;
       }
       throw e;
+    }
+  }
+
+  private static IOException tryForce(FileChannel channel) throws ClosedChannelException {
+    try {
+      channel.force(true);
+      return null;
+    } catch (ClosedChannelException e) {
+      throw e; // an interrupt says nothing about the device
     } catch (IOException e) {
-      if (UNSUPPORTED.contains(String.valueOf(e.getMessage()))) {
-        return false;
-      }
-      throw e;
+      return e;
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.gson.JsonParseException;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.cli.output.Output;
 import io.balsa.raft.storage.Backup;
+import io.balsa.raft.storage.file.FileIo;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -64,16 +65,8 @@ public final class BackupDirectory {
         Output.GSON.toJson(index),
         StandardOpenOption.CREATE_NEW,
         StandardOpenOption.SYNC);
-    sync(directory);
-    sync(directory.toAbsolutePath().getParent());
-  }
-
-  private static void sync(Path directory) throws IOException {
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      try (FileChannel channel = FileChannel.open(directory)) {
-        channel.force(true);
-      }
-    }
+    FileIo.syncDirectory(directory);
+    FileIo.syncDirectory(directory.toAbsolutePath().getParent());
   }
 
   /** Reads the index of a finished backup. */
