@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.Signature;
+import java.security.SignatureException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -126,7 +127,14 @@ record KeyMaterial(OwnKey own, X509TrustManager trust, Set<X509Certificate> auth
     Signature verifier = Signature.getInstance(algorithm);
     verifier.initVerify(own.chain.get(0).getPublicKey());
     verifier.update(sample);
-    if (!verifier.verify(signer.sign())) {
+    byte[] signature = signer.sign();
+    boolean belongs;
+    try {
+      belongs = verifier.verify(signature);
+    } catch (SignatureException e) {
+      belongs = false; // a key of another size
+    }
+    if (!belongs) {
       throw new IOException(
           "the private key in %s does not belong to the first certificate in %s"
               .formatted(keySource(tls), chainSource(tls)));

@@ -32,11 +32,16 @@ import java.util.regex.Pattern;
  */
 public record PemFile(String role, Path path, String text) {
   private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
+      Pattern.compile("(?<!#\\h{0,8})-----BEGIN ([A-Z0-9 ]+)-----((?:[^-]++|-\\b)*+)-----END \\1-----");
+
+  /** One file may serve several purposes, and OpenSSL writes some of these blocks beside a key. */
+  private static final String KNOWN_LABELS = "CERTIFICATE|.* KEY|.* PARAMETERS|.* REQUEST";
 
   public static PemFile read(String role, Path path) throws IOException {
     try {
-      return new PemFile(role, path, Files.readString(path, StandardCharsets.ISO_8859_1));
+      // Without its zeros, the UTF-16 of Windows PowerShell is ASCII, also where it was appended.
+      String text = Files.readString(path, StandardCharsets.ISO_8859_1).replace("\0", "");
+      return new PemFile(role, path, text);
     } catch (NoSuchFileException e) {
       throw new IOException(role + " " + path + " does not exist", e);
     } catch (AccessDeniedException e) {
@@ -47,16 +52,36 @@ public record PemFile(String role, Path path, String text) {
     }
   }
 
+  /** Returns all blocks, and refuses a file in which a key or certificate would be overlooked. */
+  private List<MatchResult> blocks() throws IOException {
+    String rest = BLOCK.matcher(text).replaceAll("");
+    if (rest.matches("(?s).*[\\x01-\\x08].*")) {
+      throw invalid("has binary data, such as DER, PKCS #7, PKCS #12 or JKS; convert it to PEM");
+    } else if (rest.contains("LS0tLS1CRUdJT")) {
+      throw invalid("is PEM that is encoded in Base64 once more; decode it with base64 -d");
+    } else if (rest.matches("(?s).*(-(BEGIN|END) |\\bMI[A-Za-z0-9+/]{60}).*")) {
+      throw invalid("has a PEM block that is incomplete or commented out; repair or remove it");
+    }
+    List<MatchResult> blocks = BLOCK.matcher(text).results().toList();
+    for (MatchResult block : blocks) {
+      if (!block.group(1).matches(KNOWN_LABELS)) {
+        throw invalid(
+            "has an unsupported block, " + block.group(1) + "; convert or remove it");
+      }
+    }
+    return blocks;
+  }
+
   /** Returns all certificates, at least one. */
   public List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
-    for (MatchResult block : BLOCK.matcher(text).results().toList()) {
+    for (MatchResult block : blocks()) {
       if (block.group(1).equals("CERTIFICATE")) {
         certificates.add(certificate(bytes(block.group(2))));
       }
     }
     if (certificates.isEmpty()) {
-      throw invalid("contains no certificate");
+      throw invalid("contains no certificate in PEM format");
     }
     return certificates;
   }
@@ -64,9 +89,14 @@ public record PemFile(String role, Path path, String text) {
   private X509Certificate certificate(byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(bytes));
+      ByteArrayInputStream in = new ByteArrayInputStream(bytes);
+      X509Certificate certificate = (X509Certificate) factory.generateCertificate(in);
+      if (in.available() > 0) {
+        throw new CertificateException("its block continues after its end");
+      }
+      return certificate;
     } catch (CertificateException e) {
-      throw new IOException(this + " contains a corrupt certificate", e);
+      throw new IOException(this + " contains a corrupt or unsupported certificate: " + e.getMessage(), e);
     }
   }
 
@@ -76,19 +106,21 @@ public record PemFile(String role, Path path, String text) {
    */
   public PrivateKey privateKey(PublicKey publicKey) throws IOException {
     List<MatchResult> keys =
-        BLOCK.matcher(text).results().filter(b -> b.group(1).endsWith("PRIVATE KEY")).toList();
+        blocks().stream().filter(b -> b.group(1).endsWith("PRIVATE KEY")).toList();
     if (keys.size() != 1) {
-      throw invalid(keys.isEmpty() ? "contains no private key" : "contains two private keys");
+      throw invalid(keys.isEmpty() ? "contains no private key in PEM format" : "contains two private keys");
     }
-    String format = keys.get(0).group(1);
-    byte[] bytes = bytes(keys.get(0).group(2));
-    if (format.equals("RSA PRIVATE KEY") || format.equals("EC PRIVATE KEY")) {
-      bytes = Pkcs8.wrap(bytes, publicKey);
-    } else if (!format.equals("PRIVATE KEY")) {
+    boolean isEncrypted = keys.get(0).group(2).contains("ENCRYPTED"); // in the header Proc-Type
+    String format = (isEncrypted ? "ENCRYPTED " : "") + keys.get(0).group(1);
+    if (!format.matches("(RSA |EC )?PRIVATE KEY")) {
       throw invalid(
           "has the unsupported format "
               + format
               + "; convert it with openssl pkcs8 -topk8 -nocrypt");
+    }
+    byte[] bytes = bytes(keys.get(0).group(2));
+    if (!format.equals("PRIVATE KEY")) {
+      bytes = Pkcs8.wrap(bytes, publicKey);
     }
     String algorithm = publicKey.getAlgorithm();
     try {
