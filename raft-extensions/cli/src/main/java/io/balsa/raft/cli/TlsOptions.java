@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 final class TlsOptions {
   @Option(
       names = "--cluster-name",
+      defaultValue = "${env:BALSA_TOOL_CLUSTER_NAME}",
       paramLabel = "NAME",
       description =
           "Name of the cluster in the certificates (default: the variable"
@@ -27,6 +28,7 @@ final class TlsOptions {
 
   @Option(
       names = "--certificate",
+      defaultValue = "${env:BALSA_TOOL_CERTIFICATE}",
       paramLabel = "FILE",
       description =
           "Certificate chain of this client, in PEM format (default: the variable"
@@ -35,6 +37,7 @@ final class TlsOptions {
 
   @Option(
       names = "--key",
+      defaultValue = "${env:BALSA_TOOL_KEY}",
       paramLabel = "FILE",
       description =
           "Private key of this client, in PEM format (default: the variable BALSA_TOOL_KEY).")
@@ -42,6 +45,7 @@ final class TlsOptions {
 
   @Option(
       names = "--authorities",
+      defaultValue = "${env:BALSA_TOOL_AUTHORITIES}",
       paramLabel = "FILE",
       description =
           "Certificates of the trusted authorities, in PEM format (default: the variable"
@@ -50,6 +54,7 @@ final class TlsOptions {
 
   @Option(
       names = "--node-name",
+      defaultValue = "${env:BALSA_TOOL_NODE_NAME}",
       paramLabel = "REGEX",
       description =
           "For certificates without a raft:// name: matches an alternative name or the"
@@ -64,63 +69,43 @@ final class TlsOptions {
    *     never results in a plaintext connection
    */
   Tls resolve() {
-    Setting cluster = new Setting("--cluster-name", clusterName);
-    Setting chain = new Setting("--certificate", certificate);
-    Setting privateKey = new Setting("--key", key);
-    Setting trusted = new Setting("--authorities", authorities);
-    Setting nodes = new Setting("--node-name", nodeName);
-    if (Stream.of(cluster, chain, privateKey, trusted, nodes)
-        .map(Setting::value)
-        .allMatch(Objects::isNull)) {
+    if (Stream.of(clusterName, certificate, key, authorities, nodeName).noneMatch(TlsOptions::isSet)) {
       return null;
     }
     return Tls.builder()
-        .clusterName(cluster.required())
-        .certificateChain(chain.path())
-        .privateKey(privateKey.path())
-        .trustedAuthorities(trusted.path())
-        .identities(
-            nodes.value() == null ? IdentityMapper.RAFT_URI : new NodeNames(nodes.pattern()))
+        .clusterName(required("--cluster-name or BALSA_TOOL_CLUSTER_NAME", clusterName))
+        .certificateChain(path("--certificate or BALSA_TOOL_CERTIFICATE", certificate))
+        .privateKey(path("--key or BALSA_TOOL_KEY", key))
+        .trustedAuthorities(path("--authorities or BALSA_TOOL_AUTHORITIES", authorities))
+        .identities(isSet(nodeName) ? new NodeNames(nodePattern()) : IdentityMapper.RAFT_URI)
         .build();
   }
 
-  /** An option with its argument, which is null if the command line omits the option. */
-  private record Setting(String option, String argument) {
-    String variable() {
-      return "BALSA_TOOL_" + option.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+  private Pattern nodePattern() {
+    try {
+      return Pattern.compile(nodeName.strip());
+    } catch (PatternSyntaxException e) {
+      throw new IllegalArgumentException(
+          "--node-name or BALSA_TOOL_NODE_NAME must be a regular expression: " + e.getMessage());
     }
+  }
 
-    String value() {
-      if (argument != null) {
-        return argument;
-      }
-      String value = System.getenv(variable());
-      return value == null || value.isEmpty() ? null : value;
-    }
+  private static Path path(String setting, String value) {
+    Secrets.checkIsPath(setting, required(setting, value));
+    return Path.of(value.strip());
+  }
 
-    Pattern pattern() {
-      try {
-        return Pattern.compile(value());
-      } catch (PatternSyntaxException e) {
-        throw new IllegalArgumentException(
-            "%s or %s must be a regular expression: %s"
-                .formatted(option, variable(), e.getMessage()));
-      }
+  private static String required(String setting, String value) {
+    if (!isSet(value)) {
+      throw new IllegalArgumentException(
+          ("the TLS settings are incomplete: set %s. To connect without TLS, remove all TLS options"
+                  + " and BALSA_TOOL_* variables")
+              .formatted(setting));
     }
+    return value.strip();
+  }
 
-    Path path() {
-      Secrets.checkIsPath(argument == null ? variable() : option, required());
-      return Path.of(required());
-    }
-
-    String required() {
-      if (value() == null) {
-        throw new IllegalArgumentException(
-            ("the TLS settings are incomplete: add %s or set %s. To connect without TLS,"
-                    + " remove all TLS options and BALSA_TOOL_* variables")
-                .formatted(option, variable()));
-      }
-      return value();
-    }
+  private static boolean isSet(String value) {
+    return value != null && !value.isBlank();
   }
 }

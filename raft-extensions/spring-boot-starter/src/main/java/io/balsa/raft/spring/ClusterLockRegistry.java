@@ -14,49 +14,25 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /**
  * The locks of the cluster for Spring Integration. The name of a lock is the text of its key.
  *
- * <p>The registry keeps a lock object only while the application refers to it. The owner of a lock
- * is not stored in this object, so a new object for the same key can release the lock.
+ * <p>The registry keeps no lock objects. The owner of a lock is not stored in such an object, so a
+ * new object for the same key can release the lock.
  */
 final class ClusterLockRegistry implements ExpirableLockRegistry, RenewableLockRegistry {
   private static final Duration LONGEST_LIMIT = Duration.ofDays(365);
 
   private final Coordination coordination;
-  private final Map<String, LockReference> locks = new HashMap<>();
-  private final ReferenceQueue<Lock> unused = new ReferenceQueue<>();
-
-  private static final class LockReference extends WeakReference<Lock> {
-    final String name;
-
-    LockReference(String name, Lock lock, ReferenceQueue<Lock> queue) {
-      super(lock, queue);
-      this.name = name;
-    }
-  }
 
   ClusterLockRegistry(Coordination coordination) {
     this.coordination = coordination;
   }
 
   @Override
-  public synchronized Lock obtain(Object key) {
-    expireUnusedOlderThan(0);
-    String name = key.toString();
-    LockReference known = locks.get(name);
-    Lock lock = known == null ? null : known.get();
-    if (lock == null) {
-      lock = coordination.lock(name).asLock();
-      locks.put(name, new LockReference(name, lock, unused));
-    }
-    return lock;
+  public Lock obtain(Object key) {
+    return coordination.lock(key.toString()).asLock();
   }
 
-  /** Ignores the age, because the GC decides which lock objects are unused. */
   @Override
-  public synchronized void expireUnusedOlderThan(long age) {
-    while (unused.poll() instanceof LockReference reference) {
-      locks.remove(reference.name, reference);
-    }
-  }
+  public void expireUnusedOlderThan(long age) {}
 
   /** A lock has no time to live by default, so the longest limit replaces an earlier one. */
   @Override
