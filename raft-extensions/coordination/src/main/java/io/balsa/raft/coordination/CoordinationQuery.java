@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.coordination.MapChanges.Cursor;
 import io.balsa.raft.coordination.MapTable.Entry;
 import java.io.ByteArrayInputStream;
@@ -255,7 +256,7 @@ sealed interface CoordinationQuery<R> {
     try {
       writer.write(new DataOutputStream(bytes));
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // for example, a text is too long
+      throw new InvalidInputException("a name, key or prefix exceeds 65,535 bytes", e);
     }
     return bytes.toByteArray();
   }
