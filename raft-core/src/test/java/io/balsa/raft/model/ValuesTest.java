@@ -79,7 +79,7 @@ class ValuesTest {
   void refusesIpv6AddressWithoutBrackets(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Member.parse(text))
-        .withMessageContaining("of node n1: an IPv6 address needs brackets, as in [::1]:7000");
+        .withMessageContainingAll(text, "an IPv6 address needs brackets, as in [::1]:7000");
   }
 
   /** Other nodes would reject them, because they are part of log entries. */

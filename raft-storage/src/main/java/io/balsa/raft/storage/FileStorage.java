@@ -34,7 +34,8 @@ public final class FileStorage {
    *
    * @param directory the data directory of the node; it need not exist
    * @return the storage, to be passed to the builder of a node
-   * @throws StorageException if the path is a file or a broken link, or if it does not exist and looks like a mistake, such as {@code ~/data} or a placeholder
+   * @throws StorageException if the path is a file or a broken link, or if it does not exist and
+   *     looks like a mistake, such as {@code ~/data} or a placeholder
    * @throws IOException if the file system fails
    */
   public static Storage open(Path directory) throws IOException {
@@ -52,7 +53,8 @@ public final class FileStorage {
    * @param directory the data directory of the node; it need not exist
    * @param log stores the log; the node opens and closes it
    * @return the storage, to be passed to the builder of a node
-   * @throws StorageException if the path is a file or a broken link, or if it does not exist and looks like a mistake, such as {@code ~/data} or a placeholder
+   * @throws StorageException if the path is a file or a broken link, or if it does not exist and
+   *     looks like a mistake, such as {@code ~/data} or a placeholder
    * @throws IOException if the file system fails
    */
   public static Storage open(Path directory, LogStorage log) throws IOException {

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ownership, locks and required files of a directory. */
 class DirectoryTest {
@@ -333,6 +336,55 @@ class DirectoryTest {
       storage.open("a=b ü", StorageFixture.IDENTITY, QUIET).close();
       storage.open("a=b ü", StorageFixture.IDENTITY, QUIET).close();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "data ",
+        " data",
+        "data\r",
+        "~/data",
+        "\"data\"",
+        "file:data",
+        "data # n1",
+        "$(POD_NAME)/data",
+        "n${ID}",
+        "$HOME/data",
+        "%APPDATA%/data",
+        "{{id}}",
+        "C:balsadata",
+        "M\u00c3\u00bcller"
+      })
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "most of these paths are invalid")
+  void usesAMistakenPathOnlyIfItExists(String name) throws IOException {
+    assumeThat(Charset.forName(System.getProperty("sun.jnu.encoding")).newEncoder().canEncode(name))
+        .isTrue();
+    Path path = parent.resolve(name);
+    assertThatThrownBy(() -> opened(path))
+        .isInstanceOf(StorageException.class)
+        .hasMessageContaining("looks like a mistake");
+    assertThat(parent).isEmptyDirectory();
+    opened(Files.createDirectories(path)).close();
+    opened(path.resolve("n2")).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"my data/n1", "o'brien", "RUNNER~1", "job@2/n#1", "c$/a%2Fb%2Fc", "data (1)"})
+  void createsADirectoryWithAnUnusualName(String name) throws IOException {
+    opened(parent.resolve(name)).close();
+    assertThat(parent.resolve(name)).isNotEmptyDirectory();
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a link needs a privilege")
+  void namesALinkToAMissingDirectory() throws IOException {
+    Files.createSymbolicLink(directory, parent.resolve("volume"));
+    assertThatThrownBy(() -> opened(directory.resolve("data")))
+        .hasMessageContaining(directory + " is a link to a missing directory");
+    Files.createDirectory(parent.resolve("volume"));
+    opened(directory.resolve("data")).close();
   }
 
   @Test

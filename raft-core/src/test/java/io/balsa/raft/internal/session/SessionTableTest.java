@@ -258,6 +258,15 @@ class SessionTableTest {
   }
 
   @Test
+  void adviceQuotesTheOwnerForTheShell() {
+    owner = "ann's job";
+    for (int i = 0; i < SessionQuota.MAX_SESSIONS / 2; i++) {
+      open(TIMEOUT);
+    }
+    assertThatThrownBy(() -> open(TIMEOUT)).hasMessageEndingWith("end-sessions 'ann'\\''s job'");
+  }
+
+  @Test
   void cl07_forgottenSessionsLeavePlacesForOtherOwners() throws IOException {
     for (int i = 0; i < SessionQuota.MAX_SESSIONS / 2; i++) {
       open(TIMEOUT);

@@ -175,4 +175,12 @@ class BackgroundLoggerTest {
         .filteredOn(line -> line.contains("refused"))
         .containsExactly("WARN n1: refused 10.0.0.4:40000", "WARN n1: refused 10.0.0.5:1");
   }
+
+  @Test
+  void textOfUsersForgesNoLine() {
+    BackgroundLogger log = new BackgroundLogger(new Target(() -> {}));
+    log.error("lock {}", "a\u001b[2J\nINFO ü", new IllegalStateException("b\r\nINFO"));
+    assertThat(BackgroundLogger.flush(SECONDS)).isTrue();
+    assertThat(lines).contains("ERROR lock a [2J INFO ü java.lang.IllegalStateException: b  INFO");
+  }
 }

@@ -4,8 +4,6 @@ import io.balsa.raft.internal.support.Secrets;
 import io.balsa.raft.transport.netty.IdentityMapper;
 import io.balsa.raft.transport.netty.Tls;
 import java.nio.file.Path;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -69,7 +67,8 @@ final class TlsOptions {
    *     never results in a plaintext connection
    */
   Tls resolve() {
-    if (Stream.of(clusterName, certificate, key, authorities, nodeName).noneMatch(TlsOptions::isSet)) {
+    if (Stream.of(clusterName, certificate, key, authorities, nodeName)
+        .noneMatch(TlsOptions::isSet)) {
       return null;
     }
     return Tls.builder()

@@ -2,11 +2,7 @@ package io.balsa.raft.spring;
 
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.Grant;
-import java.lang.ref.ReferenceQueue;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;

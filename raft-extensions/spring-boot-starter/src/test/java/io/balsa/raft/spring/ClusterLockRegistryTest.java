@@ -9,7 +9,6 @@ import io.balsa.raft.coordination.LocalCoordination;
 import java.lang.ref.WeakReference;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 
 class ClusterLockRegistryTest {
@@ -18,11 +17,12 @@ class ClusterLockRegistryTest {
   private final ClusterLockRegistry registry = new ClusterLockRegistry(coordination);
 
   @Test
-  void returnsTheSameLockForTheSameKey() {
-    Lock lock = registry.obtain(17);
-    System.gc();
-    assertThat(registry.obtain("17")).isSameAs(lock);
-    assertThat(registry.obtain(18)).isNotSameAs(lock);
+  void keysWithTheSameTextShareALock() {
+    registry.obtain(17).lock();
+    assertThatThrownBy(registry.obtain(18)::unlock)
+        .isInstanceOf(IllegalMonitorStateException.class);
+    registry.obtain("17").unlock();
+    assertThat(cluster.connect().lock("17").asLock().tryLock()).isTrue();
   }
 
   @Test

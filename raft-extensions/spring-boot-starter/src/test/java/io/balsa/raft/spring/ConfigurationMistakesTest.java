@@ -2,6 +2,7 @@ package io.balsa.raft.spring;
 
 import static io.balsa.raft.spring.ReplicasTest.explain;
 import static io.balsa.raft.spring.ReplicasTest.freeAddresses;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -17,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.net.URL;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -26,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -142,6 +146,71 @@ class ConfigurationMistakesTest {
                       "--" + name + "=" + key.text()));
       assertThat(report).doesNotContain(key.excerpt()).contains(name);
     }
+  }
+
+  /** Starts a node from a file, and returns its id and members. */
+  private String startFrom(String name, String text, Charset charset) throws IOException {
+    Path file = Files.writeString(directory.resolve(name), text, charset);
+    try (ConfigurableApplicationContext service =
+        service().run("--spring.config.import=" + file.toUri())) {
+      assertThat(service.getBeanNamesForType(RaftNode.class)).hasSize(1);
+      ClusterMembers cluster = ClusterMembers.of(service.getBean(BalsaProperties.class));
+      return cluster.id() + " of " + cluster.nodes();
+    }
+  }
+
+  private String data() {
+    return directory.resolve("data").toString().replace('\\', '/');
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%s, %s,", "|\n    %s\n    %s", "\n    - %s, %s"})
+  void ignoresStrayWhiteSpaceAndSeparators(String list) throws IOException {
+    String[] members = freeAddresses("n1", "n2").split(",");
+    String yaml =
+        "balsa:\n  id: \"n1\\n\"\n  insecure: true\n  data: \"%s \\n\"\n  members: %s\n"
+            .formatted(data(), list.formatted(members[0], members[1]));
+    assertThat(startFrom("own.yaml", yaml, UTF_8)).isEqualTo("n1 of " + List.of(members));
+    assertThat(directory.resolve("data")).isNotEmptyDirectory();
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a name cannot end with a space")
+  void keepsDataInADirectoryWithAStraySpace() throws IOException {
+    String text =
+        "balsa.id=n1\nbalsa.insecure=true\nbalsa.members=%s\nbalsa.data=%s \n"
+            .formatted(freeAddresses("n1"), data());
+    startFrom("own.properties", text, UTF_8);
+    Files.move(directory.resolve("data"), directory.resolve("data "));
+    startFrom("own.properties", text, UTF_8);
+    assertThat(directory.resolve("data")).doesNotExist();
+  }
+
+  @Test
+  void readsTheFirstPropertyAfterAByteOrderMark() throws IOException {
+    String text =
+        "\uFEFFbalsa.id=n1\r\nbalsa.insecure=true \r\nbalsa.members=%s\r\nbalsa.data=%s\r\n"
+            .formatted(freeAddresses("n1"), data());
+    assertThat(startFrom("own.properties", text, UTF_8)).startsWith("n1 of");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ops # not ann", "ops;ann", "${ADMINISTRATORS}"})
+  void refusesAnAdministratorThatNoCertificateCanName(String name) throws IOException {
+    Path file = Files.createFile(directory.resolve("empty.pem"));
+    String report =
+        refusal(
+            () ->
+                start(
+                    "--balsa.members=n1=localhost:7001",
+                    "--balsa.id=n1",
+                    "--balsa.data=" + data(),
+                    "--balsa.tls.cluster=orders",
+                    "--balsa.tls.certificate=" + file,
+                    "--balsa.tls.key=" + file,
+                    "--balsa.tls.authorities=" + file,
+                    "--balsa.tls.administrators=" + name));
+    assertThat(report).contains("administrators", name);
   }
 
   /** A member with a host name listens on all interfaces. */

@@ -299,7 +299,8 @@ class ReplicasTest {
     assertExplained("balsa.data is missing.", "balsa.insecure=true");
     assertExplained("balsa.data is missing.", "balsa.insecure=true", "balsa.data=");
     assertExplained(
-        "balsa.data is target/${NO_VOLUME}, which refers to an unknown property.",
+        "The node n3 cannot start: the data directory \"%s\" does not exist"
+            .formatted(Path.of("target/${NO_VOLUME}")),
         "balsa.insecure=true",
         "balsa.data=target/${NO_VOLUME}");
     assertExplained(

@@ -77,7 +77,10 @@ final class RecordingFile {
       }
       return readList(in, () -> new RecordedLog(readList(in, () -> readStep(in))));
     } catch (IOException e) {
-      throw new AssertionError(file + " is corrupt: restore it from version control. If git converts line endings, first add \"*.recording binary\" to .gitattributes", e);
+      throw new AssertionError(
+          file
+              + " is corrupt: restore it from version control. If git converts line endings, first add \"*.recording binary\" to .gitattributes",
+          e);
     }
   }
 

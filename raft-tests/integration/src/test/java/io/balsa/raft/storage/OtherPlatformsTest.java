@@ -69,9 +69,23 @@ class OtherPlatformsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("platforms")
   void noticesTheWeakerPromise(String platform, List<DiskFeature> missing) throws IOException {
-    assertThat(FileIo.syncDirectory(disk.root())).isTrue();
     disk.disable(missing.toArray(DiskFeature[]::new));
     assertThat(FileIo.syncDirectory(disk.root())).isFalse();
+    disk.disable();
+    assertThat(FileIo.syncDirectory(disk.root())).isTrue();
+  }
+
+  @Test
+  void failureOfTheFirstSyncIsNoMissingFeature() {
+    disk.failForce(1);
+    assertThatThrownBy(() -> FileIo.syncDirectory(disk.root())).hasMessageContaining("injected");
+  }
+
+  @Test
+  void lastingFailureAfterASyncIsNoMissingFeature() throws IOException {
+    FileIo.syncDirectory(disk.root());
+    disk.disable(DiskFeature.SYNC_DIRECTORY);
+    assertThatThrownBy(() -> FileIo.syncDirectory(disk.root())).isInstanceOf(IOException.class);
   }
 
   @ParameterizedTest(name = "{0}")

@@ -1,5 +1,7 @@
 package io.balsa.raft.transport.netty;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,10 +14,13 @@ import io.balsa.raft.transport.netty.certificates.PastedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -136,8 +142,86 @@ class TlsSettingsTest {
       assertRefused(cut, cut.file(name).toString());
       KeyDirectory half = good();
       Files.writeString(half.file(name), text.substring(0, middle));
-      assertRefused(half, half.file(name) + " contains no");
+      assertRefused(half, half.file(name) + " has a PEM block that is incomplete");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void readsACombinedFileAsWindowsSavesIt(String charset) throws IOException {
+    KeyDirectory keys = good();
+    String text =
+        "\uFEFFBag Attributes\n  friendlyName: n-1\n"
+            + "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n"
+            + Files.readString(keys.file("own.key"))
+            + "# the certificate\n"
+            + Files.readString(keys.file("own.pem")).indent(2);
+    for (String name : List.of("own.pem", "own.key")) {
+      Files.write(keys.file(name), text.replace("\n", "\r\n").getBytes(charset));
+    }
+    Files.writeString(keys.file("ca.pem"), new Authority("old").certificate());
+    Files.write(keys.file("ca.pem"), AUTHORITY.certificate().getBytes(charset), APPEND);
+    assertThatNoException()
+        .isThrownBy(() -> NettyTransport.bind("127.0.0.1:0", keys.tls()).close());
+  }
+
+  static Stream<Arguments> unusableAuthorities() {
+    String pem = AUTHORITY.certificate();
+    String body = pem.replaceAll("-----.*-----", "");
+    return Stream.of(
+        Arguments.of("TRUSTED CERTIFICATE", pem.replace("CERT", "TRUSTED CERT")),
+        Arguments.of("PKCS7", pem.replace("CERTIFICATE", "PKCS7")),
+        Arguments.of("X509 CRL", pem.replace("CERTIFICATE", "X509 CRL")),
+        Arguments.of("incomplete", pem.replaceAll("-----END.*", "")),
+        Arguments.of("incomplete", pem.replaceAll("-----BEGIN.*", "")),
+        Arguments.of("incomplete", body),
+        Arguments.of("commented out", pem.replaceAll("(?m)^", "# ")),
+        Arguments.of("DER", new String(Base64.getMimeDecoder().decode(body), ISO_8859_1)),
+        Arguments.of("Base64", Base64.getEncoder().encodeToString(pem.getBytes(ISO_8859_1))));
+  }
+
+  @ParameterizedTest(name = "{index}: {0}")
+  @MethodSource("unusableAuthorities")
+  void skipsNoAuthority(String cause, String text) throws IOException {
+    for (String before : List.of("", AUTHORITY.certificate())) {
+      KeyDirectory keys = good();
+      Files.writeString(keys.file("ca.pem"), before + text, ISO_8859_1);
+      assertRefused(keys, keys.file("ca.pem").toString(), cause);
+    }
+  }
+
+  @Test
+  void namesAnEncryptedKeyInTheOlderFormat() throws IOException {
+    KeyDirectory keys = good();
+    String headers = "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\n";
+    String key = Files.readString(keys.file("own.key")).replace("PRIVATE", "EC PRIVATE");
+    Files.writeString(keys.file("own.key"), key.replaceFirst("\n", headers));
+    assertRefused(keys, "ENCRYPTED", "openssl pkcs8");
+  }
+
+  @Tag("slow")
+  @Test
+  void namesAKeyOfAnotherSize() throws Exception {
+    KeyDirectory keys =
+        KeyDirectory.of(
+            AUTHORITY, AUTHORITY.issueWithTraditionalKey("RSA", KeyDirectory.node("n1")));
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+    generator.initialize(1024);
+    byte[] key = generator.generateKeyPair().getPrivate().getEncoded();
+    Files.writeString(
+        keys.file("own.key"),
+        "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+            .formatted(Base64.getMimeEncoder().encodeToString(key)));
+    assertRefused(keys, "does not belong");
+  }
+
+  /** By default, LibreSSL spells out the parameters of a curve, which Java refuses. */
+  @Test
+  void documentedCommandsNameTheirCurve() throws IOException {
+    assertThat(Files.readAllLines(Path.of("../docs/operate/security.md")))
+        .filteredOn(line -> line.contains("-newkey ec"))
+        .isNotEmpty()
+        .allMatch(line -> line.contains("-pkeyopt ec_param_enc:named_curve"));
   }
 
   @Tag("slow")

@@ -6,7 +6,6 @@ import io.balsa.raft.cli.output.Output;
 import io.balsa.raft.storage.Backup;
 import io.balsa.raft.storage.file.FileIo;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -29,6 +29,7 @@ public record FactPrinter(PrintStream out, boolean json) {
         text.append(" " + fields[i] + " " + fields[i + 1] + " ");
       }
     }
-    out.println(json ? Output.GSON.toJson(values) : Text.printable(text.toString()).stripTrailing());
+    out.println(
+        json ? Output.GSON.toJson(values) : Text.printable(text.toString()).stripTrailing());
   }
 }

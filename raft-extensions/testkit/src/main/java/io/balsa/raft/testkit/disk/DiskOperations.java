@@ -346,7 +346,7 @@ final class DiskOperations {
     if (node instanceof FileNode file) {
       file.force();
     } else {
-      checkHas(DiskFeature.SYNC_DIRECTORY, () -> new IOException("Invalid argument"));
+      checkHas(DiskFeature.SYNC_DIRECTORY, () -> new IOException("cannot sync a directory"));
       tree.force((DirectoryNode) node);
     }
     return null;

@@ -115,7 +115,8 @@ class MissingResultsTest {
               context.timers().schedule("t" + i, context.logTime(), command);
             }
             if (TestCluster.number(command) < 0) {
-              context.reportProblem("the counter is full");
+              boolean isLong = TestCluster.number(command) == -2;
+              context.reportProblem(isLong ? "a\n".repeat(10_000) : "the counter is full");
             }
             return super.apply(context, command);
           }
@@ -367,6 +368,14 @@ class MissingResultsTest {
     assertThat(problems.get(8000)).startsWith(Condition.LAGGING.name());
     runFor(1000);
     assertThat(nodes).allMatch(node -> node.status().health().problem().isEmpty());
+  }
+
+  @Test
+  void problemOfACommandIsCutToOneLine() {
+    leader.propose(TestCluster.bytes(-2));
+    runFor(1000);
+    assertThat(leader.status().health().problem())
+        .isEqualTo("REPORTED: " + "a ".repeat(500) + "...");
   }
 
   @Test

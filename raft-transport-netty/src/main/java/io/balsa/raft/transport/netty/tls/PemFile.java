@@ -32,10 +32,11 @@ import java.util.regex.Pattern;
  */
 public record PemFile(String role, Path path, String text) {
   private static final Pattern BLOCK =
-      Pattern.compile("(?<!#\\h{0,8})-----BEGIN ([A-Z0-9 ]+)-----((?:[^-]++|-\\b)*+)-----END \\1-----");
+      Pattern.compile(
+          "(?<!#\\h{0,8})-----BEGIN ([A-Z0-9 .#]+)-----((?:[^-]++|-\\b)*+)-----END \\1-----");
 
-  /** One file may serve several purposes, and OpenSSL writes some of these blocks beside a key. */
-  private static final String KNOWN_LABELS = "CERTIFICATE|.* KEY|.* PARAMETERS|.* REQUEST";
+  /** One file may serve several purposes, and OpenSSL writes the parameters of a key before it. */
+  private static final String KNOWN_LABELS = "CERTIFICATE|.*PRIVATE KEY|.* PARAMETERS";
 
   public static PemFile read(String role, Path path) throws IOException {
     try {
@@ -65,8 +66,7 @@ public record PemFile(String role, Path path, String text) {
     List<MatchResult> blocks = BLOCK.matcher(text).results().toList();
     for (MatchResult block : blocks) {
       if (!block.group(1).matches(KNOWN_LABELS)) {
-        throw invalid(
-            "has an unsupported block, " + block.group(1) + "; convert or remove it");
+        throw invalid("has an unsupported block, " + block.group(1) + "; convert or remove it");
       }
     }
     return blocks;
@@ -96,7 +96,8 @@ public record PemFile(String role, Path path, String text) {
       }
       return certificate;
     } catch (CertificateException e) {
-      throw new IOException(this + " contains a corrupt or unsupported certificate: " + e.getMessage(), e);
+      throw new IOException(
+          this + " contains a corrupt or unsupported certificate: " + e.getMessage(), e);
     }
   }
 
@@ -108,7 +109,8 @@ public record PemFile(String role, Path path, String text) {
     List<MatchResult> keys =
         blocks().stream().filter(b -> b.group(1).endsWith("PRIVATE KEY")).toList();
     if (keys.size() != 1) {
-      throw invalid(keys.isEmpty() ? "contains no private key in PEM format" : "contains two private keys");
+      throw invalid(
+          keys.isEmpty() ? "contains no private key in PEM format" : "contains two private keys");
     }
     boolean isEncrypted = keys.get(0).group(2).contains("ENCRYPTED"); // in the header Proc-Type
     String format = (isEncrypted ? "ENCRYPTED " : "") + keys.get(0).group(1);
