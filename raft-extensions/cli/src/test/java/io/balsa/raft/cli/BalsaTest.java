@@ -115,6 +115,10 @@ class BalsaTest {
     cluster.stop("n3");
     try {
       Result status = await(ExitCode.NO, "status");
+      while (!status.out.contains("the cluster works")) { // n3 may have been the leader
+        assertThat(Thread.interrupted()).as("timed out with %s", status.out).isFalse();
+        status = await(ExitCode.NO, "status");
+      }
       assertThat(status.out).contains("n3 does not respond", "does not survive the loss");
       assertThat(await(ExitCode.NO, "can-stop", "n2").out).contains("n3");
       await(ExitCode.OK, "leader", "transfer", "n1");

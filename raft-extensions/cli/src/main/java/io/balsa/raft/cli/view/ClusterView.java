@@ -111,53 +111,7 @@ public record ClusterView(
 
   /** Returns a sentence about the availability of the cluster. */
   public String verdict() {
-    int voters = configuration.voters().size();
-    if (clusters.areSeveral()) {
-      return "several clusters have the name of this group";
-    } else if (voters == 0) {
-      return "the cluster has not started yet";
-    }
-    int majority = voters / 2 + 1;
-    if (leaderId() == null) {
-      return (unreachable.isEmpty()
-              ? "no leader: the cluster executes no requests. It needs %d of its %d voters"
-              : "no leader among the nodes that respond. The cluster needs %d of its %d voters")
-          .formatted(majority, voters);
-    }
-    NodeStatus leader = leader();
-    if (leader == null) {
-      return "the cluster works. Only its leader %s knows how many voters it can lose"
-          .formatted(leaderId());
-    }
-    if (leader.health().state() != NodeStatus.State.OK) {
-      return "the cluster executes no requests: its leader " + leader.id() + " has a problem";
-    }
-    int spare = upToDate(leader) - majority;
-    return spare <= 0
-        ? "the cluster works, but does not survive the loss of another voter"
-        : "the cluster works, and survives the loss of %d of its %d voters"
-            .formatted(spare, voters);
-  }
-
-  private int upToDate(NodeStatus leader) {
-    int count = configuration.isVoter(leader.id()) ? 1 : 0;
-    for (NodeStatus.Follower follower : leader.followers()) {
-      if (configuration.isVoter(follower.id()) && isUpToDate(follower)) {
-        count++;
-      }
-    }
-    return count;
-  }
-
-  private boolean isUpToDate(NodeStatus.Follower follower) {
-    NodeStatus node = nodes.get(follower.id());
-    if (node == null) { // the leader may reach it
-      return follower.replication() == NodeStatus.Replication.STREAMING;
-    }
-    boolean isProbed = follower.replication() == NodeStatus.Replication.PROBING;
-    return node.health().state() == NodeStatus.State.OK
-        && (follower.replication() == NodeStatus.Replication.STREAMING
-            || (isProbed && follower.behind() == 0)); // after a lost packet, for a moment
+    return new Verdict(this).text();
   }
 
   /** Returns a sentence for each problem, the causes before their effects. */
