@@ -1,10 +1,9 @@
 package io.balsa.raft.cli;
 
 import io.balsa.raft.cli.explain.ClusterHistory;
-import io.balsa.raft.cli.explain.Explanation;
+import io.balsa.raft.cli.explain.EventCause;
 import io.balsa.raft.cli.explain.LeaderChange;
 import io.balsa.raft.cli.explain.MemberState;
-import io.balsa.raft.cli.explain.SlowRequest;
 import io.balsa.raft.cli.view.ClusterView;
 import io.balsa.raft.cli.view.ClusterWatch;
 import io.balsa.raft.cli.view.NodeWatch;
@@ -26,6 +25,8 @@ import java.util.function.Function;
 
 /** Describes a cluster for the page of {@code balsa ui}, as objects that become JSON. */
 final class PageData {
+  static final String NO_RESPONSE = "no node responds. Start the nodes, or check their addresses";
+
   private static final int LEADERS = 8;
   private static final int EVENTS = 60;
 
@@ -56,10 +57,14 @@ final class PageData {
     events.sort(Comparator.comparing((Line line) -> line.event.time()).reversed());
   }
 
+  boolean hasResponse() {
+    return !cluster.nodes().isEmpty();
+  }
+
   Map<String, Object> cluster() {
     Map<String, Object> data = new LinkedHashMap<>();
     if (cluster.configuration().members().isEmpty() && cluster.nodes().isEmpty()) {
-      data.put("verdict", "no node responds");
+      data.put("verdict", NO_RESPONSE);
       data.put("problems", List.of(watch.problems()));
       return data;
     }
@@ -81,24 +86,8 @@ final class PageData {
     return events.stream()
         .filter(line -> line.id().equals(eventId))
         .findFirst()
-        .map(line -> ExplainCommand.json(explain(line)))
+        .map(line -> ExplainCommand.json(EventCause.explain(history, line.node, line.event)))
         .orElse(null);
-  }
-
-  private Explanation explain(Line line) {
-    NodeEvent event = line.event;
-    if (ClusterHistory.isRequest(event)) {
-      return SlowRequest.explain(history, line.node, event);
-    }
-    boolean isElection =
-        event.kind() == NodeEvent.Kind.ROLE
-            || event.kind() == NodeEvent.Kind.TRANSFER
-            || event.kind() == NodeEvent.Kind.VOTE
-            || event.kind() == NodeEvent.Kind.LEADER;
-    Long term = isElection ? history.leaders().ceilingKey(event.term()) : null;
-    return term == null
-        ? MemberState.explain(history, line.node)
-        : LeaderChange.explain(history, term);
   }
 
   // ---- members

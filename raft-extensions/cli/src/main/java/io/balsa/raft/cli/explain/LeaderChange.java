@@ -40,26 +40,38 @@ public final class LeaderChange {
   }
 
   private Explanation explain() {
-    String answer = "%s became the leader in term %d".formatted(leader, term);
-    if (former == null) {
-      answer += ". The events show no earlier leader.";
-    } else {
-      boolean isTransfer =
-          history.of(leader).stream().anyMatch(e -> e.kind() == Kind.TRANSFER && e.term() == term);
-      answer +=
-          (isTransfer
-                  ? ", because %s, the leader of term %d, transferred the leadership. "
-                  : ", because it lost %s, the leader of term %d. ")
-              .formatted(former, formerTerm);
-      answer += whyLost(isTransfer);
+    String answer = "%s became the leader in term %d%s".formatted(leader, term, reason()).strip();
+    if (isCandidacyKnown()) {
+      addCandidacy();
     }
-    addCandidacy();
     for (NodeId voter : history.events().keySet()) {
       history
           .evidence(voter, e -> e.kind() == Kind.VOTE && e.term() == term && e.leader() == null)
           .forEach(evidence::add);
     }
     return new Explanation(answer, evidence);
+  }
+
+  private String reason() {
+    if (former == null) {
+      return ". The events show no earlier leader.";
+    } else if (former.equals(leader)) {
+      return ", after it had led term %d. %s".formatted(formerTerm, whyLost(true));
+    }
+    String predecessor = "%s, the leader of term %d".formatted(former, formerTerm);
+    if (history.of(leader).stream().anyMatch(e -> e.kind() == Kind.TRANSFER && e.term() == term)) {
+      return ", because %s, transferred the leadership. %s".formatted(predecessor, whyLost(false));
+    } else if (isCandidacyKnown()) {
+      return ", because it lost %s. %s".formatted(predecessor, whyLost(true));
+    }
+    return (", after %s. It is unknown whether that was a leadership transfer or a failure, because"
+            + " the events of %s from that time are missing. %s")
+        .formatted(predecessor, leader, whyLost(false));
+  }
+
+  /** Only the process that has won the election records whether it began with a transfer. */
+  private boolean isCandidacyKnown() {
+    return history.of(leader).stream().anyMatch(e -> e.term() == term && e.leader() != null);
   }
 
   /**
@@ -87,11 +99,17 @@ public final class LeaderChange {
     return event.term() >= formerTerm && event.term() <= term;
   }
 
-  private String whyLost(boolean isTransfer) {
-    String missing = history.missing().get(former);
+  /**
+   * Returns what is known about the end of the former leadership.
+   *
+   * @param isFailure whether something is known to have failed, so that a cause must exist
+   */
+  private String whyLost(boolean isFailure) {
+    List<NodeEvent> events = history.of(former);
+    boolean hasSeenElection = events.stream().anyMatch(event -> event.term() >= term);
+    String missing = hasSeenElection ? null : history.missing().get(former); // or it stopped later
     String silence =
         missing == null ? "" : "%s does not respond now: %s.".formatted(former, missing);
-    List<NodeEvent> events = history.of(former);
     NodeEvent end = endOfLeadership(events);
     if (end == null) {
       return silence;
@@ -117,14 +135,14 @@ public final class LeaderChange {
           ? "The process of %s ended, and has started again since then.".formatted(former)
           : "%s has lost its events in a later restart. See its log file.".formatted(former);
     }
-    List<Evidence> others = isTransfer ? List.of() : problemsOfOthers();
+    List<Evidence> others = isFailure ? problemsOfOthers() : List.of();
     evidence.addAll(0, others);
     boolean steppedDown = end.kind() == Kind.ROLE && end.term() == formerTerm;
     StringBuilder answer = new StringBuilder(former + " ");
     answer.append(steppedDown ? end.text() : "reported no problem").append('.');
     others.forEach(e -> answer.append(" %s reported: %s.".formatted(e.node(), e.text())));
-    boolean isExplained = steppedDown || isTransfer || !others.isEmpty();
-    return answer + (isExplained ? "" : " Check the network between the two nodes.");
+    boolean isExplained = steppedDown || !isFailure || !others.isEmpty();
+    return answer + (isExplained ? "" : " Check the network between the nodes.");
   }
 
   /** Returns the problems that the other nodes had before they knew the new leader. */
