@@ -44,6 +44,8 @@ public final class ClusterPage implements AutoCloseable {
           "/view.css", "view.css",
           "/view.js", "view.js");
 
+  private static final String NO_SUCH_GROUP = "no such group";
+
   /** The number of groups that browsers can show at the same time without reconnecting. */
   private static final int MAX_WATCHES = 4;
 
@@ -135,7 +137,7 @@ public final class ClusterPage implements AutoCloseable {
   /** Describes a group. Without a name, describes the only group or else the hosts. */
   private Map<String, Object> data(String name) {
     if (name != null) {
-      Map<String, Object> data = latest(name).cluster();
+      Map<String, Object> data = new LinkedHashMap<>(groupData(name));
       data.put("group", name);
       return data;
     }
@@ -146,7 +148,10 @@ public final class ClusterPage implements AutoCloseable {
       return onlyGroup != null
           ? data(onlyGroup) // its watch has the last facts of the nodes
           : Map.of(
-              "verdict", "no node responds", "problems", List.of(Failures.failure(e).getMessage()));
+              "verdict",
+              PageData.NO_RESPONSE,
+              "problems",
+              List.of(Failures.failure(e).getMessage()));
     }
     onlyGroup = view.onlyGroup();
     if (onlyGroup != null) {
@@ -156,6 +161,33 @@ public final class ClusterPage implements AutoCloseable {
     data.put("problems", view.failures()); // the other problems are in the groups
     data.put("groups", view.groups().stream().map(HostsReport.Group::of).toList());
     return data;
+  }
+
+  private Map<String, Object> groupData(String name) {
+    PageData data;
+    try {
+      data = latest(name);
+    } catch (IllegalArgumentException e) { // no group can have this name
+      return Map.of("verdict", NO_SUCH_GROUP, "problems", List.of(e.getMessage()));
+    }
+    HostsView view = data.hasResponse() ? null : hostsWithout(name);
+    if (view == null) {
+      return data.cluster();
+    }
+    return view.failures().isEmpty()
+        ? Map.of("verdict", NO_SUCH_GROUP, "problems", List.of(view.describeGroups()))
+        : Map.of(
+            "verdict", NO_SUCH_GROUP + " on the hosts that respond", "problems", view.failures());
+  }
+
+  /** Returns the hosts if some respond and none of these runs a group, and otherwise null. */
+  private HostsView hostsWithout(String name) {
+    try {
+      HostsView view = hosts.view();
+      return view.groups().stream().anyMatch(g -> g.name().equals(name)) ? null : view;
+    } catch (CompletionException e) {
+      return null;
+    }
   }
 
   private PageData latest(String name) {

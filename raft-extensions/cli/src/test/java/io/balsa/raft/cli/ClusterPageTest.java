@@ -11,8 +11,11 @@ import io.balsa.raft.client.RaftAdmin;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.status.NodeEvent;
 import io.balsa.raft.storage.FileHostStorage;
+import io.balsa.raft.transport.netty.FreePort;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,8 +53,13 @@ class ClusterPageTest {
 
   private static JsonObject await(ClusterPage page, Predicate<JsonObject> condition)
       throws Exception {
+    return await(page, "", condition);
+  }
+
+  private static JsonObject await(ClusterPage page, String group, Predicate<JsonObject> condition)
+      throws Exception {
     while (true) {
-      JsonObject data = JsonParser.parseString(get(page, "/cluster/")).getAsJsonObject();
+      JsonObject data = JsonParser.parseString(get(page, "/cluster/" + group)).getAsJsonObject();
       if (condition.test(data)) {
         return data;
       }
@@ -80,6 +88,51 @@ class ClusterPageTest {
       assertThat(get(page, "/view.js")).contains("class Picture");
     } finally {
       cluster.start("n3");
+    }
+  }
+
+  @Test
+  void tellsUnknownGroupFromSilentNodes() throws Exception {
+    try (ClusterPage page =
+        ClusterPage.open(List.of(cluster.address("n1")), null, RaftAdmin::connectInsecure, 0)) {
+      Predicate<JsonObject> isUnknown = d -> d.get("verdict").getAsString().equals("no such group");
+      assertThat(await(page, "nosuch", isUnknown).toString()).contains("run default");
+      await(page, "no%20name", isUnknown);
+    }
+    String silent = "127.0.0.1:" + FreePort.find();
+    try (ClusterPage page =
+        ClusterPage.open(List.of(silent), null, RaftAdmin::connectInsecure, 0)) {
+      assertThat(get(page, "/cluster/nosuch"))
+          .contains("no node responds")
+          .containsOnlyOnce(silent);
+    }
+  }
+
+  /** The node freezes while the page is paused. */
+  @Test
+  void doesNotShowOldFactsAsCurrent() throws Exception {
+    AtomicLong time = new AtomicLong();
+    NodeId n3 = new NodeId("n3");
+    try (ClusterWatch watch =
+        new ClusterWatch(
+            "default",
+            List.of(cluster.address("n3")),
+            address -> RaftAdmin.connectInsecure(address, "default"),
+            time::get)) {
+      while (!watch.view().nodes().containsKey(n3)) {
+        assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
+        watch.refresh();
+      }
+      cluster.stop("n3");
+      int port = URI.create("//" + cluster.address("n3")).getPort();
+      try (ServerSocket frozen = new ServerSocket()) {
+        frozen.bind(new InetSocketAddress("127.0.0.1", port));
+        time.addAndGet(TimeUnit.HOURS.toNanos(1));
+        watch.refresh();
+        assertThat(watch.view().nodes()).doesNotContainKey(n3);
+      } finally {
+        cluster.start("n3");
+      }
     }
   }
 

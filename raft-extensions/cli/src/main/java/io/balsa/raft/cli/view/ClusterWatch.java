@@ -80,8 +80,12 @@ public final class ClusterWatch implements AutoCloseable {
   private CompletableFuture<?> ask(Collection<String> addresses) {
     return CompletableFuture.allOf(
         addresses.stream()
-            .map(a -> watches.computeIfAbsent(a, key -> new NodeWatch(connector.apply(key))).ask())
+            .map(address -> watches.computeIfAbsent(address, this::watch).ask())
             .toArray(CompletableFuture[]::new));
+  }
+
+  private NodeWatch watch(String address) {
+    return new NodeWatch(connector.apply(address), nanoTime);
   }
 
   private static void await(CompletableFuture<?> responses) throws InterruptedException {
@@ -179,6 +183,7 @@ public final class ClusterWatch implements AutoCloseable {
 
   private static boolean isConnected(ClusterView view, NodeId id) {
     return view.nodes().values().stream()
+        .filter(node -> view.connects(node.id(), id))
         .flatMap(node -> node.followers().stream())
         .anyMatch(
             follower ->
@@ -197,7 +202,11 @@ public final class ClusterWatch implements AutoCloseable {
   /** Returns why no node responds. */
   public synchronized String problems() {
     List<String> problems = new ArrayList<>();
-    watches.forEach((address, watch) -> problems.add(address + ": " + watch.problem()));
+    watches.forEach(
+        (address, watch) -> {
+          String problem = String.valueOf(watch.problem());
+          problems.add(problem.contains(address) ? problem : address + ": " + problem);
+        });
     return String.join("; ", problems);
   }
 

@@ -17,6 +17,9 @@ public final class HostsWatch implements AutoCloseable {
   private static final long SILENCE_MILLIS = 3_000;
   private static final long WAIT_MILLIS = 500;
 
+  /** An older view, from before a pause of the page, must not stand in for the next one. */
+  private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final List<String> nodes;
   private final HostConnections hosts;
   private CompletableFuture<HostsView> latest;
@@ -29,15 +32,15 @@ public final class HostsWatch implements AutoCloseable {
   }
 
   /**
-   * Returns the latest view. A host that hangs delays only the first call by more than {@link
-   * #WAIT_MILLIS}.
+   * Returns the latest view. A host that hangs delays a call by more than {@link #WAIT_MILLIS} only
+   * if there is no recent view.
    *
    * @throws CompletionException if no host responds
    */
   public HostsView view() {
     long period = TimeUnit.MILLISECONDS.toNanos(ClusterWatch.PERIOD_MILLIS);
     if (next == null || (next.isDone() && System.nanoTime() - askedAt >= period)) {
-      latest = next;
+      latest = System.nanoTime() - askedAt < MAX_AGE_NANOS ? next : null;
       askedAt = System.nanoTime();
       next = CompletableFuture.supplyAsync(() -> HostsView.read(nodes, this::groups));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** The latest facts about one node. Thread-safe. */
@@ -20,12 +21,16 @@ public final class NodeWatch implements AutoCloseable {
   /** The time over which latencies and rates are measured. */
   private static final long RANGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long SILENCE_MILLIS = 3_000;
+  /**
+   * The age from which facts no longer count while the next response is missing. It is not measured
+   * from the request, because a page that was paused has asked nothing for any length of time.
+   */
+  private static final long SILENCE_MILLIS = ClusterWatch.PERIOD_MILLIS + 3_000;
 
   private final RaftAdmin admin;
+  private final LongSupplier nanoTime;
   private final Deque<Sample> samples = new ArrayDeque<>();
   private CompletableFuture<?> response = CompletableFuture.completedFuture(null);
-  private long askedAt;
   private long respondedAt;
   private NodeStatus status;
   private List<NodeEvent> events = List.of();
@@ -35,14 +40,14 @@ public final class NodeWatch implements AutoCloseable {
 
   private String failure;
 
-  NodeWatch(RaftAdmin admin) {
+  NodeWatch(RaftAdmin admin, LongSupplier nanoTime) {
     this.admin = admin;
+    this.nanoTime = nanoTime;
   }
 
   /** Asks the node, unless its last response is still missing. */
   synchronized CompletableFuture<?> ask() {
     if (response.isDone()) {
-      askedAt = System.nanoTime();
       CompletableFuture<NodeStatus> nextStatus = admin.status();
       CompletableFuture<List<NodeEvent>> nextEvents = admin.events();
       CompletableFuture<NodeMetrics> nextMetrics = admin.metrics();
@@ -56,7 +61,7 @@ public final class NodeWatch implements AutoCloseable {
 
   private synchronized void update(
       NodeStatus nextStatus, List<NodeEvent> nextEvents, NodeMetrics metrics) {
-    respondedAt = System.nanoTime();
+    respondedAt = nanoTime.getAsLong();
     failure = null;
     status = nextStatus;
     if (hasRestarted(nextEvents)) {
@@ -103,17 +108,13 @@ public final class NodeWatch implements AutoCloseable {
     if (failure != null) {
       return failure;
     }
-    boolean isSilent = !response.isDone() && millisSince(askedAt) > SILENCE_MILLIS;
+    boolean isSilent = !response.isDone() && ageMillis() > SILENCE_MILLIS;
     return isSilent || status == null ? "no response" : null;
   }
 
   /** Returns the time since the last response. */
   public synchronized long ageMillis() {
-    return millisSince(respondedAt);
-  }
-
-  private static long millisSince(long nanoTime) {
-    return (System.nanoTime() - nanoTime) / 1_000_000;
+    return (nanoTime.getAsLong() - respondedAt) / 1_000_000;
   }
 
   @Override

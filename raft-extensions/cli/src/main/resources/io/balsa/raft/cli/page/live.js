@@ -4,6 +4,7 @@
 const $ = id => document.getElementById(id);
 const PERIOD = 2000;
 const FLIGHT = 900;
+const NO_DATA = 'This page gets no data. Start balsa ui or the demo again, and open the address that it prints.';
 const picture = new Picture($('picture'));
 const whole = new Intl.NumberFormat('en', {maximumFractionDigits: 0});
 const precise = new Intl.NumberFormat('en', {maximumSignificantDigits: 2});
@@ -11,6 +12,10 @@ let latest;
 let receivedAt = 0;
 let landing;
 let isPaused = false;
+/** Whether the last request has failed. */
+let isLost = false;
+/** Whether the page has not stopped asking since the last response. */
+let isCurrent = false;
 let wake;
 
 const sentence = text => text && (/[.!?]$/.test(text) ? text : `${text}.`);
@@ -93,7 +98,8 @@ function bar(member, newest) {
 
 function health(member) {
   if (isSilent(member)) return '✕ silent';
-  return member.isHidden ? 'unknown' : member.problem ? `▲ ${member.health === 'OK' ? 'problem' : member.health.toLowerCase()}` : '✓ OK';
+  if (member.isHidden) return 'unknown';
+  return member.health !== 'OK' ? `▲ ${member.health.toLowerCase().replaceAll('_', ' ')}` : member.problem ? '▲ problem' : '✓ OK';
 }
 
 /** Returns why a member needs attention, or an empty text. */
@@ -164,14 +170,13 @@ function drawLeaders({leaders}) {
       make('b', '', node), make('span', '', `term ${term}`), make('span', 'answer', why.answer)), evidence(why))));
 }
 
-/** Asks for the explanation of an event when the reader opens it. */
+/** Asks for the explanation of an event each time the reader opens it, because later events can change it. */
 async function explain(id, details) {
-  if (!details.open || details.children.length > 1) return;
-  const response = await fetch(`explain/${latest.group}?${id}`);
-  if (response.ok) {
-    const why = await response.json();
-    details.append(make('p', '', why.answer), evidence(why));
-  }
+  if (!details.open) return;
+  const why = await request(`explain/${encodeURIComponent(latest.group)}?${id}`).then(
+    found => found ?? {answer: 'No node has this event any more.', evidence: []},
+    () => ({answer: NO_DATA, evidence: []}));
+  details.replaceChildren(details.firstChild, make('p', '', why.answer), evidence(why));
 }
 
 function drawEvents({events}) {
@@ -204,16 +209,42 @@ function drawLatency({latency, leader}) {
   }));
 }
 
+// ---- the headline
+
+function describe({verdict, problems, warnings = [], groups, hosts}) {
+  const [first, ...others] = [...problems, ...warnings];
+  const calm = groups ? `${whole.format(groups.length)} groups on ${whole.format(hosts.length)} ${hosts.length > 1 ? 'hosts' : 'host'}` : 'No node reports a problem';
+  return {
+    text: sentence(verdict[0].toUpperCase() + verdict.slice(1)),
+    why: sentence(first ? first + (others.length ? ` (and ${others.length} more)` : '') : calm),
+  };
+}
+
+/** The headline and the title of the tab show a verdict only while it is current. */
+function drawHeadline() {
+  const {group, groups, verdict} = latest ?? {};
+  const name = group && group !== 'default' ? group : groups ? 'Balsa hosts' : 'Balsa cluster';
+  const show = (title, headline) => {
+    document.title = `${name}: ${title}`;
+    drawSentence($('say'), headline);
+  };
+  $('group').textContent = location.hash.slice(1) || name;
+  $('back').hidden = !location.hash;
+  $('pause').textContent = isPaused ? 'Continue' : 'Pause';
+  $('age').textContent = isCurrent ? `Updated every ${PERIOD / 1000} s` : latest ? `Last update at ${clock(receivedAt)}` : '';
+  document.body.classList.toggle('lost', isLost);
+  if (isLost) {
+    show('state unknown', {text: 'The state of the cluster is unknown.', why: NO_DATA});
+  } else if (isCurrent) {
+    show(verdict, describe(latest));
+  } else if (latest) {
+    show('not updated', {text: `${isPaused ? 'Paused' : 'Not updated'} since ${clock(receivedAt)}.`, why: `At that time: ${sentence(verdict)}`});
+  }
+}
+
 // ---- the clock
 
 function draw(data) {
-  const title = data.group && data.group !== 'default' ? data.group : data.groups ? 'Balsa hosts' : 'Balsa cluster';
-  document.title = `${title}: ${data.verdict}`;
-  $('group').textContent = location.hash.slice(1) || title;
-  $('back').hidden = !location.hash;
-  const more = [...data.problems, ...data.warnings ?? []];
-  const calm = data.groups ? `${whole.format(data.groups.length)} groups on ${whole.format(data.hosts.length)} ${data.hosts.length > 1 ? 'hosts' : 'host'}` : 'No node reports a problem';
-  drawSentence($('say'), {text: sentence(data.verdict[0].toUpperCase() + data.verdict.slice(1)), why: sentence(more[0] ?? calm)});
   document.body.classList.toggle('empty', !data.members && !data.groups);
   document.body.classList.toggle('overview', Boolean(data.groups));
   if (data.groups) drawHosts(data);
@@ -228,41 +259,44 @@ function draw(data) {
   }
 }
 
-function drawAge() {
-  document.body.classList.toggle('paused', isPaused);
-  $('pause').textContent = isPaused ? 'Continue' : 'Pause';
-  $('age').textContent = isPaused ? `Paused. These facts are from ${clock(receivedAt)}.` : `Updated every ${PERIOD / 1000} s`;
-}
-
-async function refresh() {
-  try {
-    const response = await fetch(`cluster/${location.hash.slice(1)}`, {signal: AbortSignal.timeout(10000)});
-    latest = await response.json();
-    receivedAt = Date.now();
-    draw(latest);
-    drawAge();
-    document.body.classList.remove('lost');
-  } catch (error) {
-    console.warn(error);
-    document.body.classList.add('lost');
-    $('age').textContent = receivedAt
-      ? `✕ balsa ui does not respond. These facts are ${duration(Date.now() - receivedAt)} old.` : '✕ balsa ui does not respond.';
-  }
-  setTimeout(schedule, PERIOD);
+async function request(path) {
+  const response = await fetch(path, {signal: AbortSignal.timeout(10000)});
+  return response.json();
 }
 
 /** A page that is paused, or that nobody sees, asks nothing. */
-function schedule() {
-  const isIdle = isPaused || document.hidden;
-  wake = isIdle ? schedule : undefined;
-  if (!isIdle) refresh();
+const isIdle = () => isPaused || document.hidden;
+
+async function refresh() {
+  try {
+    latest = await request(`cluster/${encodeURIComponent(location.hash.slice(1))}`);
+    receivedAt = Date.now();
+    isLost = false;
+    draw(latest);
+  } catch (error) {
+    console.warn(error);
+    isLost = true;
+  }
+  isCurrent = !isLost && !isIdle();
+  drawHeadline();
+  setTimeout(schedule, PERIOD);
 }
 
-document.onvisibilitychange = () => wake?.();
+function schedule() {
+  wake = isIdle() ? schedule : undefined;
+  if (!isIdle()) refresh();
+}
+
+function onIdleChanged() {
+  isCurrent &&= !isIdle();
+  drawHeadline();
+  wake?.();
+}
+
+document.onvisibilitychange = onIdleChanged;
 $('pause').onclick = () => {
   isPaused = !isPaused;
-  drawAge();
-  wake?.();
+  onIdleChanged();
 };
 
 $('filter').oninput = () => drawHosts(latest);
