@@ -59,10 +59,17 @@ public record LogProposer(
   public Step<LogProposer> receive(PaxosMessage message) {
     if (message instanceof PromiseLog m && m.number().equals(number) && !isLeader()) {
       return count(m);
-    } else if (message instanceof Rejected m && number.isBefore(m.promised())) {
-      return Step.of(new LogProposer(id, majority, m.promised(), Map.of(), nextSlot));
+    } else if (message instanceof Rejected m) {
+      return Step.of(knowing(m.promised()));
     }
     return Step.of(this);
+  }
+
+  /** Gives up phase 1 or the leadership if an acceptor has promised a later number. */
+  LogProposer knowing(ProposalNumber promised) {
+    return number.isBefore(promised)
+        ? new LogProposer(id, majority, promised, Map.of(), nextSlot)
+        : this;
   }
 
   private Step<LogProposer> count(PromiseLog promise) {

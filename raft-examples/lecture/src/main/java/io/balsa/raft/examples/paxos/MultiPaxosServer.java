@@ -25,7 +25,8 @@ public record MultiPaxosServer(LogProposer proposer, LogAcceptor acceptor, LogLe
     List<PaxosMessage> messages = new ArrayList<>(p.messages());
     messages.addAll(a.messages());
     messages.addAll(l.messages());
-    return new Step<>(new MultiPaxosServer(p.state(), a.state(), l.state()), messages);
+    LogProposer informed = p.state().knowing(a.state().promised());
+    return new Step<>(new MultiPaxosServer(informed, a.state(), l.state()), messages);
   }
 
   @Override

@@ -40,14 +40,14 @@ class AgreementTest {
     Report report =
         new StateSearch<>(MAJORITY, AgreementTest::proposeOrTakeOver).run(network.servers());
     assertThat(report.violation()).isEmpty();
-    assertThat(report.states()).isGreaterThan(50_000);
+    assertThat(report.states()).isGreaterThan(40_000);
   }
 
   private static List<Step<MultiPaxosServer>> proposeOrTakeOver(MultiPaxosServer server) {
     LogProposer proposer = server.proposer();
     return switch (proposer.id()) {
       case 1 -> proposer.nextSlot() <= 2 ? List.of(server.propose("c")) : List.of();
-      case 2 -> prepareOnce(server, proposer.number());
+      case 2 -> proposer.number().proposer() == 2 ? List.of() : List.of(server.timeout());
       default -> List.of();
     };
   }

@@ -137,14 +137,19 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
     Node node = node(message.to());
     if (node.isRunning) {
       restartTimer(node);
-      if (message.content() instanceof PaxosMessage m) {
-        perform(node, node.server.receive(m));
-      } else if (message.content() instanceof Client.Request request) {
-        node.undecided.add(request.command());
-        if (!propose(node, request.command())) {
-          node.undecided.remove(request.command());
-          respond(node, Tone.NO, node + " does not lead");
-        }
+      handle(node, message);
+    }
+  }
+
+  /** Handles a message that has reached a running server. */
+  void handle(Node node, SentMessage message) {
+    if (message.content() instanceof PaxosMessage m) {
+      perform(node, node.server.receive(m));
+    } else if (message.content() instanceof Client.Request request) {
+      node.undecided.add(request.command());
+      if (!propose(node, request.command())) {
+        node.undecided.remove(request.command());
+        respond(node, Tone.NO, node + " does not lead");
       }
     }
   }
@@ -185,6 +190,10 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
         }
       }
     }
+  }
+
+  final void send(Node from, Node to, PaxosMessage message) {
+    send(from, to, narrator.explain(from.toString(), message), message);
   }
 
   final void send(Node from, Node to, Label label, Object content) {

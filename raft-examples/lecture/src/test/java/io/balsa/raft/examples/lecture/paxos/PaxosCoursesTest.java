@@ -6,6 +6,7 @@ import io.balsa.raft.examples.lecture.simulation.Course;
 import io.balsa.raft.examples.lecture.simulation.Guide;
 import io.balsa.raft.examples.lecture.simulation.Journal.Explanation;
 import io.balsa.raft.examples.lecture.simulation.Run;
+import io.balsa.raft.examples.paxos.MultiPaxosServer;
 import io.balsa.raft.examples.paxos.Server;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,53 @@ class PaxosCoursesTest {
           .isNotEqualTo(List.of(List.of()));
       assertThat(logs(multiPaxos.protocol())).as("seed %d", seed).containsExactly(List.of("x=1"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void formerLeaderGivesUpAfterPartition(boolean getsCommand) {
+    for (int seed = 1; seed <= 20; seed++) {
+      Run<MultiPaxos> run = withLeader(seed);
+      String former = run.protocol().leader().toString();
+      run.act("separate " + former + " n1,n2,n3,n4,n5");
+      if (getsCommand) {
+        run.act("write lost=1");
+      }
+      advance(run, 1000);
+      act(run, "mendall");
+      assertThat(roles(run)).as(run.link()).containsOnlyOnce("leader").doesNotContain("phase 1");
+      act(run, "write x=1");
+      assertThat(logs(run.protocol())).as(run.link()).hasSize(1).allMatch(l -> l.contains("x=1"));
+    }
+  }
+
+  @Test
+  void restartedLeaderCatchesUp() {
+    for (int seed = 1; seed <= 20; seed++) {
+      Run<MultiPaxos> run = withLeader(seed);
+      PaxosProtocol<MultiPaxosServer>.Node former = run.protocol().leader();
+      act(run, "stop " + former);
+      act(run, "write x=1");
+      act(run, "start " + former);
+      assertThat(logs(run.protocol())).as(run.link()).containsExactly(List.of("x=1"));
+      assertThat(run.protocol().accepted(former.server)).containsOnlyKeys(1);
+      assertThat(roles(run)).as(run.link()).containsOnlyOnce("leader").doesNotContain("phase 1");
+    }
+  }
+
+  private static Run<MultiPaxos> withLeader(int seed) {
+    Run<MultiPaxos> run = PaxosCourses.multiPaxos().explore(5, seed);
+    advance(run, 1000);
+    return run;
+  }
+
+  private static List<String> roles(Run<MultiPaxos> run) {
+    return run.protocol().nodes.stream().map(node -> run.protocol().role(node.server)).toList();
+  }
+
+  private static void act(Run<?> run, String action) {
+    run.act(action);
+    advance(run, 1000);
   }
 
   private static void advance(Run<?> run, int milliseconds) {
