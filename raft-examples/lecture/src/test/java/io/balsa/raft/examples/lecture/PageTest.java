@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Two runs side by side. */
+/** The runs as the script of the page controls them. */
 class PageTest {
   private static final Pattern MARK = Pattern.compile("\"time\":(\\d+),\"texts\"");
 
@@ -29,6 +29,17 @@ class PageTest {
 
     page.seek(marks.get(0));
     assertThat(page.view()).isEqualTo(start);
+  }
+
+  @Test
+  void storyAnswersBenAndThenShowsTheReadersResults() {
+    Page page = new Page();
+    page.open("raft/story/100000");
+    assertThat(page.view()).contains("\"name\":\"Ben\",\"text\":\"Oh, it is taken!\"");
+
+    page.act(0, "write x=1");
+    page.advance(200);
+    assertThat(page.view()).contains("\"name\":\"Client\",\"text\":\"x=1 ✓\"");
   }
 
   /** The same numbers as in docs/internals/lecture.md. */

@@ -27,7 +27,7 @@ final class ClientScenarios {
                 """
                 Ada books seat 12. Five computers must remember it, even if one of them breaks.\
                 """,
-                "say Ada Seat_12,_please., write Ada",
+                "write Ada, say Ada Seat_12,_please.",
                 copies("Ada", 1)),
             Step.of(
                 """
@@ -63,8 +63,12 @@ final class ClientScenarios {
                 Conditions::isSettled),
             Step.of(
                 "Ben wants seat 12, too. He asks the new leader.",
-                "say Ben Is_seat_12_free?, read",
-                cluster -> !cluster.client().isWaiting())),
+                "read, say Ben Is_seat_12_free?",
+                cluster -> !cluster.client().isWaiting()),
+            Step.of(
+                "Ben gets the right answer. The new leader knows that seat 12 belongs to Ada.",
+                "say Ben Oh,_it_is_taken!",
+                Conditions::isSettled)),
         """
         Ada’s booking has survived. This is consensus: the computers agree, although one of them \
         broke. Now it is your turn.\

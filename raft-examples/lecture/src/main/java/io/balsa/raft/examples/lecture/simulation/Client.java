@@ -38,7 +38,10 @@ public final class Client {
     this.network = network;
   }
 
-  /** Gives the client a name and a sentence, in which underscores stand for spaces. */
+  /**
+   * Gives the client a name and a sentence, in which underscores stand for spaces. Both stay until
+   * the next request.
+   */
   public void say(String newName, String sentence) {
     name = newName;
     text = sentence.replace('_', ' ');
@@ -53,9 +56,8 @@ public final class Client {
     unanswered++;
     boolean isWrite = request.kind == Kind.WRITE;
     String question = isWrite ? request.command : "?";
-    if (name.equals("Client")) {
-      text = isWrite ? "sets " + request.command : "reads on " + to;
-    }
+    name = "Client";
+    text = isWrite ? "sets " + request.command : "reads on " + to;
     Label label = new Label(isWrite ? Tone.DATA : Tone.REQUEST, "request", question, number);
     network.sendForClient(ID, to, label, request);
   }
