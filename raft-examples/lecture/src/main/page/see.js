@@ -18,9 +18,12 @@ let runs = [];
 let time = 0;
 let commands = 0;
 let selected = '';
+let remembering;
+const chapterCopy = Object.assign(make('option'), {hidden: true});
 
 const isStory = () => body.dataset.mode === 'story';
 const isTranscript = () => state.runs[0].course === TRANSCRIPT.id;
+const hasActions = () => /\/\d+\.[a-z]/.test(core.link());
 
 // ---- one run, or one of two side by side
 
@@ -123,11 +126,19 @@ function decisions(hasDetails) {
     .filter(e => hasDetails || !e.isDetail).sort((a, b) => b.time - a.time || b.id - a.id);
 }
 
+function opening() {
+  const {course, title} = state.runs.at(-1);
+  return {
+    text: isTranscript() ? title : course === 'paxos' ? 'No value is decided yet.' : 'No node leads yet.',
+    why: `The rings are timers. The first one that expires starts ${course.includes('paxos') ? 'phase 1' : 'an election'}.`,
+  };
+}
+
 function sentence() {
   const mark = state.marks?.[currentMark()];
   if (mark) return explanation(mark);
   const [decision] = decisions(false);
-  if (!decision) return {text: isTranscript() ? state.runs[0].title : 'No node leads yet.', why: 'The rings are timers. The first one that expires starts an election.'};
+  if (!decision) return opening();
   const [text, why] = decision.text.split(', because ');
   return why ? {text: `${text}.`, why: `Because ${why}`} : split(text);
 }
@@ -143,6 +154,7 @@ function drawDecisions() {
 function act(number, action) {
   core.act(number, action);
   load();
+  rememberPlace();
   if (!still.matches) play();
 }
 
@@ -151,6 +163,7 @@ function actOnAll(actionOf) {
     [actionOf(run)].flat().filter(action => action).forEach(action => core.act(run.number, action));
   }
   load();
+  rememberPlace();
   if (!still.matches) play();
 }
 
@@ -170,6 +183,7 @@ function drawActions() {
   const message = run?.state.messages.find(m => String(m.id) === id);
   const leaders = runs.map(r => r.leader()?.id);
   const broken = runs.map(r => r.state.cuts.length > 0 || r.state.nodes.some(n => n.tone === 'stopped'));
+  const focused = $('actions').querySelector(':focus');
   fill($('actions'), [selected, node?.actions, message?.id, leaders, broken, state.runs.map(r => r.actions)], () => {
     if (isTranscript()) return [];
     if (message) {
@@ -189,6 +203,10 @@ function drawActions() {
       ...state.runs[0].actions.map(({action, label}) => button(label, () => act(0, action))),
       make('span', 'hint', 'Select a node or a message for more.')];
   });
+  if (focused && !focused.isConnected) {
+    const buttons = [...$('actions').querySelectorAll('button:enabled')];
+    (buttons.find(e => e.textContent === focused.textContent) ?? buttons[0])?.focus({preventScroll: true});
+  }
 }
 
 // ---- drawing
@@ -206,7 +224,23 @@ function draw() {
   drawDecisions();
   drawActions();
   drawPlayer();
+  drawChapter();
   runs.forEach(run => run.draw());
+}
+
+/** A list reports no choice of its selected option. So once the reader has left the start, a hidden copy is selected. */
+function drawChapter() {
+  const value = state.runs.map(run => `${run.course}/${run.scenario.replace(/\.\d+$/, '.')}`).join('+');
+  const isAtStart = state.marks ? time === state.start : !hasActions();
+  fill(chapterCopy, [value, isAtStart], () => {
+    chapterCopy.remove();
+    $('scenario').value = value;
+    const [option] = $('scenario').selectedOptions;
+    if (!option || isAtStart) return [];
+    option.after(chapterCopy);
+    chapterCopy.selected = true;
+    return [option.text];
+  });
 }
 
 function drawPlayer() {
@@ -288,6 +322,7 @@ function stopClock() {
 
 function pause() {
   stopClock();
+  rememberPlace();
   drawPlayer();
 }
 
@@ -329,8 +364,15 @@ function stepBack() {
 
 // ---- modes and scenarios
 
+/** Writes the place to the address, so that a reload returns to it. Browsers limit how often a page may do that. */
+function rememberPlace() {
+  clearTimeout(remembering);
+  remembering = setTimeout(() => history.replaceState(null, '', isStory() || isTranscript() ? '#' : `#${core.link()}`), 300);
+}
+
 function setMode(mode) {
   body.dataset.mode = mode;
+  rememberPlace();
   draw();
 }
 
@@ -352,7 +394,6 @@ function showRuns() {
   const [{course}] = runs;
   // The numbers of Paxos are rounds and servers: 11, 13, 21, 23.
   colours.of = course.id.includes('paxos') ? n => n < 10 ? n : 2 * Math.floor(n / 10) + Math.floor(n % 10 / 2) : n => n;
-  $('scenario').value = state.runs.map(run => `${run.course}/${run.scenario.replace(/\.\d+$/, '.')}`).join('+');
   $('term-name').textContent = course.numberName;
   $('final').textContent = course.id.includes('paxos') ? 'decided' : 'committed';
   body.classList.toggle('pair', runs.length > 1);
@@ -361,7 +402,6 @@ function showRuns() {
 }
 
 function start(link) {
-  history.replaceState(null, '', '#');
   open(link.endsWith('.') ? link.split('+').map(part => `${part}${Math.floor(Math.random() * 1e4)}`).join('+') : link);
   setMode(link === STORY ? 'story' : body.dataset.mode === 'lecture' ? 'lecture' : 'free');
   if (!still.matches && (link === STORY || !state.marks)) play();
@@ -375,6 +415,7 @@ async function openFile(file) {
     stopClock();
     body.dataset.mode = 'free';
     showRuns();
+    rememberPlace();
   }
 }
 
@@ -410,6 +451,7 @@ addScenarios();
 $('scenario').onchange = () => start($('scenario').value);
 $('skip').onclick = () => { seek(state.end); setMode('free'); };
 $('lecture').onclick = () => setMode('lecture');
+$('leave').onclick = () => setMode('free');
 $('previous').onclick = stepBack;
 $('next').onclick = stepForward;
 $('play').onclick = () => {
@@ -431,15 +473,16 @@ $('share').onclick = async () => {
   setTimeout(() => $('share').textContent = 'Copy link to this moment', 2000);
 };
 addEventListener('keydown', event => {
-  if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches('select, #speed')) return;
+  if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches('#more select, #speed')) return;
   const action = {
     ArrowRight: stepForward, PageDown: stepForward, ArrowLeft: stepBack, PageUp: stepBack,
-    ' ': event.target.matches('button, summary, #details') ? undefined : () => $('play').click(),
+    ' ': event.target.matches('button, summary, select, #details') ? undefined : () => $('play').click(),
     l: () => setMode(body.dataset.mode === 'lecture' ? 'free' : 'lecture'),
     Escape: () => { $('more').open = false; setMode('free'); },
   }[event.key];
   if (action) {
     event.preventDefault();
+    $('scenario').blur(); // it has the focus after a choice, and would take the key too
     action();
   }
 });
