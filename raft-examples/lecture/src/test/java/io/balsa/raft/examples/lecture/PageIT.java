@@ -1,49 +1,26 @@
 package io.balsa.raft.examples.lecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.examples.lecture.build.BuiltPage;
-import java.io.File;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the built page, and that of {@code balsa ui}, in Chromium. */
+/** Uses the built page in Chromium. */
 class PageIT {
-  private static final Path TARGET = Path.of("target").toAbsolutePath();
+  private static final Path TARGET = Chromium.TARGET;
   private static final Path PICTURE = Path.of("../../docs/consensus/page.png");
   private static final int MAX_PICTURE_BYTES = 250_000;
   private static final Pattern NODE = Pattern.compile("\"id\":\"n\\d");
-  private static String chromium;
 
   @TempDir Path profile;
-
-  @BeforeAll
-  static void findChromium() {
-    chromium =
-        Stream.of("google-chrome", "chromium") // the latter needs more rights on Ubuntu
-            .flatMap(
-                name ->
-                    Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .map(folder -> Path.of(folder, name)))
-            .filter(Files::isExecutable)
-            .map(Path::toString)
-            .findFirst()
-            .orElse(null);
-    assumeTrue(chromium != null, "requires Chromium");
-  }
 
   /** The same link gives the same state in the browser and on the JVM. */
   @Test
@@ -99,34 +76,66 @@ class PageIT {
     return story.link().substring("raft/story/".length());
   }
 
-  /** The page of {@code balsa ui}, without a cluster behind it. */
   @Test
-  void showsRunningCluster() throws Exception {
-    String folder =
-        Path.of("../../raft-extensions/cli/src/main/resources/io/balsa/raft/cli/page/")
-            .toRealPath()
-            .toUri()
-            .toString();
-    String response = Files.readString(Path.of("src/test/resources/cluster.json"));
-    Path copy = TARGET.resolve("test-live.html");
-    Files.writeString(
-        copy,
-        Files.readString(Path.of(URI.create(folder + "live.html")))
-            .replace("<head>", "<head><base href=\"" + folder + "\">")
-            .replace(
-                "<body>",
-                "<body><script>fetch = async url => new Response(url === 'groups' ? '[]' : `"
-                    + response
-                    + "`);</script>"));
+  void isUsableInSmallAndShortWindows() throws Exception {
+    String address = pageWith(Files.readString(Path.of("src/test/resources/check-layout.js")));
+    List<String> sizes =
+        List.of("320x568", "360x560", "375x553", "667x375", "844x390", "1280x550", "1366x650");
+    StringBuilder frames =
+        new StringBuilder(
+            """
+            <script>
+            const lines = [];
+            onmessage = event => lines.push(event.data) === %d && (document.body.textContent = lines.join('\\n'));
+            </script><body>
+            """
+                .formatted(sizes.size()));
+    for (String size : sizes) {
+      String[] sides = size.split("x");
+      frames.append(
+          "<iframe src='%s' width=%s height=%s></iframe>".formatted(address, sides[0], sides[1]));
+    }
+    Path page = Files.writeString(TARGET.resolve("test-sizes.html"), frames);
 
-    String page = browse("--virtual-time-budget=1000", "--dump-dom", copy.toUri().toString());
+    assertThat(Chromium.report(profile, page.toUri().toString()))
+        .containsExactlyInAnyOrderElementsOf(sizes.stream().map(s -> s + ": usable").toList());
+  }
 
-    assertThat(page)
-        .contains("<strong>The cluster works, but does not survive the loss of another voter.")
-        .contains(
-            "silent for 42 s", "connection refused", "A write takes 3.1 ms, mostly on the disk")
-        .contains("because n3, the leader of term 6, was paused for 2100 ms")
-        .contains("&lt;script&gt;");
+  @Test
+  void keepsFocusAndPlace() throws Exception {
+    String script = Files.readString(Path.of("src/test/resources/use-controls.js"));
+
+    List<String> report = Chromium.report(profile, pageWith(script));
+
+    assertThat(report)
+        .startsWith(
+            "Paxos: No value is decided yet.",
+            "key: step 1 of Replication and commit",
+            "focus: true",
+            "same chapter: step 0");
+    String address = pageWith("document.body.textContent = core.link();") + report.get(4);
+    assertThat(Chromium.report(profile, address))
+        .as("after a reload")
+        .containsExactly(report.get(5));
+  }
+
+  @Test
+  void multiPaxosRecoversFromPartition() throws Exception {
+    String script =
+        """
+        const press = label => {
+          [...$('actions').children].find(e => e.textContent === label).click();
+          seek(state.now + 600);
+        };
+        ['Cut off the leader', 'Write', 'Repair all', 'Write'].forEach(press);
+        const texts = selector => [...document.querySelectorAll(selector)].map(e => e.textContent);
+        document.body.textContent = [texts('.role').sort(), texts('.log th small')].join('\\n');
+        """;
+
+    assertThat(Chromium.report(profile, pageWith(script) + "#multi-paxos/5.1/600"))
+        .containsExactly(
+            "acceptor,acceptor,acceptor,acceptor,leader",
+            "x=1 y=2,x=1 y=2,x=1 y=2,x=1 y=2,x=1 y=2");
   }
 
   @Test
@@ -180,22 +189,6 @@ class PageIT {
   }
 
   private String browse(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(chromium, "--headless", "--disable-gpu"));
-    if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // otherwise, Chromium does not start
-    }
-    command.add("--user-data-dir=" + profile);
-    command.addAll(List.of(arguments));
-    Path output = TARGET.resolve("chromium.out");
-    Process browser =
-        new ProcessBuilder(command)
-            .redirectOutput(output.toFile())
-            .redirectError(TARGET.resolve("chromium.err").toFile())
-            .start();
-    boolean isDone = browser.waitFor(20, TimeUnit.MINUTES);
-    browser.descendants().forEach(ProcessHandle::destroyForcibly);
-    browser.destroyForcibly();
-    assertThat(isDone).as("Chromium ended").isTrue();
-    return Files.readString(output);
+    return Chromium.browse(profile, arguments);
   }
 }

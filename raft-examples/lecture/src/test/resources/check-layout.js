@@ -1,0 +1,28 @@
+/* Tells the page around this frame what a reader cannot see or reach in a window of this size. */
+const faults = new Set();
+const box = selector => document.querySelector(selector).getBoundingClientRect();
+const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+function isReachable(selector) {
+  const e = document.querySelector(selector);
+  e.scrollIntoView({block: 'center', inline: 'center'});
+  const {left, top, width, height} = e.getBoundingClientRect();
+  return height > 0 && e.contains(document.elementFromPoint(left + width / 2, top + height / 2));
+}
+for (const link of ['raft/story', 'raft/repair', 'multi-paxos/new-leader+raft/new-leader']) {
+  open(link);
+  seek(state.end);
+  for (const mode of ['story', 'free', 'lecture'].slice(link === STORY ? 0 : 1)) {
+    setMode(mode);
+    scrollTo(0, 0);
+    const check = (isRight, fault) => isRight || faults.add(`${link} ${mode}: ${fault}`);
+    check(document.documentElement.scrollWidth <= innerWidth, 'too wide');
+    const nodes = [...document.querySelectorAll('.node')].map(node => node.getBoundingClientRect());
+    check(!nodes.some(node => ['#say', 'aside', 'footer'].some(part => overlap(node, box(part)))), 'a node is covered');
+    check(!overlap(box('#say'), box('aside')), 'the text lies on the logs');
+    const controls = {story: ['#skip'], free: ['.log tfoot th', '#why li', '#actions button', '#scenario'], lecture: ['.log tfoot th', '#leave']}[mode];
+    [...controls, '#next'].forEach(part => check(document.querySelector(part) && isReachable(part), `${part} is out of reach`));
+  }
+}
+$('leave')?.click();
+if (body.dataset.mode !== 'free') faults.add('the lecture mode does not end');
+parent.postMessage(`${innerWidth}x${innerHeight}: ${[...faults].join(', ') || 'usable'}`, '*');
