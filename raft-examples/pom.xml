@@ -88,6 +88,8 @@
                 </goals>
                 <configuration>
                   <commandlineArgs>-classpath %classpath io.balsa.raft.examples.${cluster.program} ${cluster.args}</commandlineArgs>
+                  <!-- A JVM exits with 143 after the kill command that the cluster prints. -->
+                  <successCodes>0,143</successCodes>
                 </configuration>
               </execution>
             </executions>
