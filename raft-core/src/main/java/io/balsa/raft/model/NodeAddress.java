@@ -22,26 +22,29 @@ public record NodeAddress(@Nullable NodeId id, String address) {
 
   /** Reads the items of all lists, and throws {@link IllegalArgumentException} for a wrong one. */
   public static List<NodeAddress> parseAll(Collection<String> lists) {
-    return lists.stream()
-        .flatMap(list -> SEPARATOR.splitAsStream(list.replaceAll("\\h*=\\h*", "=")))
-        .filter(item -> !item.isEmpty())
-        .map(NodeAddress::item)
-        .toList();
+    return split(String.join(",", lists)).stream().map(NodeAddress::item).toList();
   }
 
   /** Reads a list that must have exactly one item. */
   public static NodeAddress parse(String text) {
-    List<NodeAddress> items = parseAll(List.of(text));
+    List<String> items = split(text);
     if (items.size() != 1) {
       throw new IllegalArgumentException("expected one host:port, but got \"" + text + "\"");
     }
-    return items.get(0);
+    return item(items.get(0));
+  }
+
+  private static List<String> split(String list) {
+    String compact = list.replaceAll("\\h*=\\h*", "=");
+    return SEPARATOR.splitAsStream(compact).filter(item -> !item.isEmpty()).toList();
   }
 
   private static NodeAddress item(String text) {
     if (!PLAIN.matcher(text).matches()) {
       throw new IllegalArgumentException(
           "\"" + text + "\" is not host:port: it has a placeholder or another stray character");
+    } else if (!text.contains(":")) {
+      throw new IllegalArgumentException("\"" + text + "\" is not host:port or id=host:port");
     }
     int equals = text.indexOf('=');
     NodeId id = equals < 0 ? null : new NodeId(text.substring(0, equals));

@@ -134,6 +134,24 @@ class GrantTest {
     assertThat(log).containsOnlyOnce("still runs").contains("ignores with token");
   }
 
+  @Test
+  void nameOfAnElectionStaysTextInTheLog() {
+    Grant.Task fails =
+        grant -> {
+          throw new IllegalStateException();
+        };
+    String log =
+        logOf(
+            () -> {
+              CompletableFuture<Void> hasFailed = new CompletableFuture<>();
+              Coordination reporting = connect("report", arguments -> hasFailed.complete(null));
+              reporting.election("tenant {}\nINFO").whenElected(fails);
+              hasFailed.join();
+              reporting.close();
+            });
+    assertThat(log).contains("election tenant {} INFO threw an exception; another");
+  }
+
   private static String logOf(Runnable scenario) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     PrintStream before = System.err;

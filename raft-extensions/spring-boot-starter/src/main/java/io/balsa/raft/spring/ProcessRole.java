@@ -1,5 +1,6 @@
 package io.balsa.raft.spring;
 
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
@@ -11,11 +12,17 @@ import org.springframework.boot.context.properties.bind.UnboundConfigurationProp
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Whether this process is a node or a client of the nodes. */
 abstract sealed class ProcessRole extends SpringBootCondition {
+  private static final Pattern MISREAD_NAME =
+      Pattern.compile("^\\xEF\\xBB\\xBF[#!]+balsa|b\\x00a\\x00l\\x00s\\x00a");
+
   private final boolean isClient;
 
   private ProcessRole(boolean isClient) {
@@ -52,6 +59,7 @@ abstract sealed class ProcessRole extends SpringBootCondition {
    * property, which may be a private key or a password.
    */
   private static BalsaProperties bind(Environment environment) {
+    checkEncoding(environment);
     BindHandler strict =
         new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
     try {
@@ -68,6 +76,23 @@ abstract sealed class ProcessRole extends SpringBootCondition {
             null);
       }
       throw e;
+    }
+  }
+
+  /**
+   * Spring Boot reads a properties file as Latin-1, and drops strange characters from the names. So
+   * a first line that is commented out takes effect if a byte order mark precedes it.
+   */
+  private static void checkEncoding(Environment environment) {
+    for (PropertySource<?> source : ((ConfigurableEnvironment) environment).getPropertySources()) {
+      if (source instanceof MapPropertySource file
+          && file.getSource().keySet().stream().anyMatch(MISREAD_NAME.asPredicate())) {
+        throw new InvalidPropertyException(
+            "%s has UTF-16 or a byte order mark, which Spring Boot misreads."
+                .formatted(file.getName()),
+            "Save the file as UTF-8 without a byte order mark.",
+            null);
+      }
     }
   }
 }

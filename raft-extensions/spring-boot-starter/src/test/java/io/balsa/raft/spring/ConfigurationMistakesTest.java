@@ -2,6 +2,7 @@ package io.balsa.raft.spring;
 
 import static io.balsa.raft.spring.ReplicasTest.explain;
 import static io.balsa.raft.spring.ReplicasTest.freeAddresses;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -192,6 +193,14 @@ class ConfigurationMistakesTest {
         "\uFEFFbalsa.id=n1\r\nbalsa.insecure=true \r\nbalsa.members=%s\r\nbalsa.data=%s\r\n"
             .formatted(freeAddresses("n1"), data());
     assertThat(startFrom("own.properties", text, UTF_8)).startsWith("n1 of");
+  }
+
+  @Test
+  void refusesPropertiesThatSpringBootMisreads() {
+    assertThat(refusal(() -> startFrom("own.properties", "\uFEFF#balsa.insecure=true", UTF_8)))
+        .contains("own.properties", "byte order mark");
+    assertThat(refusal(() -> startFrom("own.properties", "balsa.insecure=true", UTF_16)))
+        .contains("own.properties", "UTF-16");
   }
 
   @ParameterizedTest

@@ -253,7 +253,7 @@ class NettyTransportTest {
   void rejectsInvalidAddresses(String address) {
     assertThatThrownBy(() -> NettyTransport.insecure(address))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("\"" + address + "\"");
+        .hasMessageContaining(address.strip() + "\"");
   }
 
   /** SE-07: listens where it was told to and nowhere else. */
