@@ -35,4 +35,9 @@ public final class ReplicatedStates {
       throws IOException {
     state.restore(metadata, content);
   }
+
+  /** Lets the state know of a skip before it reaches the command. */
+  public static void announce(ReplicatedStateMachine state, Skip skip) {
+    state.skips.add(skip);
+  }
 }

@@ -1,5 +1,7 @@
 package io.balsa.raft.tests.released;
 
+import io.balsa.raft.internal.apply.Skip;
+import io.balsa.raft.internal.apply.Halt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.CommandRejectedException;
@@ -69,6 +71,16 @@ final class LogBuilder {
   long session(SessionRequest request) throws IOException {
     return append(
         EntryType.SESSION, time + STEP_MILLIS, SessionEntry.of(request, LARGE_COMMAND_BYTES));
+  }
+
+  /** Appends a command and its skip, as a node leaves them that has halted at the command. */
+  void skipped(byte[] command) throws IOException {
+    long index = last.index() + 1;
+    RuntimeException bug = new IllegalStateException("a bug");
+    ReplicatedStates.announce(state, new Skip(index, index + 1, bug.toString()));
+    command(command);
+    store.markHalt(true);
+    append(EntryType.SKIP, time, Skip.data(new Halt(last.position(), bug, "")));
   }
 
   void version(int version, boolean isHeld) throws IOException {

@@ -208,6 +208,7 @@ final class SampleLog {
     long next = a.propose(write(map, new Change("plain", "6", version, UNLIMITED)));
     log.command(write(map, new Change("plain", null, next, UNLIMITED)));
     application(new Catalog.Keep("Price"));
+    log.skipped(add(COUNTER, 1000));
 
     log.session(new CloseSession(closed.key));
     log.session(new EndSessions(ended.owner));
