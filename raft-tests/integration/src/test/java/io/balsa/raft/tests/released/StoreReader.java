@@ -8,6 +8,7 @@ import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.RecoveredLog;
 import io.balsa.raft.internal.apply.ReplicatedStateMachine;
 import io.balsa.raft.internal.apply.ReplicatedStates;
+import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.session.SessionResponse;
 import io.balsa.raft.internal.store.LogStore;
@@ -43,6 +44,12 @@ final class StoreReader {
       }
       out.add("%s", of(snapshot));
       out.add("  time %d, %s", state.logTime(), version(state));
+    }
+    for (long index = log.start().index() + 1; index <= log.lastIndex(); index++) {
+      Entry entry = store.read(index, index, Long.MAX_VALUE).get(0);
+      if (entry.type() == EntryType.SKIP) {
+        ReplicatedStates.announce(state, Skip.of(entry));
+      }
     }
     for (long index = log.start().index() + 1; index <= log.lastIndex(); index++) {
       Entry entry = store.read(index, index, Long.MAX_VALUE).get(0);
