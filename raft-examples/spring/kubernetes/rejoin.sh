@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Follows recover.sh or restore.sh: deletes the volumes of the other pods, and starts these pods.
+. "$(dirname "$0")/common.sh"
+remove_permission
+
+replicas=$(statefulset .spec.replicas)
+[[ $replicas != 0 ]] || fail "no pod is running. First run recover.sh or restore.sh"
+if [[ $replicas == 1 ]]; then
+  first=$(statefulset .spec.ordinals.start)
+  pod=jobs-${first:-0}
+  balsa leader
+  voters=$(balsa members | awk '$2 == "voter" { print $1 }')
+  [[ $voters == "$pod" ]] || fail "$pod is not the only voter. First run recover.sh or restore.sh"
+
+  claims=$(kubectl get pvc -l app=jobs -o name)
+  for claim in $claims; do # the new cluster refuses whatever is left of the old one
+    [[ $claim == */data-$pod ]] || kubectl delete "$claim"
+  done
+  kubectl patch statefulset/jobs -p 'spec: {replicas: 3, ordinals: {start: 0}}'
+fi
+for i in 0 1 2; do
+  await_pod "jobs-$i"
+done
+balsa status --wait=600
+balsa members
