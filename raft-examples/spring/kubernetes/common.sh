@@ -6,6 +6,7 @@ folder=$(dirname "$0")
 fail() { echo "$*" >&2; exit 1; }
 balsa() { kubectl exec deploy/jobs-tool -- balsa "$@"; }
 statefulset() { kubectl get statefulset/jobs -o "jsonpath={$1}"; }
+pods_with_volume() { kubectl get pvc -o name | sed -En 's|.*/data-(jobs-[0-9]+)$|\1|p'; }
 await_tool() { kubectl rollout status deploy/jobs-tool --timeout=5m; }
 
 # Prints the status, and fails only if the tool cannot run.
@@ -68,7 +69,5 @@ copy_volume() {
 
 # Creates an empty claim for a pod from the StatefulSet's template.
 create_volume() {
-  local template
-  template=$(statefulset '.spec.volumeClaimTemplates[0]')
-  sed "s/\"name\":\"data\"/\"name\":\"data-$1\"/" <<< "$template" | kubectl create -f -
+  statefulset '.spec.volumeClaimTemplates[0]' | sed "s/\"name\":\"data\"/\"name\":\"data-$1\"/" | kubectl create -f -
 }

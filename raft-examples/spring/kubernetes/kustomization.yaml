@@ -2,7 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - jobs.yaml
+  - nodes.yaml
   - tool.yaml
   # - backup.yaml                   # needs the secret jobs-rclone
   # - monitor.yaml                  # needs the Prometheus Operator

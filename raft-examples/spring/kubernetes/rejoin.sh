@@ -12,9 +12,9 @@ if [[ $replicas == 1 ]]; then
   voters=$(balsa members | awk '$2 == "voter" { print $1 }')
   [[ $voters == "$pod" ]] || fail "$pod is not the only voter. First run recover.sh or restore.sh"
 
-  claims=$(kubectl get pvc -l app=jobs -o name)
-  for claim in $claims; do # the new cluster refuses whatever is left of the old one
-    [[ $claim == */data-$pod ]] || kubectl delete "$claim"
+  pods=$(pods_with_volume)
+  for other in $pods; do # the new cluster refuses whatever is left of the old one
+    [[ $other == "$pod" ]] || kubectl delete "pvc/data-$other"
   done
   kubectl patch statefulset/jobs -p 'spec: {replicas: 3, ordinals: {start: 0}}'
 fi

@@ -7,12 +7,12 @@ await_tool
 kubectl exec -i deploy/jobs-tool -- balsa restore - < "$1" # only verifies it
 stop_broken_cluster
 
-claims=$(kubectl get pvc -l app=jobs -o name)
-for claim in $claims; do
-  copy_volume "${claim#*/data-}"
+pods=$(pods_with_volume)
+for pod in $pods; do
+  copy_volume "$pod"
 done
-for claim in $claims; do
-  kubectl delete "$claim"
+for pod in $pods; do
+  kubectl delete "pvc/data-$pod"
 done
 
 create_volume jobs-0

@@ -75,7 +75,7 @@ spec:
       volumes:
         - {name: tls, secret: {secretName: jobs-tls, defaultMode: 0440}}
   volumeClaimTemplates:
-    - metadata: {name: data, labels: {app: jobs}}
+    - metadata: {name: data}
       spec:
         # storageClassName: ssd     # local disks or block volumes, not a shared file system
         accessModes: [ReadWriteOnce]
