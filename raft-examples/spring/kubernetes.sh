@@ -1,22 +1,19 @@
 #!/usr/bin/env bash
-# Tests the manifest of docs/operate/kubernetes.md in the cluster that kubectl uses. docs/internals/testing.md explains how.
+# Tests the folder kubernetes in the cluster that kubectl uses. docs/internals/testing.md explains how.
 set -euo pipefail
 cd "$(dirname "$0")"
 rm -rf target/kubernetes
-mkdir -p target/kubernetes
+mkdir -p target/kubernetes/keys
+cp kubernetes/* target/kubernetes
 cd target/kubernetes
 
 kubectl() { command kubectl --namespace balsa-test "$@"; }
+export -f kubectl # for the scripts
 step() { echo "$(date +%T) $*"; }
-blocks() { # the code in a section of the page
-  awk -v heading="## $1" '/^## / { inSection = $0 == heading } /^```/ { inBlock = !inBlock; next } inSection && inBlock' \
-    ../../../../docs/operate/kubernetes.md
-}
 service=http://localhost/api/v1/namespaces/balsa-test/services/jobs-http:http/proxy
 request() { curl -sS --fail-with-body --max-time 20 --unix-socket proxy -H 'Content-Type: text/plain' "$service/$@"; }
 leader() { request actuator/balsa | sed 's/.*"leader":"\([^"]*\)".*/\1/'; }
-await_ready() { kubectl rollout status statefulset jobs --timeout=15m > status; }
-await_new() { # a pod that was deleted
+await_new() { # a pod that was deleted or added
   kubectl wait --for=create "pod/$1" --timeout=1m > status
   kubectl wait --for=condition=Ready "pod/$1" --timeout=10m > status
 }
@@ -30,12 +27,10 @@ trap cleanup EXIT
 
 step "start of three pods"
 command kubectl create namespace balsa-test
-blocks Keys > keys.sh
-. ./keys.sh 2> keys.log
-blocks Manifest > three.yaml
-kubectl create configmap jobs-bootstrap --from-literal=until="$(date -u -d tomorrow +%F)"
-kubectl apply -f three.yaml
-await_ready
+kubectl label namespace balsa-test pod-security.kubernetes.io/enforce=restricted
+./certificates.sh keys 2> keys.log
+kubectl apply -k .
+./bootstrap.sh
 
 command kubectl proxy --unix-socket=proxy > proxy.log &
 until request jobs/tick -X PUT -d '*/2 * * * * *' > response 2>&1; do sleep 1; done
@@ -64,12 +59,13 @@ await_new "$pod"
 
 step "two more pods, which are clients of the nodes"
 kubectl scale statefulset jobs --replicas=5
-await_ready
+await_new jobs-3
+await_new jobs-4
 
 step "upgrade of all pods, with two more nodes"
-sed 's/replicas: 3/replicas: 5/; s/jobs-2.jobs:7001/&, jobs-3.jobs:7001, jobs-4.jobs:7001/' three.yaml > five.yaml
-kubectl apply -f five.yaml
-await_ready
+sed 's/count: 3/count: 5/; s/jobs-2.jobs:7001/&,jobs-3.jobs:7001,jobs-4.jobs:7001/' ../../kubernetes/kustomization.yaml > kustomization.yaml
+kubectl apply -k .
+./rollout.sh
 request actuator/balsa | grep '"id":"jobs-3".*"id":"jobs-4"' > status
 
 step "check of the requests and of the runs of the job"

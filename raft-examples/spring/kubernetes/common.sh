@@ -27,11 +27,12 @@ await_pod() {
 # With a valid permission, empty pods could create a second cluster.
 remove_permission() { kubectl delete configmap jobs-bootstrap --ignore-not-found; }
 
-# Stops all pods, unless they still have a leader.
+# Stops all pods, unless they have a leader and nobody has told them to stop.
 stop_broken_cluster() {
-  local nodes
+  local nodes replicas
   nodes=$(status)
-  if grep -E '^jobs-[0-9]+ +leader ' <<< "$nodes"; then
+  replicas=$(statefulset .spec.replicas)
+  if [[ $replicas != 0 ]] && grep -E '^jobs-[0-9]+ +leader ' <<< "$nodes"; then
     fail "the cluster has a leader. To give it up anyway, first run: kubectl scale statefulset/jobs --replicas=0"
   fi
   kubectl scale statefulset/jobs --replicas=0
