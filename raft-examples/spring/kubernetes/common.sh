@@ -27,13 +27,17 @@ await_pod() {
 # With a valid permission, empty pods could create a second cluster.
 remove_permission() { kubectl delete configmap jobs-bootstrap --ignore-not-found; }
 
-# Stops all pods, unless they have a leader and nobody has told them to stop.
+# Stops all pods, unless they may work and nobody has told them to stop.
 stop_broken_cluster() {
-  local nodes replicas
+  local nodes replicas ready
   nodes=$(status)
   replicas=$(statefulset .spec.replicas)
   if [[ $replicas != 0 ]] && grep -E '^jobs-[0-9]+ +leader ' <<< "$nodes"; then
     fail "the cluster has a leader. To give it up anyway, first run: kubectl scale statefulset/jobs --replicas=0"
+  fi
+  ready=$(statefulset .status.readyReplicas) # the tool sees no leader either if it cannot connect
+  if [[ $replicas != 0 && ${ready:-0} != 0 ]]; then
+    fail "a pod is ready. To give up the cluster anyway, first run: kubectl scale statefulset/jobs --replicas=0"
   fi
   kubectl scale statefulset/jobs --replicas=0
   kubectl delete pod -l app=jobs # waits until they are gone

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows recover.sh or restore.sh: deletes the volumes of the other pods, and starts these pods.
+# Follows recover.sh or restore.sh: copies and deletes the volumes of the other pods, and starts these pods.
 . "$(dirname "$0")/common.sh"
 remove_permission
 
@@ -12,9 +12,12 @@ if [[ $replicas == 1 ]]; then
   voters=$(balsa members | awk '$2 == "voter" { print $1 }')
   [[ $voters == "$pod" ]] || fail "$pod is not the only voter. First run recover.sh or restore.sh"
 
+  unmount_volume # after an interrupted run
   pods=$(pods_with_volume)
   for other in $pods; do # the new cluster refuses whatever is left of the old one
-    [[ $other == "$pod" ]] || kubectl delete "pvc/data-$other"
+    [[ $other != "$pod" ]] || continue
+    copy_volume "$other"
+    kubectl delete "pvc/data-$other"
   done
   kubectl patch statefulset/jobs -p 'spec: {replicas: 3, ordinals: {start: 0}}'
 fi

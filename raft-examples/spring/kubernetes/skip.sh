@@ -7,6 +7,10 @@ nodes=$(status)
 if grep -E '^jobs-[0-9]+ +[^ ]+ +[0-9]+ +OK ' <<< "$nodes"; then
   fail "a node is OK, so it may have executed the command. Nothing was skipped"
 fi
+ready=$(statefulset .status.readyReplicas) # the tool sees no OK either if it cannot connect
+[[ ${ready:-0} == 0 ]] || fail "a pod is ready, so it may have executed the command. If it is only a client, scale it away"
+logs=$(kubectl logs -l app=jobs --tail=-1)
+grep -qwF -e "$1" <<< "$logs" || fail "no pod has logged $1. Nothing was skipped"
 kubectl set env statefulset/jobs "JDK_JAVA_OPTIONS=$1" # Java reads it in addition to JAVA_TOOL_OPTIONS
 await_template
 kubectl delete pod -l app=jobs # all at once, because no pod becomes ready without a majority

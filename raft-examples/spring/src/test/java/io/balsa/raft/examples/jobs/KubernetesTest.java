@@ -218,6 +218,17 @@ class KubernetesTest {
   }
 
   @Test
+  void toolThatReachesNoNodeProvesNothing() throws Exception {
+    cluster.put("READY", "3");
+
+    run("./recover.sh jobs-2").assertRefused("a pod is ready");
+    run("./restore.sh 'my backup'").assertRefused("a pod is ready");
+    run("./skip.sh -Dbalsa.skip=default:34").assertRefused("a pod is ready");
+    cluster.put("READY", "");
+    run("./skip.sh -Dbalsa.skip=default:3").assertRefused("no pod has logged");
+  }
+
+  @Test
   void restoreDoesNotMindALeaderThatIsShuttingDown() throws Exception {
     cluster.put("STATUS", WORKING);
     cluster.put("REPLICAS", "0");
@@ -242,8 +253,9 @@ class KubernetesTest {
 
     prepareFor("./rejoin.sh");
     assertThat(succeed("./rejoin.sh").calls())
-        .filteredOn(call -> call.startsWith("delete p"))
+        .filteredOn(call -> call.startsWith("delete pvc"))
         .containsExactly("delete pvc/data-jobs-0", "delete pvc/data-jobs-2");
+    assertThat(find(folder, ".tgz")).hasSize(2);
   }
 
   @Test
