@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.InvalidInputException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.output.ExitCode;
+import io.balsa.raft.cli.view.HostsView;
 import io.balsa.raft.client.RaftClient;
 import io.balsa.raft.coordination.Coordination;
 import io.balsa.raft.coordination.CoordinationState;
@@ -92,6 +93,11 @@ class TypedValuesTest {
     restore[6] = directory.resolve("~/data").toString();
     assertThat(balsa(ExitCode.NOT_EXECUTED, restore)).contains("looks like a mistake");
     assertThat(directory.resolve("~")).doesNotExist();
+  }
+
+  @Test
+  void storedAddressIsNotChecked() {
+    assertThat(HostsView.address("$(POD_IP):7001")).isEqualTo("$(POD_IP):7001");
   }
 
   @Test

@@ -170,8 +170,9 @@ public final class FileIo {
    * Makes the names of the files in a directory durable.
    *
    * <p>Java tells a failed fsync from an unsupported one only by a text, which the C library
-   * translates. So a device counts as unable to sync directories if no attempt has ever succeeded
-   * there, not even a second one. A node makes the first attempt when it opens its directory.
+   * translates. So a device counts as unable to sync directories if its file system is not a usual
+   * one, and no attempt has ever succeeded there, not even a second one. A node makes the first
+   * attempt when it opens its directory.
    *
    * @return false if the platform has no such operation
    * @throws IOException if the operation failed
@@ -182,7 +183,10 @@ public final class FileIo {
     String device = device(directory.toAbsolutePath()).toString();
     try (FileChannel channel = openForReading(directory)) {
       IOException failure = tryForce(channel);
-      if (failure != null && !capable.contains(device) && tryForce(channel) != null) {
+      if (failure != null
+          && !capable.contains(device)
+          && !isUsual(directory)
+          && tryForce(channel) != null) {
         return false;
       }
       capable.add(device);
@@ -197,6 +201,11 @@ public final class FileIo {
       }
       throw e;
     }
+  }
+
+  private static boolean isUsual(Path directory) throws IOException {
+    String type = Files.getFileStore(directory).type();
+    return type.matches("ext[234]|xfs|btrfs|zfs|f2fs|overlay|tmpfs|nfs4?|ceph|apfs|hfs|ufs");
   }
 
   private static IOException tryForce(FileChannel channel) throws ClosedChannelException {

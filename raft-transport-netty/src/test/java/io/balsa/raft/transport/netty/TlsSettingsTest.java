@@ -11,6 +11,7 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.transport.netty.certificates.Authority;
 import io.balsa.raft.transport.netty.certificates.PastedKey;
+import io.balsa.raft.transport.netty.tls.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,6 +189,13 @@ class TlsSettingsTest {
       Files.writeString(keys.file("ca.pem"), before + text, ISO_8859_1);
       assertRefused(keys, keys.file("ca.pem").toString(), cause);
     }
+  }
+
+  @Test
+  void commentIsNoIncompleteBlock() throws IOException {
+    Path file = good().file("ca.pem");
+    Files.writeString(file, "subject=CN = BACK-END CA\n" + AUTHORITY.certificate());
+    assertThat(PemFile.read("authorities", file).certificates()).hasSize(1);
   }
 
   @Test

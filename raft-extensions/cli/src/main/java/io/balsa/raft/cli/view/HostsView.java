@@ -234,13 +234,13 @@ public final class HostsView {
     return new NodeStatus.Check(true, "each group of this host has a majority without it");
   }
 
-  /** Returns the address in an item of {@code --nodes}, which may begin with an id. */
+  /** Returns the address in an item of {@code --nodes}, or a stored one, which is not checked. */
   public static String address(String node) {
-    return NodeAddress.parse(node).address();
+    return givenId(node) == null ? node : NodeAddress.parse(node).address();
   }
 
   /** Returns the id in an item of {@code --nodes}, or null. */
   static NodeId givenId(String node) {
-    return NodeAddress.parse(node).id();
+    return node.contains("=") ? NodeAddress.parse(node).id() : null;
   }
 }

@@ -60,7 +60,7 @@ public record PemFile(String role, Path path, String text) {
       throw invalid("has binary data, such as DER, PKCS #7, PKCS #12 or JKS; convert it to PEM");
     } else if (rest.contains("LS0tLS1CRUdJT")) {
       throw invalid("is PEM that is encoded in Base64 once more; decode it with base64 -d");
-    } else if (rest.matches("(?s).*(-(BEGIN|END) |\\bMI[A-Za-z0-9+/]{60}).*")) {
+    } else if (rest.matches("(?s).*(--(BEGIN|END) |\\bMI[A-Za-z0-9+/]{60}).*")) {
       throw invalid("has a PEM block that is incomplete or commented out; repair or remove it");
     }
     List<MatchResult> blocks = BLOCK.matcher(text).results().toList();

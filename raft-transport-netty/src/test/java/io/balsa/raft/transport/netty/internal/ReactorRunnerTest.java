@@ -2,8 +2,8 @@ package io.balsa.raft.transport.netty.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.model.HostPort;
+import io.balsa.raft.transport.netty.TestNode;
 import io.balsa.raft.transport.netty.codec.TransportLimits;
 import io.balsa.raft.transport.netty.tls.Security;
 import io.netty.bootstrap.ServerBootstrap;
