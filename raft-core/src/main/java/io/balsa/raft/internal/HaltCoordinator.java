@@ -5,6 +5,7 @@ import io.balsa.raft.core.Raft;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.internal.apply.Applier;
 import io.balsa.raft.internal.apply.Halt;
+import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.log.LogWriter;
 import io.balsa.raft.internal.protocol.ClientRequest.Propose;
@@ -49,9 +50,17 @@ final class HaltCoordinator {
   /** Reads the mark of an earlier process, before the apply thread starts. */
   void start(LogStore store) throws IOException {
     isMarked = store.hasHaltMark();
-    needsCommitIndex = isMarked;
+    needsCommitIndex = isMarked || replaysSkips(store);
     Identity self = store.identity();
-    applier.start(configuration -> Membership.names(configuration, self), isMarked);
+    applier.start(configuration -> Membership.names(configuration, self), needsCommitIndex);
+  }
+
+  /** An operator may have removed the snapshot that has ended the mark. */
+  private boolean replaysSkips(LogStore store) throws IOException {
+    return !applier.replica().isOnDisk()
+        && store.snapshots().latest() == null
+        && store.recovered().start().index() == 0
+        && !Skip.findAll(store, 1, context.settings().limits().batchBytes()).isEmpty();
   }
 
   /** Returns whether the mark of an earlier process waits for a leader. */

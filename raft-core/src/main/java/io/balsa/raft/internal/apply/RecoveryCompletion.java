@@ -138,7 +138,9 @@ public final class RecoveryCompletion {
     }
     long last = store.recovered().lastIndex();
     long next = snapshot == null ? 1 : snapshot.index() + 1;
-    findSkips(next, last);
+    if (!state.isOnDisk()) {
+      Skip.findAll(store, next, settings.limits().batchBytes()).forEach(state.skips::add);
+    }
     long batchEnd = Math.max(0, state.appliedIndexAtStartup());
     while (next <= last) {
       clean.restore();
@@ -150,18 +152,6 @@ public final class RecoveryCompletion {
       if (state.lastCallIndex() > batchEnd) {
         batchEnd = state.lastCallIndex();
         state.batchApplied(batchEnd);
-      }
-    }
-  }
-
-  private void findSkips(long first, long last) throws IOException {
-    long next = first;
-    while (next <= last && !state.isOnDisk()) {
-      for (Entry entry : store.read(next, last, settings.limits().batchBytes())) {
-        if (entry.type() == EntryType.SKIP) {
-          state.skips.add(Skip.of(entry));
-        }
-        next++;
       }
     }
   }

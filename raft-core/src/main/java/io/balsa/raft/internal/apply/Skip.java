@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.store.LogStore;
 import io.balsa.raft.internal.support.Throwables;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -28,6 +33,19 @@ public record Skip(long command, long index, String exception) {
   public static Skip of(Entry entry) {
     ByteBuffer data = ByteBuffer.wrap(entry.data());
     return new Skip(data.getLong(), entry.index(), UTF_8.decode(data).toString());
+  }
+
+  /** Reads the skips of a log that was just opened, from an index on. */
+  public static List<Skip> findAll(LogStore store, long first, long batchBytes) throws IOException {
+    List<Skip> skips = new ArrayList<>();
+    long last = store.recovered().lastIndex();
+    long next = first;
+    while (next <= last) {
+      List<Entry> entries = store.read(next, last, batchBytes);
+      entries.stream().filter(e -> e.type() == EntryType.SKIP).forEach(e -> skips.add(of(e)));
+      next += entries.size();
+    }
+    return skips;
   }
 
   CommandFailedException failure() {

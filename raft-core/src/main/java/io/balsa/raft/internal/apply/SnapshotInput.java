@@ -53,7 +53,8 @@ final class SnapshotInput extends InputStream {
     long now = sizeOfSnapshot(restored);
     if (now > size && now != Long.MAX_VALUE) {
       throw new IOException(
-          "restore(...) must replace the whole state, but it has read %d bytes and now writes %d"
+          ("restore(...) has read %d bytes, but a new snapshot has %d. It must replace the whole state,"
+                  + " and an equal state must not give a larger snapshot")
               .formatted(size, now));
     }
   }

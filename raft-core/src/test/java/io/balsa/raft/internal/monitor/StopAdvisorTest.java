@@ -161,4 +161,9 @@ class StopAdvisorTest implements StopAdvisor.Replicas {
     advisor.tick(follower, this, 3L * TIMEOUT);
     assertUnsafe(advisor.advice(), "not heard from a leader");
   }
+
+  @Override
+  public boolean isHalted() {
+    return false;
+  }
 }

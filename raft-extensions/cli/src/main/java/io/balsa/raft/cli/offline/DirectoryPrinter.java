@@ -3,6 +3,8 @@ package io.balsa.raft.cli.offline;
 import io.balsa.raft.StorageException;
 import io.balsa.raft.cli.output.FactPrinter;
 import io.balsa.raft.core.log.Entry;
+import io.balsa.raft.core.log.EntryType;
+import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.model.Configuration;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.model.SnapshotMetadata;
@@ -161,6 +163,8 @@ public final class DirectoryPrinter {
         entry.term(),
         "type",
         entry.type().name(),
+        "skips",
+        entry.type() == EntryType.SKIP ? Skip.of(entry).command() : null,
         "bytes",
         entry.data().length,
         "segment",

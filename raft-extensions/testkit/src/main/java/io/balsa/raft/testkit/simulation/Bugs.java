@@ -92,7 +92,7 @@ final class Bugs {
 
   /** Returns how long the operator waits before it restarts a halted node. */
   long patience() {
-    return random.nextLong(4 * RunParameters.SECOND);
+    return interval == 0 ? 0 : random.nextLong(4 * RunParameters.SECOND);
   }
 
   /** A node has stopped at a command, and is about to restart. */

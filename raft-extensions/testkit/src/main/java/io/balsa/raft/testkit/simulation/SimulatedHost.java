@@ -465,7 +465,7 @@ final class SimulatedHost<M extends StateMachine> {
   }
 
   void heal() {
-    if (directoryDeleted || (isUp() && process().machine().thrownAt() > 0)) {
+    if (directoryDeleted) {
       crash(false);
     }
     disk.heal();

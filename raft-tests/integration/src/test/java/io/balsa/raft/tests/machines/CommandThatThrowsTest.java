@@ -25,10 +25,13 @@ import io.balsa.raft.tests.support.SingleThreadCluster;
 import io.balsa.raft.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -106,6 +109,53 @@ class CommandThatThrowsTest {
           .filteredOn(event -> event.text().contains("threw an exception at index"))
           .hasSize(1);
     }
+  }
+
+  @Test
+  void exceptionThatQuotesALargeCommandLeavesRoomForTheAdvice() {
+    deploy(
+        () ->
+            new Bank(false) {
+              @Override
+              public byte[] apply(CommandContext context, byte[] command) {
+                throw new AssertionError("x".repeat(5_000));
+              }
+            });
+    var unused = node("n1").propose(BAD);
+    cluster.runUntil(() -> cluster.health("n1").state() == NodeStatus.State.FAILED);
+    assertThat(cluster.health("n1").problem()).contains("-Dbalsa.skip=").hasSizeLessThan(1_000);
+  }
+
+  @Test
+  void rollbackTakesASnapshotOfWhichTheEventLoopDoesNotKnowYet() {
+    Queue<Runnable> whenPublished = new ArrayDeque<>();
+    deploy(
+        () ->
+            new Bank(false) {
+              @Override
+              public SnapshotWriter snapshot() {
+                SnapshotWriter image = super.snapshot();
+                return new SnapshotWriter() {
+                  @Override
+                  public void writeTo(OutputStream out) throws IOException {
+                    image.writeTo(out);
+                  }
+
+                  @Override
+                  public void close() {
+                    if (!whenPublished.isEmpty()) {
+                      whenPublished.remove().run();
+                    }
+                  }
+                };
+              }
+            });
+    cluster.result(node("n1").propose(PLAIN));
+    cluster.settle();
+    whenPublished.add(() -> assertUndone(node("n1").propose(BAD)));
+    cluster.result(node("n2").snapshot());
+    assertThat(node("n1").metrics().skippedCommands()).isOne();
+    assertAccounts("-1/1");
   }
 
   @Test

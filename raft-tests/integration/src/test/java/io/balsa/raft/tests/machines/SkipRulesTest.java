@@ -9,6 +9,7 @@ import static io.balsa.raft.tests.support.SingleThreadCluster.THREE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
@@ -23,12 +24,16 @@ import io.balsa.raft.internal.protocol.ProcessId;
 import io.balsa.raft.tests.support.Bank;
 import io.balsa.raft.tests.support.ForwardingTransport;
 import io.balsa.raft.tests.support.SingleThreadCluster;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +128,7 @@ class SkipRulesTest {
     assertThat(cluster.states()).containsOnly(HALTED);
     assertThat(node("n2").status().live().ok()).isTrue();
     assertThat(node("n2").status().ready().ok()).isFalse();
+    assertThat(node("n2").status().safeToStop().reason()).contains("a command has thrown");
     assertThatThrownBy(() -> cluster.result(localAccounts("n2")))
         .isInstanceOf(NotExecutedException.class)
         .hasMessageContaining("the transfer has no note");
@@ -209,6 +215,36 @@ class SkipRulesTest {
     start("n1", FIXED);
     cluster.runUntilIdle();
     assertThat(cluster.result(localAccounts("n1"))).as("without a leader").isEqualTo("-1/1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void memberThatReplaysItsWholeLogNeverExecutesTheCommand(boolean hasMark) throws IOException {
+    cluster.retainsLogByDefault = true;
+    start(BUGGY, BUGGY, BUGGY);
+    snapshotsFail = hasMark;
+    assertThatThrownBy(() -> cluster.result(sendBad())).isInstanceOf(CommandFailedException.class);
+    cluster.runFor(Duration.ofSeconds(1));
+    assertThat(marks()).isEqualTo(hasMark ? 3 : 0);
+    cluster.stop("n3");
+    try (Stream<Path> files = Files.list(cluster.directory("n3").resolve("groups/1/snapshots"))) {
+      for (Path snapshot : files.toList()) {
+        Files.delete(snapshot);
+      }
+    }
+    List<String> states = new ArrayList<>();
+    cluster.start(
+        "n3",
+        new Bank(FIXED) {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            byte[] result = super.apply(context, command);
+            states.add(accounts());
+            return result;
+          }
+        });
+    assertThat(accounts("n3")).isEqualTo("-1/1");
+    assertThat(states).containsExactly("-1/1");
   }
 
   private long marks() {

@@ -1,15 +1,15 @@
 package io.balsa.raft.tests.released;
 
-import io.balsa.raft.internal.apply.Skip;
-import io.balsa.raft.internal.apply.Halt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.core.log.Entry;
 import io.balsa.raft.core.log.EntryType;
 import io.balsa.raft.core.log.HardState;
+import io.balsa.raft.internal.apply.Halt;
 import io.balsa.raft.internal.apply.ReplicatedStateMachine;
 import io.balsa.raft.internal.apply.ReplicatedStates;
+import io.balsa.raft.internal.apply.Skip;
 import io.balsa.raft.internal.protocol.ClientRequest.SessionRequest;
 import io.balsa.raft.internal.protocol.Packet.Checkpoint;
 import io.balsa.raft.internal.session.SessionEntry;
