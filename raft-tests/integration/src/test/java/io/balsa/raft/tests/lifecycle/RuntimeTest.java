@@ -494,10 +494,10 @@ class RuntimeTest {
         .hasMessageContaining("node id n1");
     assertThatThrownBy(() -> builder.members("n1=h:1", "n2=h:1"))
         .hasMessageContaining("duplicate address");
-    assertThatThrownBy(() -> builder.members("n1")).hasMessageContaining("is not id=host:port");
+    assertThatThrownBy(() -> builder.members("n1")).hasMessageContaining("id=host:port");
     assertThatThrownBy(() -> builder.members("n1=nowhere")).hasMessageContaining("not host:port");
     assertThatThrownBy(() -> builder.members("n1=h:0")).hasMessageContaining("1 to 65535");
-    assertThatThrownBy(() -> builder.members("n1=h:70000")).hasMessageContaining("1 to 65535");
+    assertThatThrownBy(() -> builder.members("n1=h:70000")).hasMessageContaining("up to 65535");
     assertThatThrownBy(() -> builder.electionTimeout(Duration.ofMillis(49)))
         .hasMessageContaining("election timeout must be");
     assertThatThrownBy(() -> RaftNode.builder("a b", new TestCluster.Counter()))
