@@ -399,7 +399,9 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     if (process.hasEnded()) {
       return;
     }
-    boolean mayUndo = thrownAt > 0 || !unreported.isEmpty();
+    ByteBuffer header = ByteBuffer.wrap(image.readNBytes(HEADER_BYTES));
+    // With balsa.skip, an undone command causes no call. StateMachineSafety checks each step back.
+    boolean mayUndo = thrownAt > 0 || !unreported.isEmpty() || header.getLong(0) < index;
     if (!mayUndo && !isReplaying) {
       checkBatchHasEnded("restore");
     }
@@ -407,7 +409,6 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     thrownAt = 0;
     isInBatch = false;
     unreported.clear();
-    ByteBuffer header = ByteBuffer.wrap(image.readNBytes(HEADER_BYTES));
     checked.restore(new FailingInput(image));
     process.throwIfDue(CallbackPoint.RESTORED);
     advanceTo(header.getLong());
