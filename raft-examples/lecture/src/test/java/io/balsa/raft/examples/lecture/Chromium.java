@@ -28,7 +28,7 @@ final class Chromium {
     }
     command.add("--user-data-dir=" + profile);
     command.addAll(List.of(arguments));
-    Path output = TARGET.resolve("chromium.out");
+    Path output = profile.resolve("chromium.out"); // test classes run in parallel
     Process browser =
         new ProcessBuilder(command)
             .redirectOutput(output.toFile())
