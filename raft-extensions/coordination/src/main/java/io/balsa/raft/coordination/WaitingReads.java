@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ final class WaitingReads {
   /** The idle queries that may have missed a change. */
   private final Set<Wait<?>> unchecked = new LinkedHashSet<>();
 
+  /** The query that follows the topics. */
+  private @Nullable CompletableFuture<?> topicsRequest;
+
   private int freePlaces;
   private long position = RecentTopics.START;
   private boolean followsTopics;
@@ -87,6 +91,7 @@ final class WaitingReads {
     if (last != null) {
       last.cancel(false); // else the query of a caller that has given up would still wait
     }
+    cancelIdleTopicsRequest();
   }
 
   // ---- with a place
@@ -133,6 +138,7 @@ final class WaitingReads {
       freePlaces++;
     }
     fillPlaces();
+    cancelIdleTopicsRequest();
   }
 
   /** A loop on one thread, because queries that end at once would overflow the stack. */
@@ -273,10 +279,31 @@ final class WaitingReads {
         RequestSender.attempt(
             () -> waits ? sender.access().readWhen(RecentTopics.TOPIC, query) : sender.read(query));
     DependentFuture.prioritize(response); // a blocked caller of acquire may depend on it
+    synchronized (this) {
+      topicsRequest = response;
+    }
+    cancelIdleTopicsRequest();
     sender.guard().whenComplete(response, this::onTopics);
   }
 
+  /** Without a free place, the next query would need that request again. */
+  private void cancelIdleTopicsRequest() {
+    CompletableFuture<?> request;
+    synchronized (this) {
+      if (topicsRequest == null || !byTopic.isEmpty() || freePlaces == 0) {
+        return;
+      }
+      request = topicsRequest;
+      topicsRequest = null;
+    }
+    request.cancel(false);
+  }
+
   private void onTopics(RecentTopics.@Nullable Changes changes, @Nullable Throwable failure) {
+    if (failure instanceof CancellationException) {
+      followTopics(true); // ends, unless a query has come meanwhile
+      return;
+    }
     boolean isRefused = failure != null && !RequestSender.isTransient(failure);
     List<Wait<?>> due;
     if (isRefused || sender.isClosed()) {

@@ -113,4 +113,20 @@ class WaitingReadsTest {
     held.close();
     assertThat(ann.lock("b").acquire().isValid()).isTrue();
   }
+
+  @Test
+  void leavesNoQueryBehindWhenItsWatchesAreClosed() {
+    for (String value : List.of("first", "second")) {
+      List<String> changed = new ArrayList<>();
+      List<MapWatch> watches =
+          IntStream.range(0, 300)
+              .mapToObj(i -> ann.map("m" + i).watch(changes -> changed.add("m" + i)))
+              .toList();
+      changed.clear();
+      bob.map("m299").put("k", value).join();
+      assertThat(changed).containsExactly("m299");
+      watches.forEach(MapWatch::close);
+      assertThat(access.waitingQueries).isZero();
+    }
+  }
 }
