@@ -7,9 +7,6 @@ updates:
     groups:
       maven:
         update-types: [minor, patch]
-    ignore:
-      # Later versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
 
   - package-ecosystem: npm
     directory: /docs

@@ -12,10 +12,6 @@ jobs:
   verify:
     runs-on: ubuntu-latest
     timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 21, 25]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,7 +20,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - run: sudo apt-get -qq update && sudo apt-get -qq install -y strace
       - run: sudo sysctl kernel.yama.ptrace_scope=0 # lets strace attach to a node
@@ -35,7 +31,7 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports-${{ matrix.java }}
+          name: test-reports
           path: '**/target/*-reports'
 
   site:
@@ -48,11 +44,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       - run: .ci/site
       - uses: actions/upload-pages-artifact@v4
         with:
@@ -69,7 +65,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: gpg --batch --passphrase '' --quick-gen-key rehearsal@example.invalid ed25519 sign 1d
       - run: .ci/set-version 999.0.0
@@ -90,7 +86,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: ./mvnw -q -Pcounter-cluster -pl raft-examples -am
       - run: ./mvnw -B verify

@@ -19,7 +19,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: mvn -B verify -Pfull -pl raft-tests/integration -am -Dgroups=timing -Dtest.excluded.groups= -Dtest.forks=1
       - if: failure()
@@ -42,7 +42,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # Each run uses new seeds.
       - run: raft-tests/integration/campaign.sh --minutes 60 --workload ${{ matrix.workload }} --first ${{ github.run_number }}000000

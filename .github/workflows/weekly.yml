@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: raft-tests/integration/mutants.sh --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: failure()
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: raft-tests/integration/two-builds.sh
       - if: failure()

@@ -67,7 +67,7 @@
         <!-- Publishes this POM without its parent, which manages versions of other projects. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <goals>

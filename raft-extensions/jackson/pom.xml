@@ -16,7 +16,7 @@
   <description>Converts records to JSON, for the commands, results and snapshots of a state machine.</description>
 
   <properties>
-    <jackson2.version>2.21.4</jackson2.version>
+    <jackson2.version>2.23.1</jackson2.version>
   </properties>
 
   <dependencies>

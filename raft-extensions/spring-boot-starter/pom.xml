@@ -21,7 +21,7 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <micrometer.version>1.15.12</micrometer.version>
     <netty.version>4.1.136.Final</netty.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <spring-integration.version>6.5.10</spring-integration.version>
   </properties>
 

@@ -22,7 +22,7 @@ done
 rm -rf "$work"
 mkdir -p "$work/application"
 cp raft-examples/src/main/resources/simplelogger.properties "$work/application"
-javac --release 17 -encoding UTF-8 -cp "$old" -d "$work/application" $tests/src/test/java/io/balsa/raft/tests/builds/*.java
+javac -cp "$old" -d "$work/application" $tests/src/test/java/io/balsa/raft/tests/builds/*.java
 
 exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$tests/target/test-classes:$new" \
   io.balsa.raft.examples.demo.TwoBuilds "$work" "$released" "$work/application:$old" "$PWD" "$work/application:$new"

@@ -479,6 +479,6 @@ class LogWriterTest {
   private static long allocated() {
     com.sun.management.ThreadMXBean threads =
         (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-    return threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+    return threads.getCurrentThreadAllocatedBytes();
   }
 }

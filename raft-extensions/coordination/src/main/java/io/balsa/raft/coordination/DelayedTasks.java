@@ -3,10 +3,8 @@ package io.balsa.raft.coordination;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -19,7 +17,8 @@ final class DelayedTasks {
   private static final long IDLE_SECONDS = 5;
 
   private final CallbackGuard guard;
-  private final Scheduler scheduler = new Scheduler(this::newThread);
+  private final ScheduledThreadPoolExecutor scheduler =
+      new ScheduledThreadPoolExecutor(1, this::newThread);
   private final Executor workers =
       new ThreadPoolExecutor(
           0,
@@ -32,6 +31,9 @@ final class DelayedTasks {
   /** If a task throws, the given access {@linkplain ClusterAccess#fail fails}. */
   DelayedTasks(ClusterAccess access) {
     guard = new CallbackGuard(access);
+    scheduler.setRemoveOnCancelPolicy(true);
+    scheduler.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
   }
 
   Future<?> schedule(Duration delay, Runnable task) {
@@ -44,33 +46,5 @@ final class DelayedTasks {
     Thread thread = new Thread(null, () -> guard.run(worker), "balsa-coordination", 0, false);
     thread.setDaemon(true);
     return thread;
-  }
-
-  /**
-   * A scheduler whose {@code schedule} and {@code remove} are synchronized, to prevent a deadlock
-   * of virtual threads.
-   *
-   * <p>In Java 21, a virtual thread pins its carrier thread while it holds a monitor, as some
-   * callers do. If such callers waited for the lock of the task queue behind an unpinned virtual
-   * thread, they could occupy all carriers, and that thread would never run. With the monitor,
-   * every caller that waits for the lock keeps its carrier.
-   */
-  private static final class Scheduler extends ScheduledThreadPoolExecutor {
-    Scheduler(ThreadFactory threads) {
-      super(1, threads);
-      setRemoveOnCancelPolicy(true);
-      setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
-      allowCoreThreadTimeOut(true);
-    }
-
-    @Override
-    public synchronized ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-      return super.schedule(task, delay, unit);
-    }
-
-    @Override
-    public synchronized boolean remove(Runnable task) {
-      return super.remove(task);
-    }
   }
 }

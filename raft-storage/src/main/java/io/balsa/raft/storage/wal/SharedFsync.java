@@ -79,20 +79,9 @@ public final class SharedFsync {
     try {
       sync.await();
     } finally {
-      lockAgain();
+      lock.lock();
       syncing = false;
       ended.signalAll();
-    }
-  }
-
-  /** Locks in any case, because otherwise all groups would wait for this sync forever. */
-  private void lockAgain() {
-    try {
-      lock.lock();
-    } catch (OutOfMemoryError e) { // Java 17 needs memory to wait for a lock
-      while (!lock.tryLock()) {
-        Thread.yield();
-      }
     }
   }
 

@@ -129,17 +129,16 @@ class WorkPerRequestTest {
         List.of(environment.polls(), messages, sentBytes, syncs, writtenBytes);
     counters.forEach(counter -> counter.set(0));
     long[] heapBytes = repeat(request, requests, commandBytes);
-    SoftAssertions.assertSoftly(
-        softly -> {
-          check(softly, "polls", environment.polls().get(), maxPolls);
-          check(softly, "messages", messages.get(), maxMessages);
-          check(softly, "sent bytes", sentBytes.get(), maxSentBytes);
-          check(softly, "syncs", syncs.get(), maxSyncs);
-          check(softly, "bytes written to disk", writtenBytes.get(), maxWrittenBytes);
-          // The median, because a batch may include work of the virtual machine.
-          long median = heapBytes[BATCHES / 2];
-          check(softly, "heap bytes", BATCHES * median, (long) (maxHeapBytes * HEAP_TOLERANCE));
-        });
+    SoftAssertions.assertSoftly(softly -> {
+      check(softly, "polls", environment.polls().get(), maxPolls);
+      check(softly, "messages", messages.get(), maxMessages);
+      check(softly, "sent bytes", sentBytes.get(), maxSentBytes);
+      check(softly, "syncs", syncs.get(), maxSyncs);
+      check(softly, "bytes written to disk", writtenBytes.get(), maxWrittenBytes);
+      // The median, because a batch may include work of the virtual machine.
+      long median = heapBytes[BATCHES / 2];
+      check(softly, "heap bytes", BATCHES * median, (long) (maxHeapBytes * HEAP_TOLERANCE));
+    });
   }
 
   /** A message has one part of the command at most, so a heartbeat can follow each part. */
@@ -215,6 +214,6 @@ class WorkPerRequestTest {
   }
 
   private static long heapBytes() {
-    return THREADS.getThreadAllocatedBytes(Thread.currentThread().getId());
+    return THREADS.getCurrentThreadAllocatedBytes();
   }
 }
