@@ -21,15 +21,14 @@ class LeaderTaskTest {
   @Test
   void runsWhileNodeLeads() throws Exception {
     LeaderTask listener =
-        new LeaderTask(
-            term -> {
-              events.add("begin " + term);
-              try {
-                new CountDownLatch(1).await();
-              } finally {
-                events.add("end " + term);
-              }
-            });
+        new LeaderTask(term -> {
+          events.add("begin " + term);
+          try {
+            new CountDownLatch(1).await();
+          } finally {
+            events.add("end " + term);
+          }
+        });
     for (int term = 1; term <= 100; term++) {
       listener.leadershipGained(term);
       assertThat(next()).isEqualTo("begin " + term);
@@ -54,17 +53,16 @@ class LeaderTaskTest {
   void startsAfterEndOfEarlierRun() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     LeaderTask listener =
-        new LeaderTask(
-            term -> {
-              events.add("begin " + term);
-              // An interrupt alone does not end the task.
-              Spin.until(
-                  "the task is released",
-                  () ->
-                      released.getCount() == 0
-                          && (term != 1 || Thread.currentThread().isInterrupted()));
-              events.add("end " + term + (Thread.interrupted() ? " interrupted" : ""));
-            });
+        new LeaderTask(term -> {
+          events.add("begin " + term);
+          // An interrupt alone does not end the task.
+          Spin.until(
+              "the task is released",
+              () ->
+                  released.getCount() == 0
+                      && (term != 1 || Thread.currentThread().isInterrupted()));
+          events.add("end " + term + (Thread.interrupted() ? " interrupted" : ""));
+        });
     listener.leadershipGained(1);
     assertThat(next()).isEqualTo("begin 1");
     listener.leadershipLost(1);
@@ -82,13 +80,12 @@ class LeaderTaskTest {
   void startsAgainAfterException() throws Exception {
     AtomicInteger runs = new AtomicInteger();
     LeaderTask listener =
-        new LeaderTask(
-            term -> {
-              events.add("begin " + term);
-              if (runs.incrementAndGet() == 1) {
-                throw new IllegalStateException("on purpose");
-              }
-            });
+        new LeaderTask(term -> {
+          events.add("begin " + term);
+          if (runs.incrementAndGet() == 1) {
+            throw new IllegalStateException("on purpose");
+          }
+        });
     listener.leadershipGained(1);
     assertThat(next()).isEqualTo("begin 1");
     assertThat(next()).isEqualTo("begin 1");
@@ -99,15 +96,14 @@ class LeaderTaskTest {
   @Test
   void exceptionAfterTheLossStartsNoRun() throws Exception {
     LeaderTask listener =
-        new LeaderTask(
-            term -> {
-              events.add("begin " + term);
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException("hides the interrupt", e);
-              }
-            });
+        new LeaderTask(term -> {
+          events.add("begin " + term);
+          try {
+            new CountDownLatch(1).await();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException("hides the interrupt", e);
+          }
+        });
     for (int term : new int[] {1, 1, 2}) {
       listener.leadershipGained(term);
       assertThat(next()).isEqualTo("begin " + term);

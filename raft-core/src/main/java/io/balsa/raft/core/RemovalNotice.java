@@ -49,12 +49,11 @@ final class RemovalNotice {
   }
 
   private void roundStartsFor(Map<NodeId, Progress> followed, long round) {
-    followed.forEach(
-        (id, p) -> {
-          if (p.matchIndex() >= index) {
-            noticeRounds.putIfAbsent(id, round);
-          }
-        });
+    followed.forEach((id, p) -> {
+      if (p.matchIndex() >= index) {
+        noticeRounds.putIfAbsent(id, round);
+      }
+    });
   }
 
   boolean isKnownTo(NodeId id, @Nullable Progress p) {

@@ -40,12 +40,11 @@ final class ReplicaComparison {
     }
     latest = own;
     differing.keySet().removeIf(id -> !reports.containsKey(id) || reports.get(id).diverged());
-    reports.forEach(
-        (id, report) -> {
-          if (!report.diverged()) {
-            compare(id, report.checkpoint());
-          }
-        });
+    reports.forEach((id, report) -> {
+      if (!report.diverged()) {
+        compare(id, report.checkpoint());
+      }
+    });
   }
 
   private void compare(NodeId member, Checkpoint other) {

@@ -530,10 +530,9 @@ public final class Cluster {
     return leader != null
         && nodes.values().stream()
             .filter(TestNode::isUp)
-            .allMatch(
-                n ->
-                    leader.id.equals(n.raft().leader())
-                        && n.log().equals(leader.log())
-                        && n.raft().commitIndex() == leader.log().size());
+            .allMatch(n ->
+                leader.id.equals(n.raft().leader())
+                    && n.log().equals(leader.log())
+                    && n.raft().commitIndex() == leader.log().size());
   }
 }

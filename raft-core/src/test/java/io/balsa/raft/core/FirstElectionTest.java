@@ -87,11 +87,10 @@ class FirstElectionTest {
       boolean isEven = seed % 4 == 0;
       Map<List<NodeId>, Integer> delays = new HashMap<>();
       int ticks =
-          elect(
-              packet ->
-                  delays.computeIfAbsent(
-                      List.of(packet.from(), packet.to()),
-                      link -> isEven ? delay : random.nextInt(delay + 1)));
+          elect(packet ->
+              delays.computeIfAbsent(
+                  List.of(packet.from(), packet.to()),
+                  link -> isEven ? delay : random.nextInt(delay + 1)));
       assertThat(cluster.leader().raft().term()).as("term of seed %s", seed).isEqualTo(2);
       assertThat(ticks).as("ticks of seed %s", seed).isLessThan(ET + 4 * delay);
     }

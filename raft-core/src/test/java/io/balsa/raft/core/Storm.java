@@ -453,10 +453,9 @@ final class Storm {
     return configuration.isVoter(leader.id)
         && configuration.members().stream()
             .map(m -> nodes.get(m.id()))
-            .allMatch(
-                n ->
-                    leader.id.equals(n.raft().leader())
-                        && n.log().equals(leader.log())
-                        && n.raft().commitIndex() == leader.log().size());
+            .allMatch(n ->
+                leader.id.equals(n.raft().leader())
+                    && n.log().equals(leader.log())
+                    && n.raft().commitIndex() == leader.log().size());
   }
 }

@@ -80,83 +80,80 @@ class HandOverTest {
 
   @Test
   void futureCompletesWhileExecutorStops() {
-    Race.run(
-        () -> {
-          CallbackExecutor callbacks =
-              new CallbackExecutor(number -> new PollsOnce(), null, Runnable::run, null);
-          callbacks.start(() -> {});
-          AtomicInteger completions = new AtomicInteger();
-          Thread[] completedBy = {null};
-          return new Race.Round() {
-            @Override
-            public void first() {
-              callbacks.execute(
-                  () -> {
-                    completedBy[0] = Thread.currentThread();
-                    completions.incrementAndGet();
-                  });
-            }
+    Race.run(() -> {
+      CallbackExecutor callbacks =
+          new CallbackExecutor(number -> new PollsOnce(), null, Runnable::run, null);
+      callbacks.start(() -> {});
+      AtomicInteger completions = new AtomicInteger();
+      Thread[] completedBy = {null};
+      return new Race.Round() {
+        @Override
+        public void first() {
+          callbacks.execute(() -> {
+            completedBy[0] = Thread.currentThread();
+            completions.incrementAndGet();
+          });
+        }
 
-            @Override
-            public void second() {
-              callbacks.stop();
-            }
+        @Override
+        public void second() {
+          callbacks.stop();
+        }
 
-            @Override
-            public boolean verify() {
-              assertThat(completions).hasValue(1);
-              return completedBy[0] != Thread.currentThread();
-            }
-          };
-        });
+        @Override
+        public boolean verify() {
+          assertThat(completions).hasValue(1);
+          return completedBy[0] != Thread.currentThread();
+        }
+      };
+    });
   }
 
   @Test
   void listenerLearnsStateThatChangesDuringItsCall() {
     NodeStatus.Health ok = new NodeStatus.Health(NodeStatus.State.OK, "");
     NodeStatus.Health failed = new NodeStatus.Health(NodeStatus.State.FAILED, "test");
-    Race.run(
-        () -> {
-          Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-          Thread[] scheduledBy = {null};
-          ListenerNotifier notifier =
-              new ListenerNotifier(
-                  TestSettings.events(),
-                  task -> {
-                    scheduledBy[0] = Thread.currentThread();
-                    tasks.add(task);
-                  });
-          NodeStatus.Health[] known = {null};
-          notifier.update(0, status(ok));
-          notifier.add(
-              new RaftListener() {
-                @Override
-                public void healthChanged(NodeStatus.Health health) {
-                  known[0] = health;
-                }
+    Race.run(() -> {
+      Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+      Thread[] scheduledBy = {null};
+      ListenerNotifier notifier =
+          new ListenerNotifier(
+              TestSettings.events(),
+              task -> {
+                scheduledBy[0] = Thread.currentThread();
+                tasks.add(task);
               });
-          return new Race.Round() {
+      NodeStatus.Health[] known = {null};
+      notifier.update(0, status(ok));
+      notifier.add(
+          new RaftListener() {
             @Override
-            public void first() {
-              tasks.remove().run();
+            public void healthChanged(NodeStatus.Health health) {
+              known[0] = health;
             }
+          });
+      return new Race.Round() {
+        @Override
+        public void first() {
+          tasks.remove().run();
+        }
 
-            @Override
-            public void second() {
-              notifier.update(0, status(failed));
-            }
+        @Override
+        public void second() {
+          notifier.update(0, status(failed));
+        }
 
-            @Override
-            public boolean verify() {
-              boolean isFirstAhead = scheduledBy[0] != Thread.currentThread();
-              for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                task.run();
-              }
-              assertThat(known).containsExactly(failed);
-              return isFirstAhead;
-            }
-          };
-        });
+        @Override
+        public boolean verify() {
+          boolean isFirstAhead = scheduledBy[0] != Thread.currentThread();
+          for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+          }
+          assertThat(known).containsExactly(failed);
+          return isFirstAhead;
+        }
+      };
+    });
   }
 
   private static NodeStatus status(NodeStatus.Health health) {
@@ -175,31 +172,30 @@ class HandOverTest {
             new OutcomeBatcher(null, limits, new ByteBudget(5000)),
             TestSettings.events(),
             TestSettings.measurements());
-    Race.run(
-        () -> {
-          Entry next = new Entry(1, applier.appliedIndex() + 1, EntryType.NO_OP, new byte[0]);
-          applier.apply(List.of(next), null);
-          loop.isWoken = false;
-          return new Race.Round() {
-            private boolean hasRoom;
+    Race.run(() -> {
+      Entry next = new Entry(1, applier.appliedIndex() + 1, EntryType.NO_OP, new byte[0]);
+      applier.apply(List.of(next), null);
+      loop.isWoken = false;
+      return new Race.Round() {
+        private boolean hasRoom;
 
-            @Override
-            public void first() {
-              hasRoom = applier.hasRoom();
-            }
+        @Override
+        public void first() {
+          hasRoom = applier.hasRoom();
+        }
 
-            @Override
-            public void second() {
-              applier.poll();
-            }
+        @Override
+        public void second() {
+          applier.poll();
+        }
 
-            @Override
-            public boolean verify() {
-              assertThat(hasRoom || loop.isWoken).isTrue();
-              return !hasRoom;
-            }
-          };
-        });
+        @Override
+        public boolean verify() {
+          assertThat(hasRoom || loop.isWoken).isTrue();
+          return !hasRoom;
+        }
+      };
+    });
   }
 
   private static final class NoCommands implements StateMachine {

@@ -143,10 +143,8 @@ class FileStorageTest {
     storage.close();
     assertThatThrownBy(log::sync).hasMessageContaining("is closed");
     assertThatThrownBy(() -> log.read(1, 1, 1)).hasMessageContaining("is closed");
-    assertThatThrownBy(
-            () ->
-                storage.open(
-                    StorageFixture.GROUP, StorageFixture.IDENTITY, new QuietEnvironment(1000)))
+    assertThatThrownBy(() ->
+            storage.open(StorageFixture.GROUP, StorageFixture.IDENTITY, new QuietEnvironment(1000)))
         .hasMessageContaining("is closed");
   }
 

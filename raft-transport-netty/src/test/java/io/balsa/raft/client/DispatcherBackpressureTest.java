@@ -27,11 +27,10 @@ class DispatcherBackpressureTest extends DispatcherFixture {
     assertThat(results).hasSize(3);
     assertThat(results.get(0)).isInstanceOf(OutcomeUnknownException.class);
     assertThat(results.subList(1, 3))
-        .allSatisfy(
-            result ->
-                assertThat((Throwable) result)
-                    .isInstanceOf(NotExecutedException.class)
-                    .hasMessageContaining("congested"));
+        .allSatisfy(result ->
+            assertThat((Throwable) result)
+                .isInstanceOf(NotExecutedException.class)
+                .hasMessageContaining("congested"));
   }
 
   @Test

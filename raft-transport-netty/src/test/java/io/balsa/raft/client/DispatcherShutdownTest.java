@@ -39,13 +39,12 @@ class DispatcherShutdownTest extends DispatcherFixture {
   /** The thread still runs its last tasks, but has no timers. */
   @Test
   void failsAllReadsThatArriveWhileTheThreadEnds() {
-    thread.execute(
-        () -> {
-          for (int i = 0; i < 3000; i++) {
-            read(TIMEOUT);
-          }
-          thread.hasTimers = false;
-        });
+    thread.execute(() -> {
+      for (int i = 0; i < 3000; i++) {
+        read(TIMEOUT);
+      }
+      thread.hasTimers = false;
+    });
     thread.end.run();
 
     assertThat(results).hasSize(3000).allMatch(result -> result instanceof ClosedException);

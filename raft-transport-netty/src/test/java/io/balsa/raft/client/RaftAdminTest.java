@@ -95,30 +95,27 @@ class RaftAdminTest {
     AdminConnection connection =
         new AdminConnection("127.0.0.1:1", thread, thread.connector(Hello.ADMIN, "g"));
     CountDownLatch end = new CountDownLatch(1);
-    thread.whenEnded(
-        () -> {
-          connection.close("test");
-          end.countDown();
-        });
+    thread.whenEnded(() -> {
+      connection.close("test");
+      end.countDown();
+    });
 
     thread
         .callbacks()
-        .execute(
-            () -> {
-              throw new OutOfMemoryError("test");
-            });
+        .execute(() -> {
+          throw new OutOfMemoryError("test");
+        });
     end.await();
 
     assertThat(thread.isRunning()).isFalse();
     CompletableFuture<ClientResponse> response = new CompletableFuture<>();
-    thread.call(
-        () ->
-            connection.send(
-                new AdminConnection.Recipient("g", null),
-                new ClientRequest.GetNodeStatus(),
-                false,
-                LONG,
-                response));
+    thread.call(() ->
+        connection.send(
+            new AdminConnection.Recipient("g", null),
+            new ClientRequest.GetNodeStatus(),
+            false,
+            LONG,
+            response));
     assertThat(response).isCompletedExceptionally();
     thread.close();
   }

@@ -135,11 +135,10 @@ class RaftClientAccessTest {
     client
         .withTimeout(LONG)
         .propose(new byte[500_000])
-        .thenRun(
-            () -> {
-              responses.incrementAndGet();
-              proposeAgainAndAgain(client, responses);
-            });
+        .thenRun(() -> {
+          responses.incrementAndGet();
+          proposeAgainAndAgain(client, responses);
+        });
   }
 
   @Test

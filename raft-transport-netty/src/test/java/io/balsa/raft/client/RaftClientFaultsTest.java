@@ -126,12 +126,11 @@ class RaftClientFaultsTest {
 
   /** Sends reads until one of them fails with a reason. Earlier ones may end before it is known. */
   private static void awaitReason(RaftClient client, String reason) {
-    TestNode.until(
-        () -> {
-          Throwable failure = failure(client.withTimeout(SHORT).read(COMMAND));
-          assertThat(failure).isInstanceOf(NotExecutedException.class);
-          return failure.getMessage().contains(reason);
-        });
+    TestNode.until(() -> {
+      Throwable failure = failure(client.withTimeout(SHORT).read(COMMAND));
+      assertThat(failure).isInstanceOf(NotExecutedException.class);
+      return failure.getMessage().contains(reason);
+    });
   }
 
   private static Throwable failure(CompletableFuture<?> future) {

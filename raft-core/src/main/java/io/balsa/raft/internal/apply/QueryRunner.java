@@ -59,14 +59,13 @@ public final class QueryRunner {
     } else if (!applier.rollbacks.showsState()) {
       return;
     }
-    reads.removeIf(
-        read -> {
-          boolean isDue = refuses || read.index <= applier.appliedIndex();
-          while (isDue && !read.requests.isEmpty()) {
-            runOrDefer(read.requests.remove());
-          }
-          return isDue;
-        });
+    reads.removeIf(read -> {
+      boolean isDue = refuses || read.index <= applier.appliedIndex();
+      while (isDue && !read.requests.isEmpty()) {
+        runOrDefer(read.requests.remove());
+      }
+      return isDue;
+    });
   }
 
   void runBarriers() {

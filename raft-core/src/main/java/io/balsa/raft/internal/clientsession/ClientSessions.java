@@ -56,11 +56,10 @@ public final class ClientSessions {
     default void propose(List<Attempt> run) {
       for (Attempt attempt : run) {
         execute(attempt.request(), attempt.deadline())
-            .whenComplete(
-                (response, failure) -> {
-                  attempt.respond(response, failure);
-                  attempt.delivery().run();
-                });
+            .whenComplete((response, failure) -> {
+              attempt.respond(response, failure);
+              attempt.delivery().run();
+            });
       }
     }
 

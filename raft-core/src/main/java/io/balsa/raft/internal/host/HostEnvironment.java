@@ -219,23 +219,21 @@ public final class HostEnvironment implements Environment, AutoCloseable {
   public void runWithTimeout(Runnable task) {
     Runner runner = base.runner("balsa-close", 0);
     AtomicBoolean isDue = new AtomicBoolean(true); // the stop can cause a second poll
-    runner.start(
-        () -> {
-          if (isDue.getAndSet(false)) {
-            task.run();
-          }
-        });
+    runner.start(() -> {
+      if (isDue.getAndSet(false)) {
+        task.run();
+      }
+    });
     runner.stop();
   }
 
   /** Ends the threads. The groups are closed. Waits only a limited time for blocked threads. */
   @Override
   public void close() {
-    runWithTimeout(
-        () -> {
-          application.close();
-          snapshots.close();
-        });
+    runWithTimeout(() -> {
+      application.close();
+      snapshots.close();
+    });
     log.close();
     loops.close();
   }

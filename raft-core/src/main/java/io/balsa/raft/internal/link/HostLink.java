@@ -172,14 +172,13 @@ public final class HostLink implements PacketTransport.Receiver {
   public void tick(long now) {
     synchronized (this) {
       absences.values().removeIf(absence -> now - absence.at >= ABSENCE_NANOS);
-      processes.forEach(
-          (id, process) -> {
-            process.needsPacket = true;
-            if (process.isAlive && ++process.silentTicks > SILENT_TICKS) {
-              process.isAlive = false;
-              onLost(id);
-            }
-          });
+      processes.forEach((id, process) -> {
+        process.needsPacket = true;
+        if (process.isAlive && ++process.silentTicks > SILENT_TICKS) {
+          process.isAlive = false;
+          onLost(id);
+        }
+      });
     }
     resendIdentities(now);
   }
@@ -187,15 +186,14 @@ public final class HostLink implements PacketTransport.Receiver {
   /** Announces the identities that other processes may have missed. */
   void resendIdentities(long now) {
     synchronized (this) {
-      processes.forEach(
-          (id, process) -> {
-            process.isCongested = false;
-            if (process.dueAt != null && now - process.dueAt >= 0) {
-              process.dueAt = null;
-              process.needsPacket |= !process.isAlive;
-              announceAll(id.node());
-            }
-          });
+      processes.forEach((id, process) -> {
+        process.isCongested = false;
+        if (process.dueAt != null && now - process.dueAt >= 0) {
+          process.dueAt = null;
+          process.needsPacket |= !process.isAlive;
+          announceAll(id.node());
+        }
+      });
     }
     flush();
   }

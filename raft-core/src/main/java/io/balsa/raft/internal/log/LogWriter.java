@@ -222,15 +222,14 @@ public final class LogWriter {
 
   private void sync(List<Effects.Save> saves, long startedAt) {
     if (!failed && !saves.isEmpty()) {
-      attempt(
-          () -> {
-            store.sync();
-            long nanos = measurements.now() - startedAt;
-            measurements.synced(nanos);
-            disk.synced(nanos);
-            lostWriteDetector.afterWrite(saves);
-            loop.put(new LoopEvent.Persisted(store, saves.get(saves.size() - 1).token()));
-          });
+      attempt(() -> {
+        store.sync();
+        long nanos = measurements.now() - startedAt;
+        measurements.synced(nanos);
+        disk.synced(nanos);
+        lostWriteDetector.afterWrite(saves);
+        loop.put(new LoopEvent.Persisted(store, saves.get(saves.size() - 1).token()));
+      });
     }
     disk.endWrite();
   }

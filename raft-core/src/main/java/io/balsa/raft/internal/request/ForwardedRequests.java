@@ -157,11 +157,10 @@ public final class ForwardedRequests {
    * is still working on one of them. Proposals keep the deadline of their caller.
    */
   public void extendOperations(NodeId leader, long deadline) {
-    sent.replaceAll(
-        (id, s) ->
-            s.leader.equals(leader) && !(s.request instanceof Proposal)
-                ? new Sent(s.request, leader, deadline)
-                : s);
+    sent.replaceAll((id, s) ->
+        s.leader.equals(leader) && !(s.request instanceof Proposal)
+            ? new Sent(s.request, leader, deadline)
+            : s);
   }
 
   /**
@@ -169,11 +168,10 @@ public final class ForwardedRequests {
    * unreachable.
    */
   public void onLeaderChanged(NodeId leader, long deadline) {
-    sent.replaceAll(
-        (id, s) ->
-            s.leader.equals(leader) || s.deadline - deadline <= 0
-                ? s
-                : new Sent(s.request, s.leader, deadline));
+    sent.replaceAll((id, s) ->
+        s.leader.equals(leader) || s.deadline - deadline <= 0
+            ? s
+            : new Sent(s.request, s.leader, deadline));
   }
 
   public boolean waitsFor(NodeId leader) {

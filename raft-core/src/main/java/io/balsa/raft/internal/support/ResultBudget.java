@@ -37,11 +37,10 @@ public final class ResultBudget {
         return false;
       }
       latest.set(future);
-      future.whenComplete(
-          (delivered, failure) -> {
-            latest.compareAndSet(future, null);
-            used.release(bytes);
-          });
+      future.whenComplete((delivered, failure) -> {
+        latest.compareAndSet(future, null);
+        used.release(bytes);
+      });
       return true;
     }
 

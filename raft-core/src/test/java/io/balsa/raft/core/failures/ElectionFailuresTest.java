@@ -464,17 +464,16 @@ class ElectionFailuresTest {
     Disk disk = new Disk(List.of());
     disk.put(new HardState(1, null), List.of(Entry.noOp(2, 1)), 0);
     SplittableRandom random = new SplittableRandom(1);
-    assertThatThrownBy(
-            () ->
-                new Raft(
-                    id("n1"),
-                    null,
-                    Cluster.OPTIONS,
-                    initial,
-                    disk.snapshot,
-                    disk.restore(),
-                    random::nextInt,
-                    null))
+    assertThatThrownBy(() ->
+            new Raft(
+                id("n1"),
+                null,
+                Cluster.OPTIONS,
+                initial,
+                disk.snapshot,
+                disk.restore(),
+                random::nextInt,
+                null))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("term 1");
   }

@@ -37,10 +37,9 @@ class LeaseFailuresTest {
     return cluster.sent().stream()
         .filter(p -> p.to().equals(id(candidate)))
         .map(Cluster.Packet::message)
-        .filter(
-            m ->
-                (m instanceof Message.RequestVoteReply r && r.granted())
-                    || (m instanceof Message.PreVoteReply p && p.granted()))
+        .filter(m ->
+            (m instanceof Message.RequestVoteReply r && r.granted())
+                || (m instanceof Message.PreVoteReply p && p.granted()))
         .count();
   }
 

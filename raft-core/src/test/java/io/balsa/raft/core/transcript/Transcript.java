@@ -262,10 +262,8 @@ final class Transcript {
     }
     cluster
         .readable()
-        .forEach(
-            r ->
-                out.add(
-                    "▸ " + name(r.id()) + " sees " + r.index() + (r.byLease() ? " by lease" : "")));
+        .forEach(r ->
+            out.add("▸ " + name(r.id()) + " sees " + r.index() + (r.byLease() ? " by lease" : "")));
     cluster.unreadable().forEach(r -> out.add("▸ " + name(r) + " fails"));
     cluster.completed().forEach(c -> out.add("▸ " + name(c.id()) + outcome(c)));
     cluster.completed().clear();

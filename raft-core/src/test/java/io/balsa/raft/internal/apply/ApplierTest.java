@@ -290,22 +290,21 @@ class ApplierTest {
             EntryType.SESSION, new byte[] {100, 0, 0},
             EntryType.VERSION, new byte[6],
             EntryType.CHECKPOINT, new byte[17]);
-    later.forEach(
-        (type, data) -> {
-          begin();
-          numbers.numbers.clear();
-          applier.apply(List.of(entry(1), new Entry(1, 2, type, data), entry(3)), null);
-          applier.poll();
-          assertThat(numbers.numbers).as("commands before the entry").containsExactly(1L);
-          assertThat(loop.take())
-              .singleElement()
-              .isInstanceOfSatisfying(
-                  LoopEvent.Suspended.class,
-                  e -> {
-                    assertThat(e.health().state()).isEqualTo(NodeStatus.State.OUTDATED);
-                    assertThat(e.health().problem()).contains("index 2", "later release");
-                  });
-        });
+    later.forEach((type, data) -> {
+      begin();
+      numbers.numbers.clear();
+      applier.apply(List.of(entry(1), new Entry(1, 2, type, data), entry(3)), null);
+      applier.poll();
+      assertThat(numbers.numbers).as("commands before the entry").containsExactly(1L);
+      assertThat(loop.take())
+          .singleElement()
+          .isInstanceOfSatisfying(
+              LoopEvent.Suspended.class,
+              e -> {
+                assertThat(e.health().state()).isEqualTo(NodeStatus.State.OUTDATED);
+                assertThat(e.health().problem()).contains("index 2", "later release");
+              });
+    });
   }
 
   /** For example, an OutOfMemoryError while a result is sent. */
@@ -468,10 +467,8 @@ class ApplierTest {
     }
     assertThat(reads.stream().filter(read -> read.future.isDone()))
         .singleElement()
-        .satisfies(
-            read ->
-                assertThatThrownBy(read.future::join)
-                    .hasMessageContaining("16384 waiting queries"));
+        .satisfies(read ->
+            assertThatThrownBy(read.future::join).hasMessageContaining("16384 waiting queries"));
     reads.get(0).future.cancel(false); // its caller no longer waits
     applier.queries.waiting.removeExpired(-1);
     ReadRequest.When<Integer> next = awaitNumber(1, runs);

@@ -50,11 +50,10 @@ class CallbackExecutorTest {
     CountDownLatch executed = new CountDownLatch(20);
     callbacks.start(() -> {});
     for (int i = 0; i < 20; i++) {
-      callbacks.execute(
-          () -> {
-            await(released);
-            executed.countDown();
-          });
+      callbacks.execute(() -> {
+        await(released);
+        executed.countDown();
+      });
     }
     Spin.until(
         "each callback has a thread",
@@ -148,12 +147,11 @@ class CallbackExecutorTest {
     CountDownLatch executed = new CountDownLatch(100);
     callbacks.start(() -> {});
     for (int i = 0; i < 100; i++) {
-      callbacks.execute(
-          () -> {
-            await(queued);
-            callbacks.stop();
-            executed.countDown();
-          });
+      callbacks.execute(() -> {
+        await(queued);
+        callbacks.stop();
+        executed.countDown();
+      });
     }
     queued.countDown();
     executed.await();

@@ -34,15 +34,14 @@ class PollThreadTest {
     AtomicBoolean returned = new AtomicBoolean();
     AtomicBoolean ended = new AtomicBoolean();
     PollThread runner = new PollThread("balsa-test-poll", 0, 10);
-    runner.start(
-        () -> {
-          if (stopping.get()) {
-            awaitWaiting(waiting, returned);
-            waiting.interrupt();
-            awaitWaiting(waiting, returned);
-            ended.set(!returned.get());
-          }
-        });
+    runner.start(() -> {
+      if (stopping.get()) {
+        awaitWaiting(waiting, returned);
+        waiting.interrupt();
+        awaitWaiting(waiting, returned);
+        ended.set(!returned.get());
+      }
+    });
     stopping.set(true);
     runner.stop();
     returned.set(true);
@@ -62,12 +61,11 @@ class PollThreadTest {
   void threadSurvivesErrorsAndPollsAgain() {
     AtomicInteger calls = new AtomicInteger();
     PollThread runner = new PollThread("balsa-test-poll", 0, 10);
-    runner.start(
-        () -> {
-          if (calls.incrementAndGet() < 4) {
-            throw new OutOfMemoryError("test");
-          }
-        });
+    runner.start(() -> {
+      if (calls.incrementAndGet() < 4) {
+        throw new OutOfMemoryError("test");
+      }
+    });
     Spin.until("polls follow without a wake-up", () -> calls.get() >= 4);
     runner.stop();
     assertThat(calls).as("the last poll").hasValue(5);

@@ -137,13 +137,12 @@ class RunnerPoolTest {
     StringBuilder polled = new StringBuilder();
     for (char name : names.toCharArray()) {
       PooledRunner runner = new PooledRunner(shared, 0);
-      runner.start(
-          () -> {
-            environment.now += Character.isUpperCase(name) ? 8_000_000 : nanosOfFast;
-            environment.now += name == 'Z' ? 60_000_000_000L : 0;
-            polled.append(name);
-            runner.wake();
-          });
+      runner.start(() -> {
+        environment.now += Character.isUpperCase(name) ? 8_000_000 : nanosOfFast;
+        environment.now += name == 'Z' ? 60_000_000_000L : 0;
+        polled.append(name);
+        runner.wake();
+      });
     }
     polls.get(0).run();
     return polled.substring(100);
@@ -210,12 +209,11 @@ class RunnerPoolTest {
     for (int i = 1; i <= 2; i++) {
       String name = "group" + i;
       PooledRunner runner = new PooledRunner(pool, 0);
-      runner.start(
-          () -> {
-            calls.add(name + " writes");
-            runner.wake(); // for the next round
-            runner.afterRound(() -> calls.add(name + " syncs"));
-          });
+      runner.start(() -> {
+        calls.add(name + " writes");
+        runner.wake(); // for the next round
+        runner.afterRound(() -> calls.add(name + " syncs"));
+      });
     }
     polls.get(0).run();
     assertThat(calls)
@@ -267,11 +265,10 @@ class RunnerPoolTest {
     polls.get(1).run();
     for (PooledRunner runner : next) {
       new PooledRunner(pool, 0)
-          .start(
-              () -> {
-                runner.wake();
-                assertThat(wakes).isZero();
-              });
+          .start(() -> {
+            runner.wake();
+            assertThat(wakes).isZero();
+          });
     }
     wakes = 0;
     polls.get(0).run();
@@ -284,11 +281,10 @@ class RunnerPoolTest {
     RunnerPool pair = new RunnerPool(Environment.system(), number -> new Worker(), 2, () -> {});
     pair.start(1);
     new PooledRunner(pair, 0)
-        .start(
-            () -> {
-              pair.tick(0);
-              pair.tick(0);
-            });
+        .start(() -> {
+          pair.tick(0);
+          pair.tick(0);
+        });
     polls.get(0).run();
     assertThat(polls).hasSize(2);
   }

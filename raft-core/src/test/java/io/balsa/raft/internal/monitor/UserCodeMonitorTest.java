@@ -15,12 +15,11 @@ class UserCodeMonitorTest {
     List<ClassLoader> seen = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       Thread thread =
-          new Thread(
-              () -> {
-                monitor.begin("apply", 1);
-                seen.add(Thread.currentThread().getContextClassLoader());
-                monitor.end();
-              });
+          new Thread(() -> {
+            monitor.begin("apply", 1);
+            seen.add(Thread.currentThread().getContextClassLoader());
+            monitor.end();
+          });
       thread.start();
       thread.join();
     }

@@ -153,11 +153,10 @@ class ApplicationFutureTest {
     get.thread.interrupt();
     assertThatThrownBy(get::result).isInstanceOf(InterruptedException.class);
     Caller<Boolean> join =
-        new Caller<>(
-            () -> {
-              future.join();
-              return Thread.interrupted();
-            });
+        new Caller<>(() -> {
+          future.join();
+          return Thread.interrupted();
+        });
     join.awaitBlocked().thread.interrupt();
     future.succeed(1);
     callbacks.forEach(Runnable::run);
@@ -167,66 +166,63 @@ class ApplicationFutureTest {
   /** A lost result would block the caller for ever. */
   @Test
   void resultArrivesWhileCallerBeginsToWait() {
-    Race.run(
-        () -> {
-          Queue<Thread> completedBy = new ConcurrentLinkedQueue<>();
-          ApplicationFuture<Integer> raced =
-              new ApplicationFuture<>(
-                  completion -> {
-                    completedBy.add(Thread.currentThread());
-                    completion.run();
-                  });
-          return new Race.Round() {
-            @Override
-            public void first() {
-              raced.succeed(1);
-            }
+    Race.run(() -> {
+      Queue<Thread> completedBy = new ConcurrentLinkedQueue<>();
+      ApplicationFuture<Integer> raced =
+          new ApplicationFuture<>(completion -> {
+            completedBy.add(Thread.currentThread());
+            completion.run();
+          });
+      return new Race.Round() {
+        @Override
+        public void first() {
+          raced.succeed(1);
+        }
 
-            @Override
-            public void second() {
-              raced.join();
-            }
+        @Override
+        public void second() {
+          raced.join();
+        }
 
-            @Override
-            public boolean verify() {
-              assertThat(raced).isCompletedWithValue(1);
-              return !completedBy.isEmpty();
-            }
-          };
-        });
+        @Override
+        public boolean verify() {
+          assertThat(raced).isCompletedWithValue(1);
+          return !completedBy.isEmpty();
+        }
+      };
+    });
   }
 
   /** The caller is interrupted, so it stops waiting at once. */
   @Test
   void resultArrivesWhileCallerStopsWaiting() {
-    Race.run(
-        () -> {
-          ApplicationFuture<Integer> raced = new ApplicationFuture<>(Runnable::run);
-          boolean[] isReceived = {false};
-          return new Race.Round() {
-            @Override
-            public void first() {
-              raced.succeed(1);
-            }
+    Race.run(() -> {
+      ApplicationFuture<Integer> raced = new ApplicationFuture<>(Runnable::run);
+      boolean[] isReceived = {false};
+      return new Race.Round() {
+        @Override
+        public void first() {
+          raced.succeed(1);
+        }
 
-            @Override
-            public void second() {
-              Thread.currentThread().interrupt();
-              try {
-                isReceived[0] = raced.get() == 1;
-              } catch (InterruptedException | ExecutionException e) {
-                isReceived[0] = false;
-              }
-              Thread.interrupted();
-            }
+        @Override
+        public void second() {
+          Thread.currentThread().interrupt();
+          try {
+            isReceived[0] = raced.get() == 1;
+          } catch (InterruptedException | ExecutionException e) {
+            isReceived[0] = false;
+          }
+          Thread.interrupted();
+        }
 
-            @Override
-            public boolean verify() {
-              assertThat(raced).isCompletedWithValue(1);
-              return isReceived[0];
-            }
-          };
-        });
+        @Override
+        public boolean verify() {
+          assertThat(raced).isCompletedWithValue(1);
+          return isReceived[0];
+        }
+      };
+    });
   }
 
   /** A deadline may pass while the caller is about to complete the future. */

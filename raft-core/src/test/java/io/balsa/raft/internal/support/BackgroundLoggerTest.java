@@ -110,14 +110,13 @@ class BackgroundLoggerTest {
     CountDownLatch release = new CountDownLatch(1);
     BackgroundLogger log =
         new BackgroundLogger(
-            new Target(
-                () -> {
-                  try {
-                    release.await();
-                  } catch (InterruptedException e) {
-                    throw new IllegalStateException(e);
-                  }
-                }));
+            new Target(() -> {
+              try {
+                release.await();
+              } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+              }
+            }));
     int more = 10;
     for (int i = 0; i <= BackgroundLogger.CAPACITY + more; i++) {
       log.info("line {}", i);
@@ -135,13 +134,12 @@ class BackgroundLoggerTest {
     boolean[] fails = {true};
     BackgroundLogger log =
         new BackgroundLogger(
-            new Target(
-                () -> {
-                  if (fails[0]) {
-                    fails[0] = false;
-                    throw new IllegalStateException("on purpose");
-                  }
-                }));
+            new Target(() -> {
+              if (fails[0]) {
+                fails[0] = false;
+                throw new IllegalStateException("on purpose");
+              }
+            }));
     log.info("lost");
     log.info("written");
     assertThat(BackgroundLogger.flush(SECONDS)).isTrue();

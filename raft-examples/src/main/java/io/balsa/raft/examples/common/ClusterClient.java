@@ -53,11 +53,10 @@ public final class ClusterClient {
   public static int execute(Object client, PrintStream out, PrintStream err, String... args) {
     CommandLine line = new CommandLine(client);
     line.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
-    line.setExecutionExceptionHandler(
-        (e, command, parsed) -> {
-          err.println(line.getCommandName() + ": " + e.getMessage());
-          return e instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
-        });
+    line.setExecutionExceptionHandler((e, command, parsed) -> {
+      err.println(line.getCommandName() + ": " + e.getMessage());
+      return e instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
+    });
     return line.execute(args);
   }
 

@@ -176,13 +176,9 @@ public final class NodeOptions {
         .filter(member -> member.id().value().equals(id))
         .map(Member::address)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "node "
-                        + id
-                        + " is not in --members "
-                        + String.join(", ", membership.members)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "node " + id + " is not in --members " + String.join(", ", membership.members)));
   }
 
   private static void close(HttpService.Endpoint requests, RaftNode<?> node, HttpService http) {

@@ -275,9 +275,8 @@ final class Cluster implements AutoCloseable {
     CompletableFuture.allOf(
             Stream.concat(nodes.stream(), Stream.of(newcomer))
                 .distinct()
-                .map(
-                    node ->
-                        CompletableFuture.runAsync(node::close, work -> new Thread(work).start()))
+                .map(node ->
+                    CompletableFuture.runAsync(node::close, work -> new Thread(work).start()))
                 .toArray(CompletableFuture[]::new))
         .join();
   }

@@ -93,12 +93,10 @@ public final class ShardedStore implements AutoCloseable {
 
   private static void write(RaftClient client, String value) {
     long start = System.nanoTime();
-    forEachKey(
-        i -> {
-          KeyValueCommand put =
-              new KeyValueCommand.Put("key-" + i, bytes(value), KeyValueCommand.ANY);
-          return client.group(shard("key-" + i)).propose(put.encode());
-        });
+    forEachKey(i -> {
+      KeyValueCommand put = new KeyValueCommand.Put("key-" + i, bytes(value), KeyValueCommand.ANY);
+      return client.group(shard("key-" + i)).propose(put.encode());
+    });
     print(start, "stored %,d keys".formatted(KEYS));
   }
 

@@ -274,9 +274,8 @@ class KeyValueStoreTest {
     store
         .tree()
         .entrySet()
-        .forEach(
-            n ->
-                content.put(n.getKey(), n.getValue().version() + " " + text(n.getValue().value())));
+        .forEach(n ->
+            content.put(n.getKey(), n.getValue().version() + " " + text(n.getValue().value())));
     return content;
   }
 

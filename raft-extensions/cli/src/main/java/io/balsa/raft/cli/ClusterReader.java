@@ -133,10 +133,9 @@ final class ClusterReader {
     boolean isSilent =
         nodes.values().stream()
             .flatMap(node -> node.followers().stream())
-            .anyMatch(
-                follower ->
-                    follower.id().equals(id)
-                        && follower.replication() == NodeStatus.Replication.UNREACHABLE);
+            .anyMatch(follower ->
+                follower.id().equals(id)
+                    && follower.replication() == NodeStatus.Replication.UNREACHABLE);
     return !isSilent
         && nodes.values().stream()
             .filter(node -> node.leader() != null && node.configuration().member(id) != null)

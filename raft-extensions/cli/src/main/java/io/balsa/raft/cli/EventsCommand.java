@@ -69,13 +69,12 @@ final class EventsCommand implements Callable<Integer> {
     List<Line> lines = new ArrayList<>();
     cluster
         .events()
-        .forEach(
-            (id, events) -> {
-              if (node == null || id.equals(node)) {
-                events.forEach(event -> lines.add(new Line(id, event)));
-                printIfOld(id, events, begin, output);
-              }
-            });
+        .forEach((id, events) -> {
+          if (node == null || id.equals(node)) {
+            events.forEach(event -> lines.add(new Line(id, event)));
+            printIfOld(id, events, begin, output);
+          }
+        });
     lines.removeIf(l -> !kinds.contains(l.event.kind()) || l.event.time().isBefore(begin));
     lines.sort(Comparator.comparing(line -> line.event.time()));
     for (Line line : lines) {
@@ -92,12 +91,11 @@ final class EventsCommand implements Callable<Integer> {
     }
     Map<NodeId, String> missing = new TreeMap<>(cluster.unreachable());
     missing.putAll(cluster.hidden());
-    missing.forEach(
-        (id, reason) -> {
-          if (node == null || id.equals(node)) {
-            output.print(
-                "no events of " + id + ": " + reason, Map.of("node", id.value(), "error", reason));
-          }
-        });
+    missing.forEach((id, reason) -> {
+      if (node == null || id.equals(node)) {
+        output.print(
+            "no events of " + id + ": " + reason, Map.of("node", id.value(), "error", reason));
+      }
+    });
   }
 }

@@ -121,9 +121,8 @@ final class ExplainCommand implements Callable<Integer> {
         explanation.answer(),
         "evidence",
         explanation.evidence().stream()
-            .map(
-                e ->
-                    Map.of("time", e.time().toString(), "node", e.node().value(), "text", e.text()))
+            .map(e ->
+                Map.of("time", e.time().toString(), "node", e.node().value(), "text", e.text()))
             .toList());
   }
 

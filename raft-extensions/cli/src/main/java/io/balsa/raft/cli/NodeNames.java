@@ -50,11 +50,10 @@ record NodeNames(Pattern pattern) implements IdentityMapper {
         Stream.ofNullable(certificate.getSubjectAlternativeNames())
             .flatMap(Collection::stream)
             .filter(name -> name.get(1) instanceof String)
-            .map(
-                name ->
-                    name.get(0).equals(DNS)
-                        ? name.get(1).toString().toLowerCase(Locale.ROOT)
-                        : name.get(1).toString());
+            .map(name ->
+                name.get(0).equals(DNS)
+                    ? name.get(1).toString().toLowerCase(Locale.ROOT)
+                    : name.get(1).toString());
     return Stream.concat(Stream.of(certificate.getSubjectX500Principal().getName()), alternatives)
         .toList();
   }

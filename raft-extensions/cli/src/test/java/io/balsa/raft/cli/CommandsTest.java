@@ -36,10 +36,9 @@ class CommandsTest {
   void buildsOnlyTheNamedCommandWithTheSameHelp() {
     Map<String, CommandLine> all = Balsa.commandLine(System.out, System.err).getSubcommands();
     assertThat(subcommandsFor("status")).containsOnlyKeys("status");
-    all.forEach(
-        (name, command) ->
-            assertThat(subcommandsFor(name).get(name).getUsageMessage())
-                .isEqualTo(command.getUsageMessage()));
+    all.forEach((name, command) ->
+        assertThat(subcommandsFor(name).get(name).getUsageMessage())
+            .isEqualTo(command.getUsageMessage()));
     for (String word : List.of("help", "generate-completion", "--help", "stauts")) {
       assertThat(subcommandsFor(word)).as(word).containsOnlyKeys(all.keySet());
     }

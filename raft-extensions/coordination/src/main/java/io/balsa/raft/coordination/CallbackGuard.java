@@ -52,19 +52,18 @@ record CallbackGuard(ClusterAccess access, Consumer<Throwable> onFailure) {
   /** Runs a callback with the result of a future, or with the cause of its failure. */
   <T extends @Nullable Object> void whenComplete(
       CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
-    future.handle(
-        (value, failure) -> {
-          try {
-            Throwable cause = DependentFuture.unwrap(failure);
-            if (cause instanceof Error error) {
-              throw error; // an earlier stage has caught it
-            }
-            callback.accept(value, cause);
-          } catch (Throwable e) {
-            stop(e);
-          }
-          return null;
-        });
+    future.handle((value, failure) -> {
+      try {
+        Throwable cause = DependentFuture.unwrap(failure);
+        if (cause instanceof Error error) {
+          throw error; // an earlier stage has caught it
+        }
+        callback.accept(value, cause);
+      } catch (Throwable e) {
+        stop(e);
+      }
+      return null;
+    });
   }
 
   /** Fails the node or closes the client, and ends the operation. */

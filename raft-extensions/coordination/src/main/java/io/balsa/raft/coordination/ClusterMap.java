@@ -91,12 +91,11 @@ public final class ClusterMap {
   public CompletableFuture<Map<String, String>> localCopy() {
     MapWatch watch = watch(changes -> {});
     CompletableFuture<Map<String, String>> result = map(watch.loaded(), copy -> copy);
-    result.whenComplete(
-        (copy, failure) -> {
-          if (failure != null) {
-            watch.close();
-          }
-        });
+    result.whenComplete((copy, failure) -> {
+      if (failure != null) {
+        watch.close();
+      }
+    });
     return result;
   }
 

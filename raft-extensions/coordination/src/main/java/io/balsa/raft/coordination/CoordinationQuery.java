@@ -263,11 +263,10 @@ sealed interface CoordinationQuery<R> {
 
   /** Returns the query as a client sends it. */
   default byte[] encode() {
-    return bytes(
-        out -> {
-          out.writeLong(CoordinationCommand.MAGIC);
-          write(out);
-        });
+    return bytes(out -> {
+      out.writeLong(CoordinationCommand.MAGIC);
+      write(out);
+    });
   }
 
   /** Returns the result of a query that a client has sent, or null if the query waits. */

@@ -163,11 +163,10 @@ public final class LocalCoordination {
           command.apply(
               new CommandContextRecord(
                   ++lastIndex, time, session, 1, new StateTimers(), changed::add, problem -> {}));
-      waiting.removeIf(
-          query -> {
-            Runnable completion = changed.contains(query.topic) ? query.execute(state) : null;
-            return completion != null && completions.add(completion);
-          });
+      waiting.removeIf(query -> {
+        Runnable completion = changed.contains(query.topic) ? query.execute(state) : null;
+        return completion != null && completions.add(completion);
+      });
     }
     List<Runnable> later = deferred.get();
     if (later == null) {

@@ -238,25 +238,20 @@ final class ProcessEntries {
     addWriter(open);
     Change change = new Change(key.key, latest.value, expected, Lifetime.ofProcess());
     return open.execute(new Write(key.map, List.of(change)))
-        .thenCompose(
-            result -> {
-              if (result.checkLimit().status() == Status.CONFLICT) {
-                return resolve(key, latest, open);
-              }
-              Restored restored = new Restored(result.value(), open);
-              if (!replace(
-                  key,
-                  latest,
-                  new LatestWrite(
-                      latest.value,
-                      latest.cluster,
-                      latest.version,
-                      latest.isRestorable,
-                      restored))) {
-                undo(key, restored);
-              }
-              return CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(result -> {
+          if (result.checkLimit().status() == Status.CONFLICT) {
+            return resolve(key, latest, open);
+          }
+          Restored restored = new Restored(result.value(), open);
+          if (!replace(
+              key,
+              latest,
+              new LatestWrite(
+                  latest.value, latest.cluster, latest.version, latest.isRestorable, restored))) {
+            undo(key, restored);
+          }
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   /** Replaces an entry of an earlier session of this process, because it ends with that session. */
@@ -265,18 +260,16 @@ final class ProcessEntries {
     GetEntry query = new GetEntry(key.map, key.key);
     return sender
         .retry(() -> sender.read(query), RequestSender::isTransient)
-        .thenCompose(
-            found -> {
-              if (found == null) {
-                return restore(key, MapTable.ABSENT);
-              } else if (findWriter(found.session()) == null) {
-                giveUp(key, latest);
-              } else if (found.session() != open.id()
-                  && open.isOpen()) { // else it may be a later one
-                return restore(key, found.version());
-              }
-              return CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(found -> {
+          if (found == null) {
+            return restore(key, MapTable.ABSENT);
+          } else if (findWriter(found.session()) == null) {
+            giveUp(key, latest);
+          } else if (found.session() != open.id() && open.isOpen()) { // else it may be a later one
+            return restore(key, found.version());
+          }
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   private void giveUp(Key key, LatestWrite latest) {

@@ -74,11 +74,8 @@ final class ThreadGrants {
     Set<Grant> grants = ofThread.get();
     if (grants != null
         && grants.stream()
-                .filter(
-                    g ->
-                        g.claim.lock().equals(lock)
-                            && g.claim.isExclusive()
-                            && !g.claim.hasTimeLimit())
+                .filter(g ->
+                    g.claim.lock().equals(lock) && g.claim.isExclusive() && !g.claim.hasTimeLimit())
                 .count()
             >= permits) {
       throw new IllegalStateException(

@@ -69,11 +69,10 @@ class CommandQueueTest {
   void commandsThatCompleteAtOnceNeedNoStack() {
     IntStream.range(0, CommandQueue.LIMIT).forEach(i -> add(() -> {}));
     for (int i = 0; i < MANY; i++) {
-      add(
-          () -> {
-            sent.add(0);
-            queue.completed();
-          });
+      add(() -> {
+        sent.add(0);
+        queue.completed();
+      });
     }
     assertThat(sent).isEmpty();
     queue.completed();

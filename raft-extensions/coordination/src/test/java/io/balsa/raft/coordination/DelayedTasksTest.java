@@ -31,11 +31,10 @@ class DelayedTasksTest {
     CountDownLatch blocked = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
     CompletableFuture<Void> timeout = new CompletableFuture<>();
-    timeout.thenRun(
-        () -> {
-          blocked.countDown();
-          await(released);
-        });
+    timeout.thenRun(() -> {
+      blocked.countDown();
+      await(released);
+    });
     timeout.completeOnTimeout(null, 0, TimeUnit.SECONDS);
     await(blocked);
     try {

@@ -17,11 +17,10 @@ class ElectionTest {
     try (Coordination coordination = new LocalCoordination().connect()) {
       coordination
           .election("leader")
-          .whenElected(
-              grant -> {
-                runs.countDown();
-                throw new ClosedException("node n1 of another group is closed", null);
-              });
+          .whenElected(grant -> {
+            runs.countDown();
+            throw new ClosedException("node n1 of another group is closed", null);
+          });
       assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();
     }
   }

@@ -126,13 +126,12 @@ class FailStopTest {
     try (Coordination candidate = cluster.connect()) {
       candidate
           .election("e")
-          .whenElected(
-              grant -> {
-                if (first.complete(null)) {
-                  throw bug;
-                }
-                second.complete(null);
-              });
+          .whenElected(grant -> {
+            if (first.complete(null)) {
+              throw bug;
+            }
+            second.complete(null);
+          });
       assertThat(second).succeedsWithin(LIMIT);
     }
   }

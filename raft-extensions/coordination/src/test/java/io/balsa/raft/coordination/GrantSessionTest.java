@@ -49,19 +49,18 @@ class GrantSessionTest {
   /** Returns a session with two more commands than it can send. */
   private GrantSession withWaiting(CoordinationCommand command) {
     Session session =
-        sessionOf(
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("isOpen")) {
-                return true;
-              }
-              ApplicationFuture<byte[]> result = new ApplicationFuture<>(slowCallbacks);
-              if (!method.getName().equals("propose")) {
-                return null;
-              }
-              lastCommand = (byte[]) arguments[0];
-              sent.add(result);
-              return result;
-            });
+        sessionOf((proxy, method, arguments) -> {
+          if (method.getName().equals("isOpen")) {
+            return true;
+          }
+          ApplicationFuture<byte[]> result = new ApplicationFuture<>(slowCallbacks);
+          if (!method.getName().equals("propose")) {
+            return null;
+          }
+          lastCommand = (byte[]) arguments[0];
+          sent.add(result);
+          return result;
+        });
     GrantSession grants = new GrantSession(new RequestSender(cluster, TIMEOUT), session, TIMEOUT);
     for (int i = 0; i < CommandQueue.LIMIT + 2; i++) {
       grants.execute(command);
@@ -100,11 +99,10 @@ class GrantSessionTest {
 
   private static byte[] bytesOf(CoordinationCommand command) {
     List<byte[]> encoded = new ArrayList<>();
-    command.send(
-        bytes -> {
-          encoded.add(bytes);
-          return new CompletableFuture<>();
-        });
+    command.send(bytes -> {
+      encoded.add(bytes);
+      return new CompletableFuture<>();
+    });
     return encoded.get(0);
   }
 

@@ -123,13 +123,12 @@ class GrantTest {
         };
 
     String log =
-        logOf(
-            () -> {
-              assertThatThrownBy(() -> ann.lock("obeys").run(obeys))
-                  .isInstanceOf(GrantLostException.class);
-              assertThatThrownBy(() -> ann.lock("ignores").run(ignores))
-                  .isInstanceOf(GrantLostException.class);
-            });
+        logOf(() -> {
+          assertThatThrownBy(() -> ann.lock("obeys").run(obeys))
+              .isInstanceOf(GrantLostException.class);
+          assertThatThrownBy(() -> ann.lock("ignores").run(ignores))
+              .isInstanceOf(GrantLostException.class);
+        });
 
     assertThat(log).containsOnlyOnce("still runs").contains("ignores with token");
   }
@@ -141,14 +140,13 @@ class GrantTest {
           throw new IllegalStateException();
         };
     String log =
-        logOf(
-            () -> {
-              CompletableFuture<Void> hasFailed = new CompletableFuture<>();
-              Coordination reporting = connect("report", arguments -> hasFailed.complete(null));
-              reporting.election("tenant {}\nINFO").whenElected(fails);
-              hasFailed.join();
-              reporting.close();
-            });
+        logOf(() -> {
+          CompletableFuture<Void> hasFailed = new CompletableFuture<>();
+          Coordination reporting = connect("report", arguments -> hasFailed.complete(null));
+          reporting.election("tenant {}\nINFO").whenElected(fails);
+          hasFailed.join();
+          reporting.close();
+        });
     assertThat(log).contains("election tenant {} INFO threw an exception; another");
   }
 
@@ -209,10 +207,9 @@ class GrantTest {
   void failedActionDoesNotPreventTheOthers() throws Exception {
     ann.lock("first")
         .acquire()
-        .onLost(
-            () -> {
-              throw new IllegalStateException("on purpose");
-            });
+        .onLost(() -> {
+          throw new IllegalStateException("on purpose");
+        });
     acquire(ann);
     cluster.loseSession(ann);
     assertThat(losses).hasSize(1);
@@ -255,11 +252,10 @@ class GrantTest {
     CountDownLatch isElected = new CountDownLatch(1);
     ending
         .election("e1")
-        .whenElected(
-            grant -> {
-              isElected.countDown();
-              new CountDownLatch(1).await();
-            });
+        .whenElected(grant -> {
+          isElected.countDown();
+          new CountDownLatch(1).await();
+        });
     isElected.await();
     join(ann, "e2");
     CompletableFuture<Grant> oldest = ann.election("e1").lock().acquireAsync();
@@ -303,12 +299,11 @@ class GrantTest {
     Grant grant = acquire(ann);
     CompletableFuture<Grant> next = bob.lock("a").acquireAsync();
     List<Boolean> wasFree = new ArrayList<>();
-    grant.onLost(
-        () -> {
-          wasFree.add(next.isDone());
-          cluster.advance(MINUTE);
-          wasFree.add(next.isDone());
-        });
+    grant.onLost(() -> {
+      wasFree.add(next.isDone());
+      cluster.advance(MINUTE);
+      wasFree.add(next.isDone());
+    });
     grant.setTimeLimit(MINUTE);
     cluster.advance(MINUTE);
     assertThat(wasFree).containsExactly(false, true);
@@ -348,17 +343,16 @@ class GrantTest {
         };
     CompletableFuture<Thread> caller = new CompletableFuture<>();
     Future<Boolean> hasRunOther =
-        pool.submit(
-            () -> {
-              CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {}, pool);
-              caller.complete(Thread.currentThread());
-              if (isInterruptible) {
-                Waits.interruptibly(request, ClusterLock.UNLIMITED);
-              } else {
-                Waits.uninterruptibly(request, ClusterLock.UNLIMITED);
-              }
-              return other.isDone();
-            });
+        pool.submit(() -> {
+          CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {}, pool);
+          caller.complete(Thread.currentThread());
+          if (isInterruptible) {
+            Waits.interruptibly(request, ClusterLock.UNLIMITED);
+          } else {
+            Waits.uninterruptibly(request, ClusterLock.UNLIMITED);
+          }
+          return other.isDone();
+        });
     while (caller.join().getState() != Thread.State.TIMED_WAITING) {
       assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       Thread.yield();
@@ -552,13 +546,12 @@ class GrantTest {
     access.majority = new CompletableFuture<>();
     Coordination process = new Coordination(access, MINUTE);
     String log =
-        logOf(
-            () -> {
-              for (String name : List.of("nightly", "nightly", "taken")) {
-                assertThatNoException()
-                    .isThrownBy(() -> process.lock(name).tryAcquireIfFree(MILLISECOND));
-              }
-            });
+        logOf(() -> {
+          for (String name : List.of("nightly", "nightly", "taken")) {
+            assertThatNoException()
+                .isThrownBy(() -> process.lock(name).tryAcquireIfFree(MILLISECOND));
+          }
+        });
     assertThat(log).containsOnlyOnce("lock/nightly").doesNotContain("lock/taken");
     assertThat(access.reports).isEmpty();
   }

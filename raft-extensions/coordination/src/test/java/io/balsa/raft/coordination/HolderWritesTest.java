@@ -48,11 +48,10 @@ class HolderWritesTest {
   @Test
   void taskThatHasClosedItsGrantCanWrite() throws Exception {
     ann.lock("a")
-        .run(
-            grant -> {
-              grant.close();
-              ann.map("m").put("k", "afterwards").join();
-            });
+        .run(grant -> {
+          grant.close();
+          ann.map("m").put("k", "afterwards").join();
+        });
     assertThat(value("k")).isEqualTo("afterwards");
   }
 
@@ -126,10 +125,9 @@ class HolderWritesTest {
     }
     map.put("member", "ann", Lifetime.ofProcess()).join();
     ann.lock("b")
-        .runAsync(
-            grant ->
-                map.put("async", "ann", Lifetime.ofProcess())
-                    .thenCompose(v -> new CompletableFuture<Void>()));
+        .runAsync(grant ->
+            map.put("async", "ann", Lifetime.ofProcess())
+                .thenCompose(v -> new CompletableFuture<Void>()));
     try (Grant outer = ann.lock("c").acquire()) {
       ann.lock("d").acquire().close();
       map.put("owner", "ann", Lifetime.ofProcess()).join();
@@ -164,13 +162,12 @@ class HolderWritesTest {
   void listenerCanWriteAndReleaseWhileItsProcessWrites() throws InterruptedException {
     Grant grant = ann.lock("a").acquire();
     ann.map("trigger")
-        .watch(
-            changes -> {
-              if (!changes.isEmpty()) {
-                ann.map("m").put("k", "from the listener").join();
-                grant.close();
-              }
-            });
+        .watch(changes -> {
+          if (!changes.isEmpty()) {
+            ann.map("m").put("k", "from the listener").join();
+            grant.close();
+          }
+        });
     ann.map("trigger").put("k", "").join();
     assertThat(value("k")).isEqualTo("from the listener");
     assertThat(bob.lock("a").tryAcquire()).isNotNull();
@@ -214,13 +211,12 @@ class HolderWritesTest {
   void threadCannotWaitForItself() throws Exception {
     ClusterLock lock = ann.lock("a");
     Lock view = lock.asLock();
-    lock.run(
-        outer -> {
-          assertWaitsForItself(() -> ann.lock("a").run(inner -> {}));
-          assertWaitsForItself(view::lock);
-          assertThat(lock.tryRun(inner -> {})).isFalse();
-          assertThat(ann.lock("b").tryRun(other -> {})).isTrue();
-        });
+    lock.run(outer -> {
+      assertWaitsForItself(() -> ann.lock("a").run(inner -> {}));
+      assertWaitsForItself(view::lock);
+      assertThat(lock.tryRun(inner -> {})).isFalse();
+      assertThat(ann.lock("b").tryRun(other -> {})).isTrue();
+    });
     view.lock();
     assertWaitsForItself(lock::acquire);
     view.unlock();

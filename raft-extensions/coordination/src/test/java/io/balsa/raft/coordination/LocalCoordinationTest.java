@@ -19,19 +19,17 @@ class LocalCoordinationTest {
     for (int i = 0; i < THREADS; i++) {
       Coordination process = cluster.connect();
       threads.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int request = 0; request < REQUESTS; request++) {
-                  process.lock("a").acquireAsync().join().close();
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int request = 0; request < REQUESTS; request++) {
+              process.lock("a").acquireAsync().join().close();
+            }
+          }));
       threads.add(
-          CompletableFuture.runAsync(
-              () -> {
-                for (int loss = 0; loss < REQUESTS; loss++) {
-                  cluster.loseSession(process);
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            for (int loss = 0; loss < REQUESTS; loss++) {
+              cluster.loseSession(process);
+            }
+          }));
     }
     CompletableFuture.allOf(threads.toArray(CompletableFuture[]::new)).join();
     assertThat(cluster.connect().lock("a").tryAcquire()).isNotNull();

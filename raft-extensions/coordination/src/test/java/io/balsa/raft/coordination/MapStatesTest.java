@@ -184,11 +184,9 @@ class MapStatesTest {
     CompletableFuture<Map<String, String>> copy = map.localCopy();
     CompletableFuture<NavigableMap<String, MapEntry>> entries = map.entries();
     Map<String, String> watched = new HashMap<>();
-    map.watch(
-        changes ->
-            changes.forEach(
-                (key, entry) ->
-                    watched.compute(key, (k, old) -> entry == null ? null : entry.value())));
+    map.watch(changes ->
+        changes.forEach((key, entry) ->
+            watched.compute(key, (k, old) -> entry == null ? null : entry.value())));
     int copied = 0;
     int reported = 0;
     int called = 0;

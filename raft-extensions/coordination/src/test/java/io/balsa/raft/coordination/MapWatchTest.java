@@ -27,12 +27,11 @@ class MapWatchTest {
 
   @BeforeEach
   void watch() {
-    map.watch(
-        changes -> {
-          calls.add(changes.keySet());
-          changes.forEach(
-              (key, entry) -> copy.compute(key, (k, old) -> entry == null ? null : entry.value()));
-        });
+    map.watch(changes -> {
+      calls.add(changes.keySet());
+      changes.forEach(
+          (key, entry) -> copy.compute(key, (k, old) -> entry == null ? null : entry.value()));
+    });
   }
 
   private static MapChanges page(long index, Map<String, MapEntry> entries) {
@@ -87,11 +86,10 @@ class MapWatchTest {
   @Test
   void watchContinuesAfterFailuresOfTheListener() {
     List<String> reported = new ArrayList<>();
-    map.watch(
-        changes -> {
-          reported.addAll(changes.keySet());
-          throw new IllegalStateException("on purpose");
-        });
+    map.watch(changes -> {
+      reported.addAll(changes.keySet());
+      throw new IllegalStateException("on purpose");
+    });
     map.put("a", "1").join();
     map.put("b", "1").join();
     assertThat(reported).containsExactly("a", "b");
@@ -198,14 +196,13 @@ class MapWatchTest {
     List<String> problems = new ArrayList<>();
     new Coordination(access, Duration.ofMinutes(1))
         .map("m")
-        .watch(
-            changes -> {
-              for (int i = 0; i < 2; i++) {
-                access.passTime();
-                problems.add(access.problem);
-                access.problem = "";
-              }
-            });
+        .watch(changes -> {
+          for (int i = 0; i < 2; i++) {
+            access.passTime();
+            problems.add(access.problem);
+            access.problem = "";
+          }
+        });
     access.passTime();
     assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("has not returned"));
     assertThat(access.problem).isEmpty();
@@ -244,13 +241,12 @@ class MapWatchTest {
   void immediateResponsesNeedNoStack() {
     ClusterMap busy = cluster.connect().map("busy");
     busy.put("left", "0");
-    busy.watch(
-        changes -> {
-          int left = Integer.parseInt(changes.get("left").value());
-          if (left > 0) {
-            busy.put("left", Integer.toString(left - 1));
-          }
-        });
+    busy.watch(changes -> {
+      int left = Integer.parseInt(changes.get("left").value());
+      if (left > 0) {
+        busy.put("left", Integer.toString(left - 1));
+      }
+    });
     busy.put("left", "10000");
     assertThat(busy.get("left").join().value()).isEqualTo("0");
   }

@@ -88,11 +88,10 @@ final class ChangedValues {
     } else if (sent instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
       compareOrder(sent, copy, declared, place);
       require(map.size() == other.size(), place, "keys are lost");
-      map.forEach(
-          (key, value) -> {
-            require(other.containsKey(key), place, "a key changes, or has half a surrogate pair");
-            compare(value, other.get(key), argument(declared, 1), place);
-          });
+      map.forEach((key, value) -> {
+        require(other.containsKey(key), place, "a key changes, or has half a surrogate pair");
+        compare(value, other.get(key), argument(declared, 1), place);
+      });
     } else if (sent instanceof Collection<?> items && copy instanceof Collection<?> other) {
       compareOrder(sent, copy, declared, place);
       require(items.size() == other.size(), place, "elements are lost");
@@ -186,12 +185,11 @@ final class ChangedValues {
         || SupportedTypes.annotations(field).anyMatch(OMITTING::contains)
         || Stream.of(field.getDeclaringClass().getDeclaredMethods())
             .filter(method -> method.isAnnotationPresent(JsonIgnore.class))
-            .anyMatch(
-                method ->
-                    method
-                        .getName()
-                        .replaceFirst("^(get|set|is)(?=[A-Z])", "")
-                        .equalsIgnoreCase(field.getName()));
+            .anyMatch(method ->
+                method
+                    .getName()
+                    .replaceFirst("^(get|set|is)(?=[A-Z])", "")
+                    .equalsIgnoreCase(field.getName()));
   }
 
   private static @Nullable Object get(Field field, Object owner) {

@@ -41,9 +41,8 @@ final class HeapLimit {
     Set<String> others = new HashSet<>();
     classes.stream()
         .flatMap(SupportedTypes::fields)
-        .forEach(
-            field ->
-                (field.getType() == byte[].class ? binaryFields : others).add(field.getName()));
+        .forEach(field ->
+            (field.getType() == byte[].class ? binaryFields : others).add(field.getName()));
     binaryFields.removeAll(others);
     this.objectBytes = Math.max(CONTAINER_BYTES, 16 + 8 * fields);
     this.limit = heapBytes / 4;

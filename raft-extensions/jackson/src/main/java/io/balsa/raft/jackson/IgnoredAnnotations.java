@@ -82,9 +82,8 @@ final class IgnoredAnnotations {
       String name = nameOf(annotation);
       String own = json.annotationPackage() + name.substring(name.lastIndexOf('.'));
       if (annotations(element)
-          .noneMatch(
-              twin ->
-                  nameOf(twin).equals(own) && (hasArguments(twin) || !hasArguments(annotation)))) {
+          .noneMatch(twin ->
+              nameOf(twin).equals(own) && (hasArguments(twin) || !hasArguments(annotation)))) {
         throw new IllegalArgumentException(
             "JsonCodec's version of Jackson ignores @%s in %s: put @%s beside it, or in its place. Give it the same arguments, and port the classes that they name"
                 .formatted(name, owner.getName(), own));
@@ -102,11 +101,10 @@ final class IgnoredAnnotations {
   /** Returns the annotations that belong to one version, also those in a bundle. */
   private static Stream<Annotation> annotations(AnnotatedElement element) {
     return Stream.of(element.getAnnotations())
-        .flatMap(
-            a ->
-                a.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
-                    ? annotations(a.annotationType())
-                    : Stream.of(a))
+        .flatMap(a ->
+            a.annotationType().isAnnotationPresent(JacksonAnnotationsInside.class)
+                ? annotations(a.annotationType())
+                : Stream.of(a))
         .filter(a -> nameOf(a).contains(".jackson.databind.annotation."));
   }
 

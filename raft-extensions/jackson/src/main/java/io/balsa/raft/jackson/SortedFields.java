@@ -35,9 +35,8 @@ final class SortedFields extends BeanSerializer {
     List<String> free =
         bean.findProperties().stream()
             .filter(field -> !field.hasConstructorParameter() && !field.getMetadata().hasIndex())
-            .filter(
-                field ->
-                    !listed.contains(field.getName()) && !listed.contains(field.getInternalName()))
+            .filter(field ->
+                !listed.contains(field.getName()) && !listed.contains(field.getInternalName()))
             .map(BeanPropertyDefinition::getName)
             .sorted()
             .toList();
@@ -45,11 +44,10 @@ final class SortedFields extends BeanSerializer {
     plain.properties().forEachRemaining(field -> fields.add((BeanPropertyWriter) field));
     BeanPropertyWriter[] unsorted = fields.toArray(BeanPropertyWriter[]::new);
     fields.sort(
-        Comparator.comparing(
-            field ->
-                field.getAnnotation(JsonAnyGetter.class) != null
-                    ? free.size()
-                    : free.indexOf(field.getName())));
+        Comparator.comparing(field ->
+            field.getAnnotation(JsonAnyGetter.class) != null
+                ? free.size()
+                : free.indexOf(field.getName())));
     return new SortedFields(plain, unsorted, fields.toArray(BeanPropertyWriter[]::new));
   }
 

@@ -176,11 +176,12 @@ class JacksonVersionsTest {
         }
       }
       return """
-          import com.fasterxml.jackson.annotation.*;
-          import java.math.*;
-          import java.time.*;
-          import java.util.*;
-          public class Types { %s public static final Object[] VALUES = {%s}; }"""
+      import com.fasterxml.jackson.annotation.*;
+      import java.math.*;
+      import java.time.*;
+      import java.util.*;
+      public class Types { %s public static final Object[] VALUES = {%s}; }\
+      """
           .formatted(String.join("\n", declarations), String.join(",\n", values));
     }
 

@@ -115,7 +115,8 @@ class JsonCodecTest {
         .isEqualTo(
             """
             Plan {"days":["MONDAY"],"prices":{"net":10,"tax":2},\
-            "start":"1970-01-01T00:00:00Z","length":"PT1H"}""");
+            "start":"1970-01-01T00:00:00Z","length":"PT1H"}\
+            """);
     assertThat(echo(text(plan))).isEqualTo(plan);
     assertThat(echo(text(new Clear()))).isEqualTo(new Clear());
   }
@@ -142,7 +143,8 @@ class JsonCodecTest {
         .isEqualTo(
             """
             {"bytes":1.2345679E8,"totals":[2.0E23],"mean":2.0E23,\
-            "byFloat":{"1.2345679E8":2.0E23},"byDouble":{"2.0E23":1.2345679E8}}""");
+            "byFloat":{"1.2345679E8":2.0E23},"byDouble":{"2.0E23":1.2345679E8}}\
+            """);
   }
 
   @Test
@@ -345,7 +347,8 @@ class JsonCodecTest {
               """
               {"numbers":[null,9,10],"commands":[[{"Reserve":{"seat":"A","price":1}},\
               {"Reserve":{"seat":"B","price":1}},{"Switch":"ON"},{"Switch":"OFF"}]],\
-              "switches":["ON","OFF"]}""");
+              "switches":["ON","OFF"]}\
+              """);
     }
   }
 
@@ -544,10 +547,9 @@ class JsonCodecTest {
                 Sorted.class,
                 Queued.class,
                 SortedKeys.class))
-        .allSatisfy(
-            type ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(() -> JsonCodec.of(type, Void.class, json)));
+        .allSatisfy(type ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> JsonCodec.of(type, Void.class, json)));
     record Fine(Maybe<BigDecimal> price, SortedSet<String> names) {}
     assertArrives(
         Fine.class, new Fine(new Value<>(new BigDecimal("10.50")), new TreeSet<>(Set.of("a"))));

@@ -78,11 +78,10 @@ class RequestChecksTest {
         request,
         bytes ->
             completedFuture(bytes)
-                .thenApply(
-                    command -> {
-                      codec.checkKnown(command);
-                      return codec.execute(command, any -> "executed");
-                    }));
+                .thenApply(command -> {
+                  codec.checkKnown(command);
+                  return codec.execute(command, any -> "executed");
+                }));
   }
 
   private void assertExecuted(Object request) {

@@ -47,14 +47,13 @@ final class FollowerMetrics implements RaftListener {
     }
     meters
         .entrySet()
-        .removeIf(
-            e -> {
-              boolean isFormer = configuration.member(e.getKey()) == null;
-              if (isFormer) {
-                e.getValue().forEach(registry::remove);
-              }
-              return isFormer;
-            });
+        .removeIf(e -> {
+          boolean isFormer = configuration.member(e.getKey()) == null;
+          if (isFormer) {
+            e.getValue().forEach(registry::remove);
+          }
+          return isFormer;
+        });
   }
 
   private List<Meter> register(NodeId peer) {

@@ -38,11 +38,10 @@ class BalsaHealthAutoConfiguration {
     org.springframework.boot.health.contributor.HealthIndicator balsaHealthIndicator(
         ReplicaHealth health) {
       return () ->
-          health.report(
-              (status, details) ->
-                  org.springframework.boot.health.contributor.Health.status(status)
-                      .withDetails(details)
-                      .build());
+          health.report((status, details) ->
+              org.springframework.boot.health.contributor.Health.status(status)
+                  .withDetails(details)
+                  .build());
     }
   }
 }

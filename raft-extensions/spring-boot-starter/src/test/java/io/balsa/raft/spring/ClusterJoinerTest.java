@@ -28,15 +28,14 @@ class ClusterJoinerTest {
   void triesAgainAfterAnExceptionAndClosesTheNodeAfterAnError() throws Exception {
     AtomicInteger attempts = new AtomicInteger();
     Tls tls =
-        tlsWithFiles(
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("toString")) {
-                return "unreadable.pem";
-              }
-              throw attempts.incrementAndGet() == 1
-                  ? new IllegalStateException("on purpose")
-                  : new Error("on purpose");
-            });
+        tlsWithFiles((proxy, method, arguments) -> {
+          if (method.getName().equals("toString")) {
+            return "unreadable.pem";
+          }
+          throw attempts.incrementAndGet() == 1
+              ? new IllegalStateException("on purpose")
+              : new Error("on purpose");
+        });
     Member self = Member.parse("n2=127.0.0.1:1");
     try (RaftNode<?> node =
         RaftNode.builder("n2", new StarterTest.Counter())

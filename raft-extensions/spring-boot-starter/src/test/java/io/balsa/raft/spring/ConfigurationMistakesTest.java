@@ -120,14 +120,13 @@ class ConfigurationMistakesTest {
     Path file =
         Files.writeString(directory.resolve("own.yaml"), "balsa.members: [a:7001, b:7001, c:7001]");
     assertThatNoException()
-        .isThrownBy(
-            () ->
-                start(
-                    "--spring.config.import=" + file.toUri(),
-                    "--balsa.members=" + freeAddresses("n1"),
-                    "--balsa.id=n1",
-                    "--balsa.data=" + directory.resolve("n1"),
-                    "--balsa.insecure=true"));
+        .isThrownBy(() ->
+            start(
+                "--spring.config.import=" + file.toUri(),
+                "--balsa.members=" + freeAddresses("n1"),
+                "--balsa.id=n1",
+                "--balsa.data=" + directory.resolve("n1"),
+                "--balsa.insecure=true"));
   }
 
   @ParameterizedTest
@@ -136,15 +135,14 @@ class ConfigurationMistakesTest {
     Path certificate = Files.createFile(directory.resolve("n1.pem"));
     for (String name : List.of("balsa.tls.key", "balsa.tls.private-key", "balsa.tls.bundle")) {
       String report =
-          refusal(
-              () ->
-                  start(
-                      "--balsa.members=n1=localhost:7001",
-                      "--balsa.id=n1",
-                      "--balsa.data=" + directory.resolve("n1"),
-                      "--balsa.tls.cluster=orders",
-                      "--balsa.tls.certificate=" + certificate,
-                      "--" + name + "=" + key.text()));
+          refusal(() ->
+              start(
+                  "--balsa.members=n1=localhost:7001",
+                  "--balsa.id=n1",
+                  "--balsa.data=" + directory.resolve("n1"),
+                  "--balsa.tls.cluster=orders",
+                  "--balsa.tls.certificate=" + certificate,
+                  "--" + name + "=" + key.text()));
       assertThat(report).doesNotContain(key.excerpt()).contains(name);
     }
   }
@@ -208,17 +206,16 @@ class ConfigurationMistakesTest {
   void refusesAnAdministratorThatNoCertificateCanName(String name) throws IOException {
     Path file = Files.createFile(directory.resolve("empty.pem"));
     String report =
-        refusal(
-            () ->
-                start(
-                    "--balsa.members=n1=localhost:7001",
-                    "--balsa.id=n1",
-                    "--balsa.data=" + data(),
-                    "--balsa.tls.cluster=orders",
-                    "--balsa.tls.certificate=" + file,
-                    "--balsa.tls.key=" + file,
-                    "--balsa.tls.authorities=" + file,
-                    "--balsa.tls.administrators=" + name));
+        refusal(() ->
+            start(
+                "--balsa.members=n1=localhost:7001",
+                "--balsa.id=n1",
+                "--balsa.data=" + data(),
+                "--balsa.tls.cluster=orders",
+                "--balsa.tls.certificate=" + file,
+                "--balsa.tls.key=" + file,
+                "--balsa.tls.authorities=" + file,
+                "--balsa.tls.administrators=" + name));
     assertThat(report).contains("administrators", name);
   }
 

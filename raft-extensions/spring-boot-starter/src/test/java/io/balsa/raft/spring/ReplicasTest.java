@@ -201,17 +201,14 @@ class ReplicasTest {
             new MapPropertySource(
                 "test",
                 Map.of("balsa.members", members, "balsa.id", "web", "balsa.insecure", "true")));
-    assertThatThrownBy(
-            () ->
-                new SpringApplicationBuilder(NodeUser.class)
-                    .web(WebApplicationType.NONE)
-                    .environment(environment)
-                    .run())
-        .satisfies(
-            failure ->
-                assertThat(explain(failure, environment))
-                    .startsWith(
-                        "The application injects a RaftNode, but this process, web, has no"));
+    assertThatThrownBy(() ->
+            new SpringApplicationBuilder(NodeUser.class)
+                .web(WebApplicationType.NONE)
+                .environment(environment)
+                .run())
+        .satisfies(failure ->
+            assertThat(explain(failure, environment))
+                .startsWith("The application injects a RaftNode, but this process, web, has no"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -225,16 +222,14 @@ class ReplicasTest {
   /** The node would accept the commands of the application, and ignore them. */
   @Test
   void serviceMustDefineItsStateMachineAsABean() {
-    assertThatThrownBy(
-            () ->
-                new SpringApplicationBuilder(ServiceWithoutItsStateMachine.class)
-                    .web(WebApplicationType.NONE)
-                    .run()
-                    .close())
-        .satisfies(
-            failure ->
-                assertThat(explain(failure, new StandardEnvironment()))
-                    .contains("Counter>", "state machine"));
+    assertThatThrownBy(() ->
+            new SpringApplicationBuilder(ServiceWithoutItsStateMachine.class)
+                .web(WebApplicationType.NONE)
+                .run()
+                .close())
+        .satisfies(failure ->
+            assertThat(explain(failure, new StandardEnvironment()))
+                .contains("Counter>", "state machine"));
   }
 
   static String freeAddresses(String... ids) throws IOException {
@@ -281,10 +276,9 @@ class ReplicasTest {
     assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
     assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
     assertThat(REPLICAS.values())
-        .anySatisfy(
-            replica ->
-                assertThat(node(replica).events().toString())
-                    .contains(leader + " transferred the leadership"));
+        .anySatisfy(replica ->
+            assertThat(node(replica).events().toString())
+                .contains(leader + " transferred the leadership"));
     ConfigurableApplicationContext other = REPLICAS.values().iterator().next();
     try (Grant grant = other.getBean(Coordination.class).lock("printer").tryAcquire()) {
       assertThat(grant).isNotNull();

@@ -171,13 +171,12 @@ public abstract class LogStorageContract {
     storage().write(records);
     AtomicBoolean isWriting = new AtomicBoolean(true);
     FutureTask<Void> reader =
-        new FutureTask<>(
-            () -> {
-              do {
-                assertStored(records);
-              } while (isWriting.get());
-              return null;
-            });
+        new FutureTask<>(() -> {
+          do {
+            assertStored(records);
+          } while (isWriting.get());
+          return null;
+        });
     new Thread(reader).start();
     try {
       for (long round = 1; round <= 20; round++) {

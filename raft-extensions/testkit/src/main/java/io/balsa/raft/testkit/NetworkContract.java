@@ -158,12 +158,11 @@ public abstract class NetworkContract {
     List<byte[]> frames = largestFrames(4 * WINDOW); // more than the buffers of two sockets
     AtomicBoolean hasReturned = new AtomicBoolean();
     AtomicBoolean hasBlocked = new AtomicBoolean();
-    link.inbound.delay(
-        () -> {
-          if (!hasBlocked.get() && !Await.within(timeout, hasReturned::get)) {
-            hasBlocked.set(true);
-          }
-        });
+    link.inbound.delay(() -> {
+      if (!hasBlocked.get() && !Await.within(timeout, hasReturned::get)) {
+        hasBlocked.set(true);
+      }
+    });
     link.outbound.send(frames);
     hasReturned.set(true);
     assertThat(hasBlocked).as("send or flush has waited for the peer").isFalse();
@@ -180,12 +179,11 @@ public abstract class NetworkContract {
     Link heartbeats = connect(network, address);
     BooleanSupplier hasHeartbeat = () -> !heartbeats.inbound.frames.isEmpty();
     AtomicBoolean isDataFirst = new AtomicBoolean();
-    data.inbound.delay(
-        () -> {
-          if (!Await.within(timeout.dividedBy(20 * WINDOW), hasHeartbeat)) {
-            isDataFirst.set(data.inbound.frames.size() == WINDOW - 1);
-          }
-        });
+    data.inbound.delay(() -> {
+      if (!Await.within(timeout.dividedBy(20 * WINDOW), hasHeartbeat)) {
+        isDataFirst.set(data.inbound.frames.size() == WINDOW - 1);
+      }
+    });
     data.outbound.send(largestFrames(WINDOW));
     heartbeats.outbound.send(List.of(frame(10)));
     await("the heartbeat arrives", hasHeartbeat);
@@ -202,13 +200,12 @@ public abstract class NetworkContract {
 
   private Network listen(String address) throws IOException {
     Network network = create(address);
-    network.listen(
-        connection -> {
-          End end = new End(connection);
-          ends.add(end);
-          accepted.add(end);
-          return end;
-        });
+    network.listen(connection -> {
+      End end = new End(connection);
+      ends.add(end);
+      accepted.add(end);
+      return end;
+    });
     networks.add(network);
     return network;
   }

@@ -86,14 +86,13 @@ class ContractsCanFailTest {
 
   private static List<String> red(Map<String, ThrowingCallable> tests) {
     List<String> red = new ArrayList<>();
-    tests.forEach(
-        (name, test) -> {
-          Throwable failure = catchThrowable(test);
-          if (failure != null) {
-            assertThat(failure).as(name).isInstanceOf(AssertionError.class);
-            red.add(name);
-          }
-        });
+    tests.forEach((name, test) -> {
+      Throwable failure = catchThrowable(test);
+      if (failure != null) {
+        assertThat(failure).as(name).isInstanceOf(AssertionError.class);
+        red.add(name);
+      }
+    });
     return red;
   }
 
@@ -139,15 +138,13 @@ class ContractsCanFailTest {
   @Test
   void detectsATimerFromTheWallClock() {
     assertThat(
-            red(
-                () ->
-                    (context, command) -> {
-                      context
-                          .timers()
-                          .schedule(
-                              "lease", Duration.ofMillis(System.currentTimeMillis()), command);
-                      return null;
-                    }))
+            red(() ->
+                (context, command) -> {
+                  context
+                      .timers()
+                      .schedule("lease", Duration.ofMillis(System.currentTimeMillis()), command);
+                  return null;
+                }))
         .contains("environment");
   }
 

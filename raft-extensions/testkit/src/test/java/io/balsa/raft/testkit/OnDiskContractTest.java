@@ -156,71 +156,66 @@ class OnDiskContractTest {
 
   @Test
   void acceptsWritesThatOnlyAppliedIndexFlushes() throws IOException {
-    assertPasses(
-        directory ->
-            new FileStore(directory) {
-              @Override
-              void commit() {}
+    assertPasses(directory ->
+        new FileStore(directory) {
+          @Override
+          void commit() {}
 
-              @Override
-              public long appliedIndex() {
-                write(file);
-                return index;
-              }
-            });
-  }
-
-  @Test
-  void acceptsARejectionThatStoresItsIndexAtOnce() throws IOException {
-    assertPasses(
-        directory ->
-            new FileStore(directory) {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                index = context.index();
-                try {
-                  return add(command);
-                } finally {
-                  commit();
-                }
-              }
-            });
-  }
-
-  @Test
-  void acceptsExistingDataAtIndexZero() throws IOException {
-    assertPasses(
-        directory -> {
-          FileStore store = new PerBatch(directory);
-          if (!Files.exists(store.file)) {
-            store.add(new byte[] {42});
-            store.commit();
+          @Override
+          public long appliedIndex() {
+            write(file);
+            return index;
           }
-          return store;
         });
   }
 
   @Test
+  void acceptsARejectionThatStoresItsIndexAtOnce() throws IOException {
+    assertPasses(directory ->
+        new FileStore(directory) {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            index = context.index();
+            try {
+              return add(command);
+            } finally {
+              commit();
+            }
+          }
+        });
+  }
+
+  @Test
+  void acceptsExistingDataAtIndexZero() throws IOException {
+    assertPasses(directory -> {
+      FileStore store = new PerBatch(directory);
+      if (!Files.exists(store.file)) {
+        store.add(new byte[] {42});
+        store.commit();
+      }
+      return store;
+    });
+  }
+
+  @Test
   void acceptsAWriterThatFailsAfterARestore() throws IOException {
-    assertPasses(
-        directory ->
-            new Journaled(directory) {
-              @Override
-              public void restore(InputStream snapshot) throws IOException {
-                super.restore(snapshot);
-                Files.deleteIfExists(main);
-              }
-            });
+    assertPasses(directory ->
+        new Journaled(directory) {
+          @Override
+          public void restore(InputStream snapshot) throws IOException {
+            super.restore(snapshot);
+            Files.deleteIfExists(main);
+          }
+        });
   }
 
   @Test
   void acceptsFilesThatAreDiscardedAtStartup() throws IOException {
-    assertPasses(
-        directory ->
-            new WithoutIndex(directory) {
-              @Override
-              void load() {}
-            });
+    assertPasses(directory ->
+        new WithoutIndex(directory) {
+          @Override
+          void load() {}
+        });
   }
 
   @Test

@@ -413,16 +413,15 @@ class SnapshotFilesTest {
     publish(200);
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> reads =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 0;
-              long first = 1;
-              while (!done.get() || count == 0) {
-                first = readFrom(first);
-                count++;
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 0;
+          long first = 1;
+          while (!done.get() || count == 0) {
+            first = readFrom(first);
+            count++;
+          }
+          return count;
+        });
     for (long index = 1; index <= 200; index += 3) {
       log.compact(index);
     }

@@ -82,11 +82,10 @@ class FileHostStorageTest {
       NodeStorage storage = host.group("orders");
       storage.open("orders", StorageFixture.IDENTITY, QUIET);
       FutureTask<Void> closing =
-          new FutureTask<>(
-              () -> {
-                storage.close();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            storage.close();
+            return null;
+          });
       synchronized (host) {
         new Thread(closing).start();
         assertThat(closing).succeedsWithin(Duration.ofSeconds(30));

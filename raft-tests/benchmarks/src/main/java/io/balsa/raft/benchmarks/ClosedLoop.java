@@ -20,11 +20,10 @@ final class ClosedLoop {
       free.acquireUninterruptibly();
       request
           .get()
-          .whenComplete(
-              (result, problem) -> {
-                failure.compareAndSet(null, problem);
-                free.release();
-              });
+          .whenComplete((result, problem) -> {
+            failure.compareAndSet(null, problem);
+            free.release();
+          });
     }
     free.acquireUninterruptibly(outstanding);
     if (failure.get() != null) {

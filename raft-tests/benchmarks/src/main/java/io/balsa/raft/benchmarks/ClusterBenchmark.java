@@ -145,12 +145,11 @@ public final class ClusterBenchmark {
       }
       operation
           .get()
-          .whenComplete(
-              (response, problem) -> {
-                recorder.recordValue(System.nanoTime() - start);
-                failure.compareAndSet(null, problem);
-                free.release();
-              });
+          .whenComplete((response, problem) -> {
+            recorder.recordValue(System.nanoTime() - start);
+            failure.compareAndSet(null, problem);
+            free.release();
+          });
     }
     Usage used = Usage.now(cluster).since(before);
     Histogram latencies = recorder.getIntervalHistogram();

@@ -48,11 +48,10 @@ final class CommandLoad implements AutoCloseable {
       free.acquireUninterruptibly();
       ByteBuffer.wrap(command).putInt(ThreadLocalRandom.current().nextInt());
       node.proposeAtMostOnce(command)
-          .whenComplete(
-              (response, problem) -> {
-                (problem == null ? completed : failed).increment();
-                free.release();
-              });
+          .whenComplete((response, problem) -> {
+            (problem == null ? completed : failed).increment();
+            free.release();
+          });
       if (failed.sum() > 0) { // there may be no leader for a while
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
       }

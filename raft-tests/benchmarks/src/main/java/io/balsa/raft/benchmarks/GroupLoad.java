@@ -34,18 +34,16 @@ final class GroupLoad implements AutoCloseable {
     }
     leader
         .proposeAtMostOnce(command)
-        .whenComplete(
-            (response, problem) -> {
-              if (problem != null) { // there may be no leader for a while
-                failed.incrementAndGet();
-                CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS)
-                    .execute(() -> add(nodes));
-              } else if (completed.incrementAndGet() % 1000 == 0) { // the leader may have changed
-                add(nodes);
-              } else {
-                propose(leader, nodes);
-              }
-            });
+        .whenComplete((response, problem) -> {
+          if (problem != null) { // there may be no leader for a while
+            failed.incrementAndGet();
+            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(() -> add(nodes));
+          } else if (completed.incrementAndGet() % 1000 == 0) { // the leader may have changed
+            add(nodes);
+          } else {
+            propose(leader, nodes);
+          }
+        });
   }
 
   @Override

@@ -210,11 +210,10 @@ public final class GroupsBenchmark {
 
   private long[] leaders() {
     return hosts.stream()
-        .mapToLong(
-            host ->
-                host.groups().values().stream()
-                    .filter(node -> node.status().role() == Role.LEADER)
-                    .count())
+        .mapToLong(host ->
+            host.groups().values().stream()
+                .filter(node -> node.status().role() == Role.LEADER)
+                .count())
         .toArray();
   }
 

@@ -45,11 +45,10 @@ final class SoakLoad {
     return groups
         .get(random.nextInt(groups.size()))
         .propose(Accounts.add(amount, payload))
-        .thenRun(
-            () -> {
-              total.add(amount);
-              acknowledged.increment();
-            });
+        .thenRun(() -> {
+          total.add(amount);
+          acknowledged.increment();
+        });
   }
 
   void start(long perSecond) {

@@ -138,11 +138,10 @@ class CoordinationFailuresTest {
     CompletableFuture<Grant> elected = new CompletableFuture<>();
     process(one, LONG)
         .election("a")
-        .whenElected(
-            grant -> {
-              elected.complete(grant);
-              file.read();
-            });
+        .whenElected(grant -> {
+          elected.complete(grant);
+          file.read();
+        });
     file.reading.join();
     CompletableFuture<Void> nextAction = new CompletableFuture<>();
     elected.join().onLost(() -> nextAction.complete(null));

@@ -63,23 +63,19 @@ class CoordinationStateTest {
     state
         .locks()
         .locks()
-        .forEach(
-            lock -> {
-              ClaimQueue queue = lock.getValue();
-              content.add(lock.getKey() + queue.permits());
-              queue.holders().forEach(c -> content.add(Map.entry(c.getKey(), c.getValue())));
-              queue.waiting().forEach(c -> content.add(Map.entry(c.getKey(), c.getValue())));
-            });
+        .forEach(lock -> {
+          ClaimQueue queue = lock.getValue();
+          content.add(lock.getKey() + queue.permits());
+          queue.holders().forEach(c -> content.add(Map.entry(c.getKey(), c.getValue())));
+          queue.waiting().forEach(c -> content.add(Map.entry(c.getKey(), c.getValue())));
+        });
     state
         .maps()
         .maps()
-        .forEach(
-            map -> {
-              content.add(map.getKey());
-              map.getValue()
-                  .entries()
-                  .forEach(e -> content.add(Map.entry(e.getKey(), e.getValue())));
-            });
+        .forEach(map -> {
+          content.add(map.getKey());
+          map.getValue().entries().forEach(e -> content.add(Map.entry(e.getKey(), e.getValue())));
+        });
     state.counters().forEach(c -> content.add(Map.entry(c.getKey(), c.getValue())));
     return content;
   }

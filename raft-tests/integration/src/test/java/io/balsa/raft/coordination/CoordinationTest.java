@@ -193,20 +193,16 @@ class CoordinationTest {
   @Test
   void lossInterruptsTheTask() {
     CountDownLatch never = new CountDownLatch(1);
-    assertThatThrownBy(
-            () ->
-                ann.lock("a")
-                    .run(
-                        grant -> {
-                          CompletableFuture.runAsync(ann::close);
-                          never.await();
-                        }))
+    assertThatThrownBy(() ->
+            ann.lock("a")
+                .run(grant -> {
+                  CompletableFuture.runAsync(ann::close);
+                  never.await();
+                }))
         .isInstanceOf(GrantLostException.class)
         .hasMessageContaining("lock/a")
-        .satisfies(
-            e ->
-                assertThat(e.getSuppressed())
-                    .hasExactlyElementsOfTypes(InterruptedException.class));
+        .satisfies(e ->
+            assertThat(e.getSuppressed()).hasExactlyElementsOfTypes(InterruptedException.class));
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
   }
 
@@ -226,18 +222,16 @@ class CoordinationTest {
   void electsAnotherProcess() throws Exception {
     BlockingQueue<String> elected = new LinkedBlockingQueue<>();
     ann.election("e")
-        .whenElected(
-            grant -> {
-              elected.add("ann");
-              new CountDownLatch(1).await();
-            });
+        .whenElected(grant -> {
+          elected.add("ann");
+          new CountDownLatch(1).await();
+        });
     assertThat(elected.poll(1, TimeUnit.MINUTES)).isEqualTo("ann");
     bob.election("e")
-        .whenElected(
-            grant -> {
-              elected.add("bob");
-              throw new IllegalStateException("on purpose");
-            });
+        .whenElected(grant -> {
+          elected.add("bob");
+          throw new IllegalStateException("on purpose");
+        });
     awaitClaims("election/e", 2);
     assertThat(elected).isEmpty();
     ann.close();
@@ -251,13 +245,12 @@ class CoordinationTest {
     try (Coordination local = Coordination.of(nodes.get(0))) {
       local
           .election("e")
-          .whenElected(
-              grant -> {
-                if (failure == IllegalStateException.class) {
-                  grant.close();
-                }
-                throw failure.getConstructor().newInstance();
-              });
+          .whenElected(grant -> {
+            if (failure == IllegalStateException.class) {
+              grant.close();
+            }
+            throw failure.getConstructor().newInstance();
+          });
       awaitProblem("election e threw");
     }
   }
@@ -271,12 +264,11 @@ class CoordinationTest {
     CompletableFuture<Void> lost = new CompletableFuture<>();
     held.onLost(() -> lost.complete(null));
     ann.map("m")
-        .watch(
-            changes -> {
-              if (!changes.isEmpty()) {
-                throw new OutOfMemoryError("on purpose");
-              }
-            });
+        .watch(changes -> {
+          if (!changes.isEmpty()) {
+            throw new OutOfMemoryError("on purpose");
+          }
+        });
     bob.map("m").put("key", "value");
 
     assertThat(lost).succeedsWithin(MINUTE);
@@ -300,10 +292,9 @@ class CoordinationTest {
     long first = flags.put("dark", "on").join();
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
     bob.map("flags")
-        .watch(
-            update ->
-                update.forEach(
-                    (key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value()))));
+        .watch(update ->
+            update.forEach(
+                (key, entry) -> changes.add(key + "=" + (entry == null ? "" : entry.value()))));
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("dark=on");
     assertThat(flags.putIfAbsent("dark", "off", Lifetime.of(MINUTE)).join()).isNull();
     long second = flags.replace("dark", "off", first).join();
@@ -340,9 +331,8 @@ class CoordinationTest {
     ClusterMap workers = ann.map("workers");
     BlockingQueue<String> changes = new LinkedBlockingQueue<>();
     bob.map("workers")
-        .watch(
-            update ->
-                update.forEach((key, entry) -> changes.add(entry == null ? "removed" : "added")));
+        .watch(update ->
+            update.forEach((key, entry) -> changes.add(entry == null ? "removed" : "added")));
     workers.put("ann", "host1:8080", Lifetime.ofProcess()).join();
     assertThat(changes.poll(1, TimeUnit.MINUTES)).isEqualTo("added"); // else bob may miss it
     long first = workers.get("ann").join().version();

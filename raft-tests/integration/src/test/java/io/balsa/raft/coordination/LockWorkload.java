@@ -118,16 +118,15 @@ public final class LockWorkload
       if (before != null) {
         before.cancel(false);
       }
-      request.whenComplete(
-          (grant, problem) -> {
-            if (grant != null) {
-              acquired(lock, grant);
-            } else if (problem != null
-                && !(problem instanceof CancellationException)
-                && !(problem instanceof RaftException)) {
-              failure = "a request for lock %d failed: %s".formatted(lock, problem);
-            }
-          });
+      request.whenComplete((grant, problem) -> {
+        if (grant != null) {
+          acquired(lock, grant);
+        } else if (problem != null
+            && !(problem instanceof CancellationException)
+            && !(problem instanceof RaftException)) {
+          failure = "a request for lock %d failed: %s".formatted(lock, problem);
+        }
+      });
     }
 
     private void acquired(int lock, Grant grant) {
@@ -208,17 +207,16 @@ public final class LockWorkload
               writes.check(state);
               return tokens(state, lock);
             })
-        .thenApply(
-            tokens -> {
-              tokens.forEach(token -> writes.onGrant(lock, token));
-              before.retainAll(validTokens(lock));
-              if (!tokens.containsAll(before)) {
-                throw new AssertionError(
-                    "lock %d: tokens %s are valid, but the cluster has granted %s"
-                        .formatted(lock, before, tokens));
-              }
-              return true;
-            });
+        .thenApply(tokens -> {
+          tokens.forEach(token -> writes.onGrant(lock, token));
+          before.retainAll(validTokens(lock));
+          if (!tokens.containsAll(before)) {
+            throw new AssertionError(
+                "lock %d: tokens %s are valid, but the cluster has granted %s"
+                    .formatted(lock, before, tokens));
+          }
+          return true;
+        });
   }
 
   private static long lastHolder(ClaimQueue queue) {

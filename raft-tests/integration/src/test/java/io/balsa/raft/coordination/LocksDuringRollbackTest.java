@@ -49,25 +49,23 @@ class LocksDuringRollbackTest {
 
   @Test
   void digestOfTheLocksIsNotEnough() {
-    startAndLock(
-        () ->
-            new Bank(false) {
-              @Override
-              public long digest() {
-                return NO_DIGEST;
-              }
-            });
+    startAndLock(() ->
+        new Bank(false) {
+          @Override
+          public long digest() {
+            return NO_DIGEST;
+          }
+        });
     assertAllFail();
   }
 
   @Test
   void restoreOfTheUnusedApplicationIsChecked() {
-    startAndLock(
-        () ->
-            new Bank(false) {
-              @Override
-              public void restore(InputStream snapshot) {}
-            });
+    startAndLock(() ->
+        new Bank(false) {
+          @Override
+          public void restore(InputStream snapshot) {}
+        });
     assertAllFail();
   }
 }

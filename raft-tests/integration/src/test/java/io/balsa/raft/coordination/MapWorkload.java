@@ -88,14 +88,13 @@ public final class MapWorkload
     }
 
     private void onChanges(Map<String, MapEntry> changes) {
-      changes.forEach(
-          (key, entry) -> {
-            watched.compute(key, (k, old) -> entry == null ? null : entry.value());
-            Long before = entry == null ? null : versions.put(key, entry.version());
-            if (before != null && before >= entry.version()) {
-              failure = "%s got %s=%s after version %d".formatted(name, key, entry, before);
-            }
-          });
+      changes.forEach((key, entry) -> {
+        watched.compute(key, (k, old) -> entry == null ? null : entry.value());
+        Long before = entry == null ? null : versions.put(key, entry.version());
+        if (before != null && before >= entry.version()) {
+          failure = "%s got %s=%s after version %d".formatted(name, key, entry, before);
+        }
+      });
       checkTwins("the listener of " + name, watched);
     }
 
@@ -170,11 +169,10 @@ public final class MapWorkload
       case GET -> map.get(key).thenApply(MapWorkload::value);
       case LIST ->
           map.entries()
-              .thenApply(
-                  entries -> {
-                    checkTwins("a listing", entries);
-                    return value(entries.get(key));
-                  });
+              .thenApply(entries -> {
+                checkTwins("a listing", entries);
+                return value(entries.get(key));
+              });
       case PUT ->
           putTwin(map, request).put(key, request.value).execute().thenApply(version -> "done");
       case PUT_IF_ABSENT ->
@@ -195,18 +193,16 @@ public final class MapWorkload
   /** Returns the replaced value. Tries again if the entry has changed meanwhile. */
   private static CompletableFuture<String> replace(ClusterMap map, Request request) {
     return map.get(request.key)
-        .thenCompose(
-            old ->
-                old == null
-                    ? CompletableFuture.completedFuture(ABSENT)
-                    : putTwin(map, request)
-                        .replace(request.key, request.value, old.version())
-                        .execute()
-                        .thenCompose(
-                            version ->
-                                version != null
-                                    ? CompletableFuture.completedFuture("replaced " + old.value())
-                                    : replace(map, request)));
+        .thenCompose(old ->
+            old == null
+                ? CompletableFuture.completedFuture(ABSENT)
+                : putTwin(map, request)
+                    .replace(request.key, request.value, old.version())
+                    .execute()
+                    .thenCompose(version ->
+                        version != null
+                            ? CompletableFuture.completedFuture("replaced " + old.value())
+                            : replace(map, request)));
   }
 
   private static String value(MapEntry entry) {

@@ -99,14 +99,13 @@ class BackupCrashTest {
     write(disk);
     states.expect(true);
     int count =
-        states.forEach(
-            state -> {
-              if (!Files.exists(file(state.disk()))) {
-                assertThat(state.expected()).as("the backup was complete").isFalse();
-                write(state.disk());
-              }
-              assertThat(Backup.read(file(state.disk())).snapshot()).isEqualTo(snapshot);
-            });
+        states.forEach(state -> {
+          if (!Files.exists(file(state.disk()))) {
+            assertThat(state.expected()).as("the backup was complete").isFalse();
+            write(state.disk());
+          }
+          assertThat(Backup.read(file(state.disk())).snapshot()).isEqualTo(snapshot);
+        });
     assertThat(count).isGreaterThan(10);
   }
 
@@ -116,14 +115,13 @@ class BackupCrashTest {
     CrashStates<Configuration> states = CrashStates.of(disk, Configuration.NONE);
     states.expect(restore(disk));
     int count =
-        states.forEach(
-            state -> {
-              Configuration members = restore(state.disk());
-              if (state.expected() != Configuration.NONE) {
-                assertThat(members).isEqualTo(state.expected());
-              }
-              assertRestored(state.disk(), members);
-            });
+        states.forEach(state -> {
+          Configuration members = restore(state.disk());
+          if (state.expected() != Configuration.NONE) {
+            assertThat(members).isEqualTo(state.expected());
+          }
+          assertRestored(state.disk(), members);
+        });
     assertThat(count).isGreaterThan(20);
   }
 

@@ -52,12 +52,11 @@ class SnapshotRoomTest {
     try (SnapshotStore.Receiver receiver =
         snapshots.receive(new SnapshotMetadata(ID, LAST, 1, MEMBERS, 15 * MIB))) {
       assertThatIOException()
-          .isThrownBy(
-              () -> {
-                for (int i = 0; i < 15; i++) {
-                  receiver.write(new byte[MIB]);
-                }
-              });
+          .isThrownBy(() -> {
+            for (int i = 0; i < 15; i++) {
+              receiver.write(new byte[MIB]);
+            }
+          });
       assertThat(space.free()).isGreaterThan(3 * MIB);
     }
   }

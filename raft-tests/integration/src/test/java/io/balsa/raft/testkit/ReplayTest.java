@@ -35,64 +35,64 @@ class ReplayTest {
       new Release(
           "nothing",
           """
-      import com.fasterxml.jackson.annotation.JsonProperty;
-      import io.balsa.raft.*;
-      import io.balsa.raft.jackson.JsonCodec;
-      import java.io.*;
-      import java.nio.file.Path;
-      import java.util.*;
-      import java.util.random.RandomGenerator;
+          import com.fasterxml.jackson.annotation.JsonProperty;
+          import io.balsa.raft.*;
+          import io.balsa.raft.jackson.JsonCodec;
+          import java.io.*;
+          import java.nio.file.Path;
+          import java.util.*;
+          import java.util.random.RandomGenerator;
 
-      public class ShopTest extends io.balsa.raft.testkit.StateMachineContract<Shop> {
-        final Path directory;
-        public ShopTest(Path directory) { this.directory = directory; }
-        protected Path recordings() { return directory; }
-        protected Shop stateMachine() { return new Shop(); }
-        protected Object state(Shop shop) { return Map.copyOf(shop.orders); }
-        protected byte[] command(RandomGenerator random) {
-          Size size = Size.values()[random.nextInt(2)];
-          return Shop.CODEC.encode(new Buy(random.nextInt(30), size, "n" + random.nextInt(99)));
-        }
-        // test
-      }
-
-      enum Size { SMALL, LARGE }
-      sealed interface Command {}
-      record Buy(int id, Size size, String remark) implements Command {}
-      record Expire(int id) implements Command {}
-      record Receipt(int total) {}
-      record Order(Size size, String note, long owner) {}
-      record Image(Map<Integer, Order> orders) {}
-
-      class Shop implements TypedStateMachine<Command, Receipt> {
-        static final RequestCodec<Command, Receipt> CODEC = JsonCodec.of(Command.class, Receipt.class);
-        Map<Integer, Order> orders = new TreeMap<>();
-        // members
-        public RequestCodec<Command, Receipt> codec() { return CODEC; }
-        public Receipt execute(CommandContext context, Command command) {
-          if (command instanceof Buy buy) {
-            if (buy.id() == 0) throw new CommandRejectedException("sold out");
-            orders.put(buy.id(), new Order(buy.size(), buy.remark(), context.session()));
-            byte[] expire = CODEC.encode(new Expire(buy.id()));
-            context.timers().schedule("t" + buy.id(), context.logTime().plusSeconds(30), expire);
-          } else if (command instanceof Expire expire) {
-            orders.remove(expire.id());
+          public class ShopTest extends io.balsa.raft.testkit.StateMachineContract<Shop> {
+            final Path directory;
+            public ShopTest(Path directory) { this.directory = directory; }
+            protected Path recordings() { return directory; }
+            protected Shop stateMachine() { return new Shop(); }
+            protected Object state(Shop shop) { return Map.copyOf(shop.orders); }
+            protected byte[] command(RandomGenerator random) {
+              Size size = Size.values()[random.nextInt(2)];
+              return Shop.CODEC.encode(new Buy(random.nextInt(30), size, "n" + random.nextInt(99)));
+            }
+            // test
           }
-          // execute
-          return new Receipt(orders.size());
-        }
-        public void sessionsEnded(CommandContext context, List<Long> ended) {
-          orders.values().removeIf(order -> ended.contains(order.owner()));
-        }
-        public long digest() { return orders.keySet().hashCode(); }
-        public SnapshotWriter snapshot() { return JsonCodec.snapshot(new Image(new TreeMap<>(orders))); }
-        public void restore(InputStream in) throws IOException {
-          Image image = JsonCodec.restore(in, Image.class);
-          orders = new TreeMap<>(image.orders());
-          // restore
-        }
-      }
-      """);
+
+          enum Size { SMALL, LARGE }
+          sealed interface Command {}
+          record Buy(int id, Size size, String remark) implements Command {}
+          record Expire(int id) implements Command {}
+          record Receipt(int total) {}
+          record Order(Size size, String note, long owner) {}
+          record Image(Map<Integer, Order> orders) {}
+
+          class Shop implements TypedStateMachine<Command, Receipt> {
+            static final RequestCodec<Command, Receipt> CODEC = JsonCodec.of(Command.class, Receipt.class);
+            Map<Integer, Order> orders = new TreeMap<>();
+            // members
+            public RequestCodec<Command, Receipt> codec() { return CODEC; }
+            public Receipt execute(CommandContext context, Command command) {
+              if (command instanceof Buy buy) {
+                if (buy.id() == 0) throw new CommandRejectedException("sold out");
+                orders.put(buy.id(), new Order(buy.size(), buy.remark(), context.session()));
+                byte[] expire = CODEC.encode(new Expire(buy.id()));
+                context.timers().schedule("t" + buy.id(), context.logTime().plusSeconds(30), expire);
+              } else if (command instanceof Expire expire) {
+                orders.remove(expire.id());
+              }
+              // execute
+              return new Receipt(orders.size());
+            }
+            public void sessionsEnded(CommandContext context, List<Long> ended) {
+              orders.values().removeIf(order -> ended.contains(order.owner()));
+            }
+            public long digest() { return orders.keySet().hashCode(); }
+            public SnapshotWriter snapshot() { return JsonCodec.snapshot(new Image(new TreeMap<>(orders))); }
+            public void restore(InputStream in) throws IOException {
+              Image image = JsonCodec.restore(in, Image.class);
+              orders = new TreeMap<>(image.orders());
+              // restore
+            }
+          }
+          """);
 
   private static final Release SECOND =
       FIRST.add("// test", "protected int version() { return 2; }");
@@ -225,7 +225,8 @@ class ReplayTest {
                 "// execute",
                 """
                 if (context.version() >= 2) context.timers().schedule(
-                    "sweep", context.logTime().plusSeconds(5), CODEC.encode(new Expire(1)));"""),
+                    "sweep", context.logTime().plusSeconds(5), CODEC.encode(new Expire(1)));\
+                """),
         OTHER_RESULT.as("changes a result behind a version"),
         NEW_MAP
             .as("adds a map behind a version")
@@ -249,7 +250,8 @@ class ReplayTest {
                 """
                 protected byte[] command(RandomGenerator random, int version) {
                   return version >= 2 ? Shop.CODEC.encode(new Clear()) : command(random);
-                }"""),
+                }\
+                """),
         FIRST.as("changes the generator").edit("nextInt(30)", "nextInt(7)"),
         FIRST.as("rewords a rejection").edit("sold out", "unavailable"),
         FIRST
@@ -344,9 +346,10 @@ class ReplayTest {
             .add(
                 "// test",
                 """
-            protected byte[] command(RandomGenerator random, int version) {
-              return version >= 2 ? Shop.CODEC.encode(new Count()) : command(random);
-            }""");
+                protected byte[] command(RandomGenerator random, int version) {
+                  return version >= 2 ? Shop.CODEC.encode(new Count()) : command(random);
+                }\
+                """);
     assertThatThrownBy(build(forgetful)::restoredReplicaBehavesLikeOneThatNeverStopped)
         .isInstanceOf(AssertionError.class);
     assertThatThrownBy(
@@ -400,9 +403,10 @@ class ReplayTest {
             .add(
                 "// members",
                 """
-            long index;
-            public long appliedIndex() { return index; }
-            public void batchApplied(long last) { index = last; }""");
+                long index;
+                public long appliedIndex() { return index; }
+                public void batchApplied(long last) { index = last; }\
+                """);
     Path file = record(onDisk, "1");
     build(onDisk).behavesLikeRecordedReleases();
     assertFails(onDisk.edit("remark", "comment"), file.toString());

@@ -137,10 +137,9 @@ class FaultyLinkTest {
   void reasonContainsTheAddressOfAHostName() throws IOException {
     try (TestNode a = TestNode.named("n1")) {
       a.transport.setPeers(List.of(new Member(new NodeId("n9"), "localhost:1")));
-      TestNode.until(
-          () ->
-              a.transport.unreachablePeers().stream()
-                  .anyMatch(peer -> peer.reason().contains("connection refused at 127.0.0.1")));
+      TestNode.until(() ->
+          a.transport.unreachablePeers().stream()
+              .anyMatch(peer -> peer.reason().contains("connection refused at 127.0.0.1")));
     }
   }
 

@@ -51,13 +51,12 @@ class LifecycleTest {
   }
 
   private static CompletableFuture<Void> flood(TestNode from, TestNode to, AtomicBoolean stop) {
-    return TestNode.inThread(
-        () -> {
-          while (!stop.get()) {
-            from.send(to.id(), TestNode.entries(1, 10, 1000));
-            from.send(to.id(), TestNode.heartbeat(1));
-          }
-        });
+    return TestNode.inThread(() -> {
+      while (!stop.get()) {
+        from.send(to.id(), TestNode.entries(1, 10, 1000));
+        from.send(to.id(), TestNode.heartbeat(1));
+      }
+    });
   }
 
   @Test

@@ -119,10 +119,8 @@ class NettyTransportTest {
         TestNode copy = TestNode.named("n2")) {
       a.transport.setPeers(List.of(original.member(), copy.member()));
       for (TestNode other : List.of(original, copy)) {
-        TestNode.until(
-            () ->
-                a.inbox.connected.contains(other.process)
-                    && other.send(a.id(), TestNode.heartbeat(1)));
+        TestNode.until(() ->
+            a.inbox.connected.contains(other.process) && other.send(a.id(), TestNode.heartbeat(1)));
         assertThat(a.inbox.next().process()).isEqualTo(other.process);
         a.transport.send(other.process, 0, TestNode.heartbeat(other.process.number()));
         assertThat(TestNode.round(other.inbox.next().packet())).isEqualTo(other.process.number());

@@ -224,10 +224,8 @@ class NetworkTransportTest {
           return List.of();
         };
 
-    TestNode.until(
-        () ->
-            !a.send(b, TestNode.proposal(1, 1 << 20))
-                && buffered.get() > FrameSequence.WINDOW * 0.9);
+    TestNode.until(() ->
+        !a.send(b, TestNode.proposal(1, 1 << 20)) && buffered.get() > FrameSequence.WINDOW * 0.9);
     a.transport.close(); // sends as much as it may
 
     assertThat(buffered).hasValueLessThan(FrameSequence.WINDOW + FrameSequence.MAX_BYTES);

@@ -140,11 +140,10 @@ public final class TestNode implements AutoCloseable {
 
   /** Waits until this node has opened its connections. */
   void awaitRouteTo(NodeId to) {
-    until(
-        () ->
-            transport.usage().queuedBytes().containsKey(to)
-                && transport.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to))
-                && inbox.latest(to) != null);
+    until(() ->
+        transport.usage().queuedBytes().containsKey(to)
+            && transport.unreachablePeers().stream().noneMatch(peer -> peer.id().equals(to))
+            && inbox.latest(to) != null);
   }
 
   /** Waits until this node accepts the packets of another one. */

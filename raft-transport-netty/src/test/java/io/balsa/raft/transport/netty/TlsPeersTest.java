@@ -211,11 +211,10 @@ class TlsPeersTest {
     try (TestNode host = hostWith((principal, action, group) -> action != Authorizer.Action.PEER);
         TestNode n2 = SecureNodes.named("n2")) {
       host.transport.setPeers(List.of(n2.member()));
-      TestNode.until(
-          () ->
-              n2.send(host.id(), TestNode.heartbeat(1))
-                  || host.transport.unreachablePeers().stream()
-                      .anyMatch(peer -> peer.reason().contains("Authorizer")));
+      TestNode.until(() ->
+          n2.send(host.id(), TestNode.heartbeat(1))
+              || host.transport.unreachablePeers().stream()
+                  .anyMatch(peer -> peer.reason().contains("Authorizer")));
       assertThat(n2.send(host.id(), TestNode.heartbeat(1))).isFalse();
     }
   }

@@ -44,10 +44,9 @@ final class Chromium {
   private static String find() {
     Optional<Path> program =
         Stream.of("google-chrome", "chromium") // the latter needs more rights on Ubuntu
-            .flatMap(
-                name ->
-                    Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .map(folder -> Path.of(folder, name)))
+            .flatMap(name ->
+                Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                    .map(folder -> Path.of(folder, name)))
             .filter(Files::isExecutable)
             .findFirst();
     assumeTrue(program.isPresent(), "requires Chromium");

@@ -185,13 +185,12 @@ public final class RocksStore implements StateMachine, Closeable {
   @Override
   public void batchApplied(long lastIndex) {
     if (lastIndex > index) {
-      use(
-          db -> {
-            try (WriteBatch batch = new WriteBatch()) {
-              write(batch, lastIndex);
-              return null;
-            }
-          });
+      use(db -> {
+        try (WriteBatch batch = new WriteBatch()) {
+          write(batch, lastIndex);
+          return null;
+        }
+      });
     }
   }
 
@@ -205,11 +204,10 @@ public final class RocksStore implements StateMachine, Closeable {
 
   @Override
   public long appliedIndex() {
-    return use(
-        db -> {
-          db.syncWal();
-          return index;
-        });
+    return use(db -> {
+      db.syncWal();
+      return index;
+    });
   }
 
   /** Returns the sum of the hashes of all entries. */
@@ -237,13 +235,12 @@ public final class RocksStore implements StateMachine, Closeable {
   @Override
   public SnapshotWriter snapshot() {
     Path checkpoint = scratch.resolve(UUID.randomUUID().toString());
-    use(
-        db -> {
-          try (Checkpoint creator = Checkpoint.create(db)) {
-            creator.createCheckpoint(checkpoint.toString());
-            return null;
-          }
-        });
+    use(db -> {
+      try (Checkpoint creator = Checkpoint.create(db)) {
+        creator.createCheckpoint(checkpoint.toString());
+        return null;
+      }
+    });
     return new SnapshotWriter() {
       @Override
       public void writeTo(OutputStream out) throws IOException {

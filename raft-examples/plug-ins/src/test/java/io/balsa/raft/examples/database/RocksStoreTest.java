@@ -139,22 +139,20 @@ class RocksStoreTest {
     RocksStore store = oldStore();
     try (store) {
       FutureTask<Void> restore =
-          new FutureTask<>(
-              () -> {
-                store.restore(new ByteArrayInputStream(image));
-                return null;
-              });
+          new FutureTask<>(() -> {
+            store.restore(new ByteArrayInputStream(image));
+            return null;
+          });
       Thread applier = new Thread(restore);
       Map<String, String> seen =
-          store.read(
-              db -> {
-                applier.start();
-                Await.until(
-                    "the restore waits or has ended",
-                    () -> applier.getState() == Thread.State.WAITING || restore.isDone());
-                assertThat(restore).isNotDone();
-                return content(db);
-              });
+          store.read(db -> {
+            applier.start();
+            Await.until(
+                "the restore waits or has ended",
+                () -> applier.getState() == Thread.State.WAITING || restore.isDone());
+            assertThat(restore).isNotDone();
+            return content(db);
+          });
       restore.get();
       assertThat(seen).containsOnlyKeys("old");
       assertThat(store.read(RocksStoreTest::content)).containsOnlyKeys("new");
@@ -189,17 +187,16 @@ class RocksStoreTest {
                     .requestTimeout(Duration.ofMinutes(1)))) {
       replica.node().proposeAtMostOnce(put("a", "1")).join();
       byte[] seen =
-          replica.read(
-              db -> {
-                try (RocksIterator scan = db.newIterator()) {
-                  replica
-                      .node()
-                      .proposeAtMostOnce(put("a", "2"))
-                      .join(); // a single node never restores
-                  scan.seekToFirst();
-                  return scan.value();
-                }
-              });
+          replica.read(db -> {
+            try (RocksIterator scan = db.newIterator()) {
+              replica
+                  .node()
+                  .proposeAtMostOnce(put("a", "2"))
+                  .join(); // a single node never restores
+              scan.seekToFirst();
+              return scan.value();
+            }
+          });
       assertThat(seen).asString(UTF_8).isEqualTo("1");
       assertThat(replica.read(RocksStoreTest::content)).isEqualTo(Map.of("a", "2"));
     }

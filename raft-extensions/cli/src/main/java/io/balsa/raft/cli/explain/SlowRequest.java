@@ -41,11 +41,10 @@ public final class SlowRequest {
     Map<String, Explanation> latest = new LinkedHashMap<>();
     history
         .events()
-        .forEach(
-            (node, events) ->
-                events.stream()
-                    .filter(ClusterHistory::isRequest)
-                    .forEach(e -> latest.put(node + " " + e.kind(), explain(history, node, e))));
+        .forEach((node, events) ->
+            events.stream()
+                .filter(ClusterHistory::isRequest)
+                .forEach(e -> latest.put(node + " " + e.kind(), explain(history, node, e))));
     return latest.values().stream()
         .distinct()
         .sorted(Comparator.comparing(SlowRequest::time).reversed())

@@ -160,11 +160,10 @@ public record ClusterView(
   /** Returns a sentence for each fact that is no problem now, but may need an operator. */
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    hidden.forEach(
-        (id, reason) ->
-            warnings.add(
-                "%s runs, but %s. To see its status, add an address of %s to --nodes"
-                    .formatted(id, notReached(reason), id)));
+    hidden.forEach((id, reason) ->
+        warnings.add(
+            "%s runs, but %s. To see its status, add an address of %s to --nodes"
+                .formatted(id, notReached(reason), id)));
     for (NodeStatus node : nodes.values()) {
       String warning = isMember(node) ? Warnings.others(node.health()) : node.health().problem();
       if (!warning.isEmpty()) {

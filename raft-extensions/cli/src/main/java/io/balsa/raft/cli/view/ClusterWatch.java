@@ -110,12 +110,11 @@ public final class ClusterWatch implements AutoCloseable {
   }
 
   private void forgetFormerMembers(List<String> others) {
-    watches.forEach(
-        (address, watch) -> {
-          if (!given.contains(address) && !others.contains(address)) {
-            watch.close();
-          }
-        });
+    watches.forEach((address, watch) -> {
+      if (!given.contains(address) && !others.contains(address)) {
+        watch.close();
+      }
+    });
     watches.keySet().removeIf(address -> !given.contains(address) && !others.contains(address));
   }
 
@@ -153,13 +152,12 @@ public final class ClusterWatch implements AutoCloseable {
             new TreeMap<>(),
             clusters());
     members()
-        .forEach(
-            (id, watch) -> {
-              view.events().put(id, watch.events()); // they may explain why the node is silent
-              if (watch.problem() == null) {
-                view.nodes().put(id, watch.status());
-              }
-            });
+        .forEach((id, watch) -> {
+          view.events().put(id, watch.events()); // they may explain why the node is silent
+          if (watch.problem() == null) {
+            view.nodes().put(id, watch.status());
+          }
+        });
     for (Member member : configuration.members()) {
       if (!view.nodes().containsKey(member.id())) {
         (isConnected(view, member.id()) ? view.hidden() : view.unreachable())
@@ -171,13 +169,12 @@ public final class ClusterWatch implements AutoCloseable {
 
   private Clusters clusters() {
     Map<UUID, List<String>> addresses = new LinkedHashMap<>();
-    watches.forEach(
-        (address, watch) -> {
-          UUID id = watch.problem() == null ? watch.status().configuration().clusterId() : null;
-          if (id != null) {
-            addresses.computeIfAbsent(id, key -> new ArrayList<>()).add(address);
-          }
-        });
+    watches.forEach((address, watch) -> {
+      UUID id = watch.problem() == null ? watch.status().configuration().clusterId() : null;
+      if (id != null) {
+        addresses.computeIfAbsent(id, key -> new ArrayList<>()).add(address);
+      }
+    });
     return new Clusters(group, addresses);
   }
 
@@ -185,10 +182,9 @@ public final class ClusterWatch implements AutoCloseable {
     return view.nodes().values().stream()
         .filter(node -> view.connects(node.id(), id))
         .flatMap(node -> node.followers().stream())
-        .anyMatch(
-            follower ->
-                follower.id().equals(id)
-                    && follower.replication() != NodeStatus.Replication.UNREACHABLE);
+        .anyMatch(follower ->
+            follower.id().equals(id)
+                && follower.replication() != NodeStatus.Replication.UNREACHABLE);
   }
 
   private String problem(Member member) {
@@ -202,11 +198,10 @@ public final class ClusterWatch implements AutoCloseable {
   /** Returns why no node responds. */
   public synchronized String problems() {
     List<String> problems = new ArrayList<>();
-    watches.forEach(
-        (address, watch) -> {
-          String problem = String.valueOf(watch.problem());
-          problems.add(problem.contains(address) ? problem : address + ": " + problem);
-        });
+    watches.forEach((address, watch) -> {
+      String problem = String.valueOf(watch.problem());
+      problems.add(problem.contains(address) ? problem : address + ": " + problem);
+    });
     return String.join("; ", problems);
   }
 

@@ -48,11 +48,10 @@ public final class HostConnections implements AutoCloseable {
     RaftAdmin host = host(HostsView.address(node));
     NodeId given = HostsView.givenId(node);
     return host.groups()
-        .thenCompose(
-            groups ->
-                groups.isEmpty() && given != null
-                    ? host.onlyAt(given).groups()
-                    : CompletableFuture.completedFuture(groups));
+        .thenCompose(groups ->
+            groups.isEmpty() && given != null
+                ? host.onlyAt(given).groups()
+                : CompletableFuture.completedFuture(groups));
   }
 
   /** Returns a view on the connection to a host. The caller must not close it. */

@@ -54,16 +54,15 @@ public final class HostsReport {
 
   private List<Host> hosts() {
     return view.hosts().stream()
-        .map(
-            host ->
-                new Host(
-                    host.id() == null ? null : host.name(),
-                    host.address(),
-                    host.groups().size(),
-                    host.groups().stream().filter(group -> group.role() == Role.LEADER).count(),
-                    host.groups().stream().filter(GroupSummary::isQuiescent).count(),
-                    problems.stream().filter(problem -> host.name().equals(problem.host())).count(),
-                    host.responds() ? null : host.failure().getMessage()))
+        .map(host ->
+            new Host(
+                host.id() == null ? null : host.name(),
+                host.address(),
+                host.groups().size(),
+                host.groups().stream().filter(group -> group.role() == Role.LEADER).count(),
+                host.groups().stream().filter(GroupSummary::isQuiescent).count(),
+                problems.stream().filter(problem -> host.name().equals(problem.host())).count(),
+                host.responds() ? null : host.failure().getMessage()))
         .toList();
   }
 

@@ -55,9 +55,8 @@ public final class HostsWatch implements AutoCloseable {
     String address = HostsView.address(node);
     CompletableFuture<List<GroupSummary>> groups = hosts.groups(node);
     CompletableFuture.delayedExecutor(SILENCE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(
-            () ->
-                groups.completeExceptionally(new NotExecutedException(address + ": no response")));
+        .execute(() ->
+            groups.completeExceptionally(new NotExecutedException(address + ": no response")));
     return groups;
   }
 

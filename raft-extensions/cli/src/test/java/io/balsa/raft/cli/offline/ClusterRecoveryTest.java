@@ -158,7 +158,8 @@ class ClusterRecoveryTest {
             log 40@5 term 7 committed 2
             new cluster %s
             before:
-            %s"""
+            %s\
+            """
                 .formatted(user, StoppedNode.INCARNATION, NEW, StoppedNode.MEMBERS));
   }
 

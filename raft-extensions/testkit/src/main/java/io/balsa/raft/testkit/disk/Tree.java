@@ -258,14 +258,13 @@ final class Tree {
   private static void list(DirectoryNode directory, String path, List<String> paths) {
     directory
         .current()
-        .forEach(
-            (name, child) -> {
-              if (child instanceof DirectoryNode below) {
-                list(below, path + name + "/", paths);
-              } else {
-                paths.add(path + name);
-              }
-            });
+        .forEach((name, child) -> {
+          if (child instanceof DirectoryNode below) {
+            list(below, path + name + "/", paths);
+          } else {
+            paths.add(path + name);
+          }
+        });
   }
 
   /** Makes the changes of a directory durable, and earlier changes that they depend on. */
@@ -351,10 +350,9 @@ final class Tree {
     DirectoryNode directory = (DirectoryNode) node;
     Map<String, Node> children = durable ? directory.durable() : directory.current();
     fingerprint.add(-children.size() - 1L);
-    children.forEach(
-        (name, child) -> {
-          fingerprint.add(name.getBytes(StandardCharsets.UTF_8));
-          add(child, durable, fingerprint);
-        });
+    children.forEach((name, child) -> {
+      fingerprint.add(name.getBytes(StandardCharsets.UTF_8));
+      add(child, durable, fingerprint);
+    });
   }
 }

@@ -35,10 +35,9 @@ final class Quorums {
   private static boolean isAnotherNode(Member member, Configuration later) {
     return Stream.concat(later.voters().stream(), later.learners().stream())
         .filter(now -> now.id().equals(member.id()))
-        .anyMatch(
-            now ->
-                now.incarnation() != null
-                    && member.incarnation() != null
-                    && !now.incarnation().equals(member.incarnation()));
+        .anyMatch(now ->
+            now.incarnation() != null
+                && member.incarnation() != null
+                && !now.incarnation().equals(member.incarnation()));
   }
 }

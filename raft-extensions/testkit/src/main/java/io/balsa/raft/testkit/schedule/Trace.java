@@ -95,11 +95,10 @@ public final class Trace {
   @Override
   public String toString() {
     StringBuilder s = new StringBuilder();
-    last.forEach(
-        (node, kept) -> {
-          s.append(node).append(":\n");
-          kept.forEach(line -> s.append("  ").append(line).append('\n'));
-        });
+    last.forEach((node, kept) -> {
+      s.append(node).append(":\n");
+      kept.forEach(line -> s.append("  ").append(line).append('\n'));
+    });
     return s.toString();
   }
 }

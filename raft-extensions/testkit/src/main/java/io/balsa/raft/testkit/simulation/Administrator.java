@@ -96,16 +96,15 @@ final class Administrator<M extends StateMachine> {
     } else if (upgraded.isUp()) {
       CompletableFuture<Void> transfer =
           upgraded.process().node().transferLeadership(upgraded.id().value());
-      transfer.whenComplete(
-          (done, failure) -> {
-            if (cluster.parameters().mayCorrupt() || random.nextBoolean()) {
-              cluster
-                  .network()
-                  .request(requireNonNull(upgraded).id(), LaterRelease.REQUEST, response -> {});
-            } else if (host != upgraded) {
-              changeIfPossible(requireNonNull(upgraded), now -> withNewRole(now, host));
-            }
-          });
+      transfer.whenComplete((done, failure) -> {
+        if (cluster.parameters().mayCorrupt() || random.nextBoolean()) {
+          cluster
+              .network()
+              .request(requireNonNull(upgraded).id(), LaterRelease.REQUEST, response -> {});
+        } else if (host != upgraded) {
+          changeIfPossible(requireNonNull(upgraded), now -> withNewRole(now, host));
+        }
+      });
     }
   }
 
@@ -149,16 +148,15 @@ final class Administrator<M extends StateMachine> {
     long expected = committed;
     CompletableFuture<ClientResponse> backup = new CompletableFuture<>();
     cluster.network().request(host.id(), new ClientRequest.TakeSnapshot(), backup::complete);
-    return backup.thenAccept(
-        response -> {
-          if (response instanceof ClientResponse.SnapshotTaken taken
-              && taken.snapshot().index() < expected) {
-            cluster.fail(
-                new AssertionError(
-                    "a backup from %s ends at index %d, but index %d was committed before it began"
-                        .formatted(host.id(), taken.snapshot().index(), expected)));
-          }
-        });
+    return backup.thenAccept(response -> {
+      if (response instanceof ClientResponse.SnapshotTaken taken
+          && taken.snapshot().index() < expected) {
+        cluster.fail(
+            new AssertionError(
+                "a backup from %s ends at index %d, but index %d was committed before it began"
+                    .formatted(host.id(), taken.snapshot().index(), expected)));
+      }
+    });
   }
 
   /** Returns a random configuration. One in three mostly replaces the present voters. */
@@ -287,14 +285,12 @@ final class Administrator<M extends StateMachine> {
                 + FaultTimeline.seconds(cluster.timeline().now())
                 + " s");
     operations.add(operation);
-    future.whenComplete(
-        (done, failure) -> {
-          operations.remove(operation);
-          if (!process.hasEnded()) {
-            cluster.note(
-                host.id(), fault + (failure == null ? " done" : ": " + failure.getMessage()));
-          }
-        });
+    future.whenComplete((done, failure) -> {
+      operations.remove(operation);
+      if (!process.hasEnded()) {
+        cluster.note(host.id(), fault + (failure == null ? " done" : ": " + failure.getMessage()));
+      }
+    });
   }
 
   /**

@@ -273,12 +273,11 @@ final class GroupLifecycleDriver {
     if (host == creator && clusterId == null) {
       initialData = Set.of();
     }
-    creations.forEach(
-        (begun, by) -> {
-          if (by.equals(host.id()) && !begun.equals(clusterId)) {
-            orphaned.add(begun);
-          }
-        });
+    creations.forEach((begun, by) -> {
+      if (by.equals(host.id()) && !begun.equals(clusterId)) {
+        orphaned.add(begun);
+      }
+    });
   }
 
   /**
@@ -499,12 +498,11 @@ final class GroupLifecycleDriver {
         && members.size() == latest.voters().size()
         && latest.learners().isEmpty()
         && members.stream()
-            .allMatch(
-                r ->
-                    r.status.configuration().equals(latest)
-                        && r.status.configurationIndex() <= r.status.commitIndex()
-                        && r.status.health().state() == NodeStatus.State.OK
-                        && !r.host.isDirectoryDeleted());
+            .allMatch(r ->
+                r.status.configuration().equals(latest)
+                    && r.status.configurationIndex() <= r.status.commitIndex()
+                    && r.status.health().state() == NodeStatus.State.OK
+                    && !r.host.isDirectoryDeleted());
   }
 
   // ---- requests
@@ -520,13 +518,12 @@ final class GroupLifecycleDriver {
       long number = ++lastNumber;
       byte[] command = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
       (number % 2 == 0 ? node.propose(command) : node.proposeAtMostOnce(command))
-          .thenRun(
-              () -> {
-                if (number >= firstNumber) {
-                  checkIsLatest(requireNonNull(node.status().configuration().clusterId()));
-                  acknowledged.add(number);
-                }
-              });
+          .thenRun(() -> {
+            if (number >= firstNumber) {
+              checkIsLatest(requireNonNull(node.status().configuration().clusterId()));
+              acknowledged.add(number);
+            }
+          });
     }
   }
 
@@ -571,11 +568,10 @@ final class GroupLifecycleDriver {
         && first.lower(firstNumber) == null
         && queries.stream().allMatch(CompletableFuture::isDone)
         && members.stream()
-            .allMatch(
-                r ->
-                    r.status.leader() != null
-                        && r.status.appliedIndex() == r.status.lastIndex()
-                        && numbers(r).equals(first));
+            .allMatch(r ->
+                r.status.leader() != null
+                    && r.status.appliedIndex() == r.status.lastIndex()
+                    && numbers(r).equals(first));
   }
 
   /**

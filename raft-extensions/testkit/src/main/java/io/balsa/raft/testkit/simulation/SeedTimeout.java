@@ -16,12 +16,11 @@ import java.util.concurrent.TimeoutException;
  */
 final class SeedTimeout {
   private static final ExecutorService THREADS =
-      Executors.newCachedThreadPool(
-          run -> {
-            Thread thread = new Thread(run, "simulation");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(run -> {
+        Thread thread = new Thread(run, "simulation");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   private final int seconds;
 

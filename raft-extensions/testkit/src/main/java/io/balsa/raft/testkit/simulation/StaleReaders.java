@@ -180,17 +180,14 @@ final class StaleReaders<M extends StateMachine> {
                   return seen.get() > before ? seen.get() : null;
                 });
     track(new PendingRead(process, "read when the index exceeds " + before), change, index -> {});
-    change.whenComplete(
-        (index, failure) -> {
-          boolean isMissed = seen.get() <= before && hasChanged.getAsBoolean();
-          if (isMissed && !(failure instanceof ClosedException)) {
-            String problem = "a read missed the change after index " + before + ": " + failure;
-            // An outdated node refuses its reads, shortly before its status says so.
-            cluster
-                .timeline()
-                .after(RunParameters.SECOND, () -> failUnlessOutdated(process, problem));
-          }
-        });
+    change.whenComplete((index, failure) -> {
+      boolean isMissed = seen.get() <= before && hasChanged.getAsBoolean();
+      if (isMissed && !(failure instanceof ClosedException)) {
+        String problem = "a read missed the change after index " + before + ": " + failure;
+        // An outdated node refuses its reads, shortly before its status says so.
+        cluster.timeline().after(RunParameters.SECOND, () -> failUnlessOutdated(process, problem));
+      }
+    });
   }
 
   /** Tells later whether the state has changed before the deadline of a read that starts now. */
@@ -287,20 +284,19 @@ final class StaleReaders<M extends StateMachine> {
 
   private <T> void track(PendingRead pendingRead, CompletableFuture<T> future, Consumer<T> check) {
     pending.add(pendingRead);
-    future.whenComplete(
-        (result, failure) -> {
-          pending.remove(pendingRead);
-          Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
-          if (cause == null && !pendingRead.process.hasEnded()) {
-            check.accept(result);
-          } else if (cause != null
-              && !(cause instanceof NotExecutedException || cause instanceof ClosedException)) {
-            fail(pendingRead.process, pendingRead + " failed: " + cause);
-          }
-          if (!pendingRead.process.hasEnded()) {
-            scheduleNext();
-          }
-        });
+    future.whenComplete((result, failure) -> {
+      pending.remove(pendingRead);
+      Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
+      if (cause == null && !pendingRead.process.hasEnded()) {
+        check.accept(result);
+      } else if (cause != null
+          && !(cause instanceof NotExecutedException || cause instanceof ClosedException)) {
+        fail(pendingRead.process, pendingRead + " failed: " + cause);
+      }
+      if (!pendingRead.process.hasEnded()) {
+        scheduleNext();
+      }
+    });
   }
 
   private void fail(SimulatedProcess<M> process, String description) {

@@ -78,10 +78,9 @@ class CrashStatesOfFilesTest {
     Files.move(root.resolve("g"), root.resolve("f"), StandardCopyOption.ATOMIC_MOVE);
     states.expect("new");
     assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(
-            () ->
-                states.forEach(
-                    state -> assertThat(content(state.disk())).contains("/f=" + state.expected())))
+        .isThrownBy(() ->
+            states.forEach(
+                state -> assertThat(content(state.disk())).contains("/f=" + state.expected())))
         .withMessageStartingWith("crash at point 4, after RENAME /f, where");
   }
 
@@ -129,14 +128,13 @@ class CrashStatesOfFilesTest {
     CrashStates<String> states = CrashStates.of(disk, "");
     Files.createFile(root.resolve("g"));
     List<String> left = new ArrayList<>();
-    states.forEach(
-        state -> {
-          if (!state.powerCut()) {
-            left.add(content(state.disk()));
-            assertThat(contents(CrashStates.of(state.disk(), "")))
-                .containsExactlyInAnyOrder("/f=old", "/f=old/g=");
-          }
-        });
+    states.forEach(state -> {
+      if (!state.powerCut()) {
+        left.add(content(state.disk()));
+        assertThat(contents(CrashStates.of(state.disk(), "")))
+            .containsExactlyInAnyOrder("/f=old", "/f=old/g=");
+      }
+    });
     assertThat(left).containsExactly("/f=old/g=");
   }
 }

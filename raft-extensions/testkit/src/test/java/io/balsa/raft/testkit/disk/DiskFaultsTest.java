@@ -185,10 +185,9 @@ class DiskFaultsTest {
 
   @Test
   void interceptorFailsOperation() throws IOException {
-    disk.intercept(
-        operation -> {
-          throw new IOException("no " + operation.kind());
-        });
+    disk.intercept(operation -> {
+      throw new IOException("no " + operation.kind());
+    });
     assertThatIOException().isThrownBy(() -> write("a")).withMessage("no WRITE");
     assertThatIOException().isThrownBy(() -> channel.force(true)).withMessage("no FORCE");
     assertThatIOException()
@@ -201,10 +200,9 @@ class DiskFaultsTest {
 
   @Test
   void interceptorTearsWrite() {
-    disk.intercept(
-        operation -> {
-          throw new TornWriteException(2);
-        });
+    disk.intercept(operation -> {
+      throw new TornWriteException(2);
+    });
     assertThatIOException().isThrownBy(() -> write("abc")).withMessageContaining("2 bytes");
     assertThat(content()).isEqualTo("ab");
   }
@@ -213,10 +211,9 @@ class DiskFaultsTest {
   void forceFailedByInterceptorLeavesPagesClean() throws IOException {
     Set<String> left = new HashSet<>();
     write("a");
-    disk.intercept(
-        operation -> {
-          throw new IOException("no");
-        });
+    disk.intercept(operation -> {
+      throw new IOException("no");
+    });
     assertThatIOException().isThrownBy(() -> channel.force(true));
     disk.heal();
     channel.force(true);
@@ -270,11 +267,10 @@ class DiskFaultsTest {
     try (FileChannel directory = FileChannel.open(disk.root(), READ)) {
       directory.force(true);
     }
-    disk.intercept(
-        operation -> {
-          disk.cutPower();
-          disk.restorePower();
-        });
+    disk.intercept(operation -> {
+      disk.cutPower();
+      disk.restorePower();
+    });
     assertThatIOException().isThrownBy(() -> write("abc")).withMessage("the power is off");
     assertThat(content()).isEmpty();
   }

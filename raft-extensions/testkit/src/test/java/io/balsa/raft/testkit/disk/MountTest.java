@@ -161,11 +161,10 @@ class MountTest {
   void concurrentAppendsOverwriteNothing() throws IOException {
     Path file = Files.createFile(root.resolve("f"));
     try (FileChannel channel = FileChannel.open(file, APPEND)) {
-      disk.intercept(
-          operation -> {
-            disk.heal();
-            Files.writeString(file, "abc", APPEND);
-          });
+      disk.intercept(operation -> {
+        disk.heal();
+        Files.writeString(file, "abc", APPEND);
+      });
       channel.write(ByteBuffer.wrap("de".getBytes(UTF_8)));
     }
     assertThat(Files.readString(file)).isEqualTo("abcde");

@@ -100,37 +100,34 @@ class SimulatedDiskTest {
   @Test
   void forcedFileWithUnforcedNameCanBeLost() throws IOException {
     assertThat(
-            outcomes(
-                root -> {
-                  write(root.resolve("f"), "abc");
-                  force(root.resolve("f"));
-                }))
+            outcomes(root -> {
+              write(root.resolve("f"), "abc");
+              force(root.resolve("f"));
+            }))
         .containsExactlyInAnyOrder("", "/f=abc");
   }
 
   @Test
   void forcedNameWithUnforcedDataKeepsAnyPart() throws IOException {
     assertThat(
-            outcomes(
-                root -> {
-                  write(root.resolve("f"), "ab");
-                  force(root);
-                }))
+            outcomes(root -> {
+              write(root.resolve("f"), "ab");
+              force(root);
+            }))
         .containsExactlyInAnyOrder("/f=", "/f=a", "/f=ab", "/f=0", "/f=00");
   }
 
   @Test
   void unforcedWritesSurviveInAnyOrder() throws IOException {
     Set<String> outcomes =
-        outcomes(
-            root -> {
-              writeDurably(root.resolve("f"), "....");
-              try (FileChannel channel = open(root.resolve("f"))) {
-                channel.write(bytes("aa"), 0);
-                channel.write(bytes("bb"), 1);
-                channel.write(bytes("c"), 3);
-              }
-            });
+        outcomes(root -> {
+          writeDurably(root.resolve("f"), "....");
+          try (FileChannel channel = open(root.resolve("f"))) {
+            channel.write(bytes("aa"), 0);
+            channel.write(bytes("bb"), 1);
+            channel.write(bytes("c"), 3);
+          }
+        });
     assertThat(outcomes)
         .containsExactlyInAnyOrder(
             "/f=....", "/f=aa..", "/f=.bb.", "/f=abb.", "/f=aab.", "/f=...c", "/f=aa.c", "/f=.bbc",
@@ -168,14 +165,13 @@ class SimulatedDiskTest {
   @Test
   void losesNameChangesIndependently() throws IOException {
     Set<String> outcomes =
-        outcomes(
-            root -> {
-              writeDurably(root.resolve("a"), "1");
-              writeDurably(root.resolve("b"), "2");
-              Files.createFile(root.resolve("new"));
-              Files.move(root.resolve("a"), root.resolve("c"), StandardCopyOption.ATOMIC_MOVE);
-              Files.delete(root.resolve("b"));
-            });
+        outcomes(root -> {
+          writeDurably(root.resolve("a"), "1");
+          writeDurably(root.resolve("b"), "2");
+          Files.createFile(root.resolve("new"));
+          Files.move(root.resolve("a"), root.resolve("c"), StandardCopyOption.ATOMIC_MOVE);
+          Files.delete(root.resolve("b"));
+        });
     assertThat(outcomes)
         .containsExactlyInAnyOrder(
             "/a=1 /b=2",
@@ -200,25 +196,22 @@ class SimulatedDiskTest {
     assertThat(outcomes(replace))
         .containsExactlyInAnyOrder("/f=old", "/f=old /f.tmp=new", "/f=new");
     assertThat(
-            outcomes(
-                root -> {
-                  replace.run(root);
-                  force(root);
-                }))
+            outcomes(root -> {
+              replace.run(root);
+              force(root);
+            }))
         .containsOnly("/f=new");
   }
 
   @Test
   void renameWithoutForcedDataCanLoseBoth() throws IOException {
     assertThat(
-            outcomes(
-                root -> {
-                  writeDurably(root.resolve("f"), "old");
-                  write(root.resolve("f.tmp"), "new");
-                  Files.move(
-                      root.resolve("f.tmp"), root.resolve("f"), StandardCopyOption.ATOMIC_MOVE);
-                  force(root);
-                }))
+            outcomes(root -> {
+              writeDurably(root.resolve("f"), "old");
+              write(root.resolve("f.tmp"), "new");
+              Files.move(root.resolve("f.tmp"), root.resolve("f"), StandardCopyOption.ATOMIC_MOVE);
+              force(root);
+            }))
         .contains("/f=", "/f=new", "/f=000");
   }
 
@@ -235,11 +228,10 @@ class SimulatedDiskTest {
     assertThat(outcomes(move)).containsExactlyInAnyOrder("/a/f=1", "/b/g=1");
     for (String forced : List.of("a", "b")) {
       assertThat(
-              outcomes(
-                  root -> {
-                    move.run(root);
-                    force(root.resolve(forced));
-                  }))
+              outcomes(root -> {
+                move.run(root);
+                force(root.resolve(forced));
+              }))
           .containsOnly("/b/g=1");
     }
   }
@@ -247,11 +239,10 @@ class SimulatedDiskTest {
   @Test
   void lostDirectoryLosesItsFiles() throws IOException {
     assertThat(
-            outcomes(
-                root -> {
-                  Files.createDirectory(root.resolve("d"));
-                  writeDurably(root.resolve("d/f"), "1");
-                }))
+            outcomes(root -> {
+              Files.createDirectory(root.resolve("d"));
+              writeDurably(root.resolve("d/f"), "1");
+            }))
         .containsExactlyInAnyOrder("", "/d/f=1");
   }
 
@@ -266,11 +257,10 @@ class SimulatedDiskTest {
         };
     assertThat(outcomes(truncate)).contains("/f=abcd", "/f=ab").doesNotContain("/f=a", "/f=");
     assertThat(
-            outcomes(
-                root -> {
-                  truncate.run(root);
-                  force(root.resolve("f"));
-                }))
+            outcomes(root -> {
+              truncate.run(root);
+              force(root.resolve("f"));
+            }))
         .containsOnly("/f=ab");
   }
 
@@ -296,27 +286,25 @@ class SimulatedDiskTest {
   @Test
   void forcingWriteForcesOnlyItsRange() throws IOException {
     assertThat(
-            firstBytesAfter(
-                file -> {
-                  write(file, 0, "x".repeat(1536));
-                  try (FileChannel forcing = FileChannel.open(file, WRITE, DSYNC)) {
-                    forcing.write(bytes("y"), 512);
-                  }
-                }))
+            firstBytesAfter(file -> {
+              write(file, 0, "x".repeat(1536));
+              try (FileChannel forcing = FileChannel.open(file, WRITE, DSYNC)) {
+                forcing.write(bytes("y"), 512);
+              }
+            }))
         .containsExactlyInAnyOrder(".y.", "xy.", ".yx", "xyx");
   }
 
   @Test
   void forcingWriteForcesTruncation() throws IOException {
     assertThat(
-            firstBytesAfter(
-                file -> {
-                  write(file, 0, "x".repeat(1536));
-                  try (FileChannel forcing = FileChannel.open(file, WRITE, DSYNC)) {
-                    forcing.truncate(100);
-                    forcing.write(bytes("y"), 1024);
-                  }
-                }))
+            firstBytesAfter(file -> {
+              write(file, 0, "x".repeat(1536));
+              try (FileChannel forcing = FileChannel.open(file, WRITE, DSYNC)) {
+                forcing.truncate(100);
+                forcing.write(bytes("y"), 1024);
+              }
+            }))
         .containsExactlyInAnyOrder(".0y", "x0y");
   }
 

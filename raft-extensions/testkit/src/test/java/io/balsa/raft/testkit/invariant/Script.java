@@ -113,12 +113,11 @@ final class Script {
   void fails(Function<Script, Script> step, String... words) {
     assertThatExceptionOfType(InvariantViolation.class)
         .isThrownBy(() -> step.apply(this))
-        .satisfies(
-            violated -> {
-              String name = invariant.getClass().getSimpleName().toLowerCase();
-              assertThat(violated.invariant().toLowerCase().replaceAll("[ -]", "")).isEqualTo(name);
-              assertThat(violated).hasMessageContainingAll(words);
-            });
+        .satisfies(violated -> {
+          String name = invariant.getClass().getSimpleName().toLowerCase();
+          assertThat(violated.invariant().toLowerCase().replaceAll("[ -]", "")).isEqualTo(name);
+          assertThat(violated).hasMessageContainingAll(words);
+        });
   }
 
   // ---- observations

@@ -291,12 +291,10 @@ class BadStateMachinesTest {
 
   private static CompletableFuture<Long> increaseWithRetry(RaftNode<?> node) {
     return SimpleCounter.increase(node)
-        .exceptionallyCompose(
-            e ->
-                e instanceof CompletionException c
-                        && c.getCause() instanceof OutcomeUnknownException
-                    ? SimpleCounter.increase(node)
-                    : CompletableFuture.failedFuture(e));
+        .exceptionallyCompose(e ->
+            e instanceof CompletionException c && c.getCause() instanceof OutcomeUnknownException
+                ? SimpleCounter.increase(node)
+                : CompletableFuture.failedFuture(e));
   }
 
   @Test

@@ -212,10 +212,8 @@ class NamedMistakesTest {
   @Test
   void detectsTooLargeCommand() {
     mustFail(
-        withIncrease(
-            node ->
-                node.proposeAtMostOnce(new byte[node.maxCommandBytes() + 1])
-                    .thenApply(response -> 0L)),
+        withIncrease(node ->
+            node.proposeAtMostOnce(new byte[node.maxCommandBytes() + 1]).thenApply(response -> 0L)),
         "the workload's execute throws an exception: io.balsa.raft.InvalidInputException: command");
   }
 

@@ -108,12 +108,11 @@ class BalsaCluster extends ServerCluster {
     public AutoCloseable watch(String key, Consumer<String> listener) {
       return coordination
           .map("map")
-          .watch(
-              changes -> {
-                if (changes.get(key) != null) {
-                  listener.accept(changes.get(key).value());
-                }
-              });
+          .watch(changes -> {
+            if (changes.get(key) != null) {
+              listener.accept(changes.get(key).value());
+            }
+          });
     }
   }
 }

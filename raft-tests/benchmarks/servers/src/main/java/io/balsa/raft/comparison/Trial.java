@@ -47,14 +47,13 @@ final class Trial {
         long began = System.nanoTime();
         CompletableFuture<?> result = operation.run(caller).thenRun(() -> record(began));
         if (!result.isDone()) {
-          result.whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  next(caller, operation, done);
-                } else {
-                  done.completeExceptionally(failure);
-                }
-              });
+          result.whenComplete((value, failure) -> {
+            if (failure == null) {
+              next(caller, operation, done);
+            } else {
+              done.completeExceptionally(failure);
+            }
+          });
           return;
         }
         result.getNow(null);

@@ -99,11 +99,10 @@ class LockFaultsIT {
               admin ->
                   admin
                       .status()
-                      .thenCompose(
-                          status ->
-                              status.role() == Role.LEADER // since another fault
-                                  ? CompletableFuture.completedFuture(null)
-                                  : admin.transferLeadership(next.id())));
+                      .thenCompose(status ->
+                          status.role() == Role.LEADER // since another fault
+                              ? CompletableFuture.completedFuture(null)
+                              : admin.transferLeadership(next.id())));
           return true;
         });
     use.response().complete(null);

@@ -120,11 +120,9 @@ class NodeErrorsIT {
     // not the last line, because another node may write to the same file
     assertThat(config.logFile())
         .content()
-        .satisfies(
-            log ->
-                assertThat(log.lines())
-                    .anySatisfy(
-                        line -> assertThat(line).contains("counter-node: ").contains(facts)));
+        .satisfies(log ->
+            assertThat(log.lines())
+                .anySatisfy(line -> assertThat(line).contains("counter-node: ").contains(facts)));
   }
 
   private NodeProcess.Config configOf(String id) {

@@ -40,14 +40,13 @@ class RollingRestartIT {
 
   private void start(Client client) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                client.run();
-              } catch (Exception e) {
-                failures.add(e.toString());
-              }
-            });
+        new Thread(() -> {
+          try {
+            client.run();
+          } catch (Exception e) {
+            failures.add(e.toString());
+          }
+        });
     threads.add(thread);
     thread.start();
   }

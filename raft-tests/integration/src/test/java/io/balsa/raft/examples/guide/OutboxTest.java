@@ -80,15 +80,14 @@ class OutboxTest {
     try (var cluster = MemoryCluster.start(Shop::new)) {
       for (RaftNode<Shop> node : cluster.nodes()) {
         node.addListener(
-            new LeaderTask(
-                term -> {
-                  runningTerms.add(term);
-                  try {
-                    sendMails(node, sent::add);
-                  } finally {
-                    runningTerms.remove(term);
-                  }
-                }));
+            new LeaderTask(term -> {
+              runningTerms.add(term);
+              try {
+                sendMails(node, sent::add);
+              } finally {
+                runningTerms.remove(term);
+              }
+            }));
       }
       RaftNode<Shop> node = cluster.leader();
       send(node, new Mail(1));

@@ -96,13 +96,12 @@ class PresenceTest {
     try (RaftClient client =
         RaftClient.builder(address).insecure().requestTimeout(TIMEOUT).open()) {
       Map.<String, RaftGroup>of("ann", node, "bob", client)
-          .forEach(
-              (user, group) -> {
-                var arrival = QueriedPresence.FIND.send(user, query -> group.readWhen(user, query));
-                assertThat(QueriedPresence.FIND.send(user, group::read).join()).isNull();
-                Presence.CODEC.send(new Active(user), group::propose).join();
-                assertThat(arrival.join()).isEqualTo(user);
-              });
+          .forEach((user, group) -> {
+            var arrival = QueriedPresence.FIND.send(user, query -> group.readWhen(user, query));
+            assertThat(QueriedPresence.FIND.send(user, group::read).join()).isNull();
+            Presence.CODEC.send(new Active(user), group::propose).join();
+            assertThat(arrival.join()).isEqualTo(user);
+          });
     }
   }
 }

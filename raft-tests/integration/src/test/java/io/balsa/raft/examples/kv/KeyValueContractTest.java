@@ -36,12 +36,11 @@ class KeyValueContractTest extends StateMachineContract<KeyValueStore> {
     store
         .tree()
         .entrySet()
-        .forEach(
-            node ->
-                content.add(
-                    node.getKey()
-                        + node.getValue().version()
-                        + new String(node.getValue().value(), UTF_8)));
+        .forEach(node ->
+            content.add(
+                node.getKey()
+                    + node.getValue().version()
+                    + new String(node.getValue().value(), UTF_8)));
     return content;
   }
 }

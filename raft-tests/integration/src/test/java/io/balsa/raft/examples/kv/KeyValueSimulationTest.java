@@ -60,14 +60,12 @@ class KeyValueSimulationTest {
     /** Retries after a conflict; another client has made progress then. */
     private static CompletableFuture<String> swap(RaftNode<KeyValueStore> node, Request request) {
       return node.read(store -> new Seen(store.get(request.key())))
-          .thenCompose(
-              seen ->
-                  propose(node, put(request, seen.version()))
-                      .thenCompose(
-                          receipt ->
-                              receipt.result() == KeyValueResult.Result.CONFLICT
-                                  ? swap(node, request)
-                                  : CompletableFuture.completedFuture(text(seen.found))));
+          .thenCompose(seen ->
+              propose(node, put(request, seen.version()))
+                  .thenCompose(receipt ->
+                      receipt.result() == KeyValueResult.Result.CONFLICT
+                          ? swap(node, request)
+                          : CompletableFuture.completedFuture(text(seen.found))));
     }
 
     /** The result of a read. */

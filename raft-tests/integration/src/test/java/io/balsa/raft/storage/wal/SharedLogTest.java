@@ -71,13 +71,12 @@ class SharedLogTest {
   private void duringSync(Action sync, Action... others) throws Exception {
     List<Thread> threads = Stream.of(others).map(SharedLogTest::thread).toList();
     boolean[] isFirst = {true};
-    disk.beforeForce(
-        () -> {
-          if (isFirst[0]) {
-            isFirst[0] = false;
-            threads.forEach(SharedLogTest::startAndAwaitBlocked);
-          }
-        });
+    disk.beforeForce(() -> {
+      if (isFirst[0]) {
+        isFirst[0] = false;
+        threads.forEach(SharedLogTest::startAndAwaitBlocked);
+      }
+    });
     sync.run();
     for (Thread thread : threads) {
       thread.join();
@@ -86,14 +85,13 @@ class SharedLogTest {
   }
 
   private static Thread thread(Action action) {
-    return new Thread(
-        () -> {
-          try {
-            action.run();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return new Thread(() -> {
+      try {
+        action.run();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   private static void startAndAwaitBlocked(Thread thread) {
@@ -223,12 +221,11 @@ class SharedLogTest {
       one.append(List.of(new Entry(0, 1, EntryType.COMMAND, new byte[1000])), 0);
       one.sync();
       Thread worker = thread(background::poll);
-      disk.beforeForce(
-          () -> {
-            if (Thread.currentThread() == worker) {
-              diskWorks.join();
-            }
-          });
+      disk.beforeForce(() -> {
+        if (Thread.currentThread() == worker) {
+          diskWorks.join();
+        }
+      });
       startAndAwaitBlocked(worker);
       Thread closing = thread(host::close);
       closing.start();
@@ -300,12 +297,11 @@ class SharedLogTest {
   void keepsTheSnapshotsOfAGroupUntilItsDeletionIsDurable() throws IOException {
     try (SharedStorage host = openHost()) {
       storeSnapshot(host, "old");
-      disk.intercept(
-          operation -> {
-            if (operation.kind() == Operation.Kind.FORCE) {
-              throw new IOException("injected failure");
-            }
-          });
+      disk.intercept(operation -> {
+        if (operation.kind() == Operation.Kind.FORCE) {
+          throw new IOException("injected failure");
+        }
+      });
       assertThatThrownBy(() -> host.delete("old")).hasMessageContaining("injected failure");
       assertThat(disk.files()).anyMatch(file -> file.endsWith(".snap"));
       disk.heal();
@@ -425,12 +421,11 @@ class SharedLogTest {
       TestStorage.deleteOnlyInLog(host, "old");
     }
     try (SharedStorage host = openHost()) {
-      disk.intercept(
-          operation -> {
-            if (operation.kind() == Operation.Kind.DELETE && operation.path().endsWith(".snap")) {
-              throw new IOException("injected failure");
-            }
-          });
+      disk.intercept(operation -> {
+        if (operation.kind() == Operation.Kind.DELETE && operation.path().endsWith(".snap")) {
+          throw new IOException("injected failure");
+        }
+      });
       assertThatThrownBy(() -> open(host, "new")).hasMessageContaining("injected failure");
       disk.heal();
       open(host, "newer");

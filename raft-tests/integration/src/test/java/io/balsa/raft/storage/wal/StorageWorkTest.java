@@ -124,13 +124,12 @@ class StorageWorkTest {
       LogStore log = NodeStorage.of(storage).open("group", SimulatedLog.NODE, environment);
       log.saveHardState(new HardState(1, null));
       SimulatedLog.append(log, 1, 12);
-      disk.intercept(
-          operation -> {
-            if (operation.kind() == Operation.Kind.FORCE) {
-              nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-              warnings.add(log.warning());
-            }
-          });
+      disk.intercept(operation -> {
+        if (operation.kind() == Operation.Kind.FORCE) {
+          nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+          warnings.add(log.warning());
+        }
+      });
       TestStorage.maintain(log);
       disk.heal();
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
@@ -290,12 +289,11 @@ class StorageWorkTest {
   /** Opens and uses the storage with one failed operation. Returns false if there were fewer. */
   private static boolean failsAtOperation(int n, SimulatedDisk copy) throws IOException {
     int[] operations = new int[1];
-    copy.intercept(
-        operation -> {
-          if (++operations[0] == n) {
-            throw new IOException("injected failure");
-          }
-        });
+    copy.intercept(operation -> {
+      if (++operations[0] == n) {
+        throw new IOException("injected failure");
+      }
+    });
     Storage storage = FileStorage.open(copy.root().resolve("n1"));
     try {
       use(SimulatedLog.open(storage));

@@ -64,13 +64,12 @@ class CrashStatesTest {
     int deaths = EXHAUSTIVE ? 1 : states.points() < 80 ? 3 : 11;
     int[] seen = new int[1];
     int count =
-        states.forEach(
-            state -> {
-              if (seen[0]++ % (state.powerCut() ? SAMPLED : deaths) == 0) {
-                crashDuringRecovery(state, segmentBytes);
-              }
-              reopen(state, segmentBytes);
-            });
+        states.forEach(state -> {
+          if (seen[0]++ % (state.powerCut() ? SAMPLED : deaths) == 0) {
+            crashDuringRecovery(state, segmentBytes);
+          }
+          reopen(state, segmentBytes);
+        });
     assertThat(count).isGreaterThan(20);
   }
 

@@ -20,14 +20,13 @@ class DeadProcessTest {
 
   /** Kills the process when it forces a directory, before the force takes effect. */
   private static void dieBeforeForceOf(String directory, SimulatedDisk disk, Workload w, Run run) {
-    disk.intercept(
-        operation -> {
-          if (operation.kind() == Operation.Kind.FORCE_DIRECTORY
-              && operation.path().equals(directory)) {
-            disk.killProcess();
-            throw new IOException("dead before it is forced");
-          }
-        });
+    disk.intercept(operation -> {
+      if (operation.kind() == Operation.Kind.FORCE_DIRECTORY
+          && operation.path().equals(directory)) {
+        disk.killProcess();
+        throw new IOException("dead before it is forced");
+      }
+    });
     assertThatIOException().isThrownBy(() -> run.run(w));
     w.closeAfterFailure();
     disk.heal();
@@ -59,12 +58,11 @@ class DeadProcessTest {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     Workload workload = new Workload(disk, "data/n1", SEGMENT_BYTES, 1);
     AtomicBoolean made = new AtomicBoolean();
-    disk.intercept(
-        operation -> {
-          if (operation.path().equals("/data") && !made.getAndSet(true)) {
-            Files.createDirectory(disk.root().resolve("data"));
-          }
-        });
+    disk.intercept(operation -> {
+      if (operation.path().equals("/data") && !made.getAndSet(true)) {
+        Files.createDirectory(disk.root().resolve("data"));
+      }
+    });
     workload.open();
     assertThat(made).isTrue();
     workload.save(1);
@@ -76,13 +74,12 @@ class DeadProcessTest {
     for (int seed = 0; seed < 40; seed++) {
       SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(seed));
       Workload workload = new Workload(disk, "n1", SEGMENT_BYTES, 1);
-      disk.intercept(
-          operation -> {
-            if (disk.files().stream().anyMatch(file -> file.endsWith(".seg"))) {
-              disk.killProcess();
-              throw new IOException("dead before the directory is forced");
-            }
-          });
+      disk.intercept(operation -> {
+        if (disk.files().stream().anyMatch(file -> file.endsWith(".seg"))) {
+          disk.killProcess();
+          throw new IOException("dead before the directory is forced");
+        }
+      });
       assertThatIOException().isThrownBy(workload::open);
       workload.closeAfterFailure();
       disk.heal();
@@ -98,13 +95,12 @@ class DeadProcessTest {
   /** Makes one force fail: the n-th from now on, of a file with this suffix. */
   private static void failForceOf(String end, int n, SimulatedDisk disk) {
     int[] seen = new int[1];
-    disk.intercept(
-        operation -> {
-          boolean force = operation.kind() == Operation.Kind.FORCE;
-          if (force && operation.path().endsWith(end) && ++seen[0] == n) {
-            disk.failForce(1);
-          }
-        });
+    disk.intercept(operation -> {
+      boolean force = operation.kind() == Operation.Kind.FORCE;
+      if (force && operation.path().endsWith(end) && ++seen[0] == n) {
+        disk.failForce(1);
+      }
+    });
   }
 
   @Test
@@ -192,12 +188,11 @@ class DeadProcessTest {
       workload.append(1, 1, 5000);
       workload.sync();
       disk.failForce(1);
-      disk.intercept(
-          operation -> {
-            if (operation.kind() == Operation.Kind.DELETE) {
-              throw new IOException("in use");
-            }
-          });
+      disk.intercept(operation -> {
+        if (operation.kind() == Operation.Kind.DELETE) {
+          throw new IOException("in use");
+        }
+      });
       workload.idle();
       disk.heal();
       for (int index = 2; index <= 5; index++) {
@@ -246,13 +241,12 @@ class DeadProcessTest {
     workload.save(1);
     workload.append(1, 2, 40);
     workload.close();
-    disk.intercept(
-        operation -> {
-          if (operation.kind() == Operation.Kind.FORCE
-              && operation.path().equals("/n1/wal/empty.tmp")) {
-            disk.flipBit(operation.path(), 8 * 300);
-          }
-        });
+    disk.intercept(operation -> {
+      if (operation.kind() == Operation.Kind.FORCE
+          && operation.path().equals("/n1/wal/empty.tmp")) {
+        disk.flipBit(operation.path(), 8 * 300);
+      }
+    });
     assertThatIOException().isThrownBy(workload::open).withMessageContaining("changed while");
     disk.heal();
     workload.open();
@@ -268,17 +262,15 @@ class DeadProcessTest {
       Workload workload = new Workload(disk, "n1", SEGMENT_BYTES, 1);
       workload.open();
       workload.save(2);
-      disk.intercept(
-          operation -> {
-            if (operation.kind() == Operation.Kind.FORCE) {
-              disk.intercept(
-                  next -> {
-                    disk.killProcess();
-                    throw new IOException("dead before it could react");
-                  });
-              throw new IOException("not forced");
-            }
+      disk.intercept(operation -> {
+        if (operation.kind() == Operation.Kind.FORCE) {
+          disk.intercept(next -> {
+            disk.killProcess();
+            throw new IOException("dead before it could react");
           });
+          throw new IOException("not forced");
+        }
+      });
       assertThatIOException().isThrownBy(() -> workload.install(sent));
       workload.closeAfterFailure();
       disk.heal();

@@ -79,12 +79,11 @@ public final class HostCrashes {
       for (Workload group : groups) {
         group.open();
       }
-      afterForce(
-          () -> {
-            if (random.nextInt(3) == 0) {
-              writeDuringSync();
-            }
-          });
+      afterForce(() -> {
+        if (random.nextInt(3) == 0) {
+          writeDuringSync();
+        }
+      });
       for (int steps = random.nextInt(150); steps > 0; steps--) {
         step();
       }
@@ -144,16 +143,15 @@ public final class HostCrashes {
   /** Does something when the disk has synced a file, and before the storage knows it. */
   private void afterForce(Action action) {
     disk.driver()
-        .record(
-            operation -> {
-              try {
-                if (operation.kind() == Operation.Kind.FORCE) {
-                  action.run();
-                }
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .record(operation -> {
+          try {
+            if (operation.kind() == Operation.Kind.FORCE) {
+              action.run();
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   private void writeDuringSync() throws IOException {

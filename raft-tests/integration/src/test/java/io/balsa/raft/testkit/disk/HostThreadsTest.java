@@ -72,13 +72,12 @@ class HostThreadsTest {
         group.open();
       }
       AtomicInteger operations = new AtomicInteger(random.nextInt(3000));
-      disk.intercept(
-          operation -> {
-            if (operations.decrementAndGet() == 0) {
-              hasPower = false;
-              disk.cutPower();
-            }
-          });
+      disk.intercept(operation -> {
+        if (operations.decrementAndGet() == 0) {
+          hasPower = false;
+          disk.cutPower();
+        }
+      });
       List<Future<?>> runs = new ArrayList<>();
       for (Workload group : groups) {
         runs.add(threads.submit(() -> runUntilPowerCut(group)));

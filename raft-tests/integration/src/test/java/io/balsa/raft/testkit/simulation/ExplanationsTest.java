@@ -66,12 +66,10 @@ class ExplanationsTest {
         (cluster, leader) ->
             cluster
                 .hosts()
-                .forEach(
-                    host ->
-                        cluster
-                            .network()
-                            .silence(
-                                leader.id(), host.id(), cluster.timeline().now() + 9 * SECOND)),
+                .forEach(host ->
+                    cluster
+                        .network()
+                        .silence(leader.id(), host.id(), cluster.timeline().now() + 9 * SECOND)),
         "%s (became follower in term 2: no quorum responded|reported no problem. Check the network)");
 
     private final BiConsumer<SimulatedCluster<?>, SimulatedHost<?>> injection;

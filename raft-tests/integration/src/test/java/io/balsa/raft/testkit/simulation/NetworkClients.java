@@ -107,17 +107,16 @@ final class NetworkClients implements RemoteClients, SimulatedClient.World {
 
   private void check(
       RaftClient client, long seen, CompletableFuture<byte[]> read, LongPredicate isValid) {
-    read.whenComplete(
-        (value, failure) -> {
-          long index = value == null ? seen : ByteBuffer.wrap(value).getLong();
-          Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
-          if (cause == null && !isValid.test(index)) {
-            fail("a remote client has read index " + index + " after " + seen);
-          } else if (cause != null && !(cause instanceof NotExecutedException) && !isClosed) {
-            fail("a read of a remote client failed: " + cause);
-          }
-          after(PAUSE, () -> readNext(client, Math.max(seen, index)));
-        });
+    read.whenComplete((value, failure) -> {
+      long index = value == null ? seen : ByteBuffer.wrap(value).getLong();
+      Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
+      if (cause == null && !isValid.test(index)) {
+        fail("a remote client has read index " + index + " after " + seen);
+      } else if (cause != null && !(cause instanceof NotExecutedException) && !isClosed) {
+        fail("a read of a remote client failed: " + cause);
+      }
+      after(PAUSE, () -> readNext(client, Math.max(seen, index)));
+    });
   }
 
   private void fail(String description) {
@@ -202,11 +201,10 @@ final class NetworkClients implements RemoteClients, SimulatedClient.World {
 
     @Override
     public void send(ClientRequest request, Consumer<ClientResponse> reply) {
-      deliver(
-          () ->
-              cluster
-                  .network()
-                  .request(host.id(), request, response -> deliver(() -> reply.accept(response))));
+      deliver(() ->
+          cluster
+              .network()
+              .request(host.id(), request, response -> deliver(() -> reply.accept(response))));
     }
 
     @Override

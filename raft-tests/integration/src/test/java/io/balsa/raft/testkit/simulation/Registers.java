@@ -216,13 +216,12 @@ final class Registers implements Workload<Registers.Machine, Long, Registers.Req
     CommandOrder calls = order.get();
     calls.proposed(caller, command);
     CompletableFuture<byte[]> response = target.apply(command);
-    response.whenComplete(
-        (result, failure) -> {
-          if (failure instanceof NotExecutedException
-              && !(failure instanceof CommandRejectedException)) {
-            calls.refused(command);
-          }
-        });
+    response.whenComplete((result, failure) -> {
+      if (failure instanceof NotExecutedException
+          && !(failure instanceof CommandRejectedException)) {
+        calls.refused(command);
+      }
+    });
     return response;
   }
 

@@ -159,12 +159,11 @@ class StoppedReplicasTest {
     assertThat(
             LongStream.rangeClosed(1, 100)
                 .mapToObj(seed -> new SimulatedCluster<>(settings, seed, null))
-                .map(
-                    cluster ->
-                        List.of(
-                            cluster.hidesDigest(),
-                            cluster.statesAreOnDisk(),
-                            cluster.backgroundGroups().count() > 0))
+                .map(cluster ->
+                    List.of(
+                        cluster.hidesDigest(),
+                        cluster.statesAreOnDisk(),
+                        cluster.backgroundGroups().count() > 0))
                 .distinct())
         .hasSize(8);
   }

@@ -45,11 +45,10 @@ final class WorkloadRunner {
   }
 
   private Future<?> submit(Workload workload, long round) {
-    return rounds.submit(
-        () -> {
-          workload.run(round);
-          return null;
-        });
+    return rounds.submit(() -> {
+      workload.run(round);
+      return null;
+    });
   }
 
   private static synchronized void halt(String problem, Exception cause) {

@@ -237,13 +237,12 @@ class GroupDeletionTest extends GroupLifecycleFixture {
     startWithGroup();
     disks
         .get(1)
-        .intercept(
-            operation -> {
-              if (operation.kind() == Operation.Kind.LIST
-                  && operation.toString().contains("snapshots")) {
-                throw new IOException("simulated disk failure");
-              }
-            });
+        .intercept(operation -> {
+          if (operation.kind() == Operation.Kind.LIST
+              && operation.toString().contains("snapshots")) {
+            throw new IOException("simulated disk failure");
+          }
+        });
 
     assertThatThrownBy(() -> hosts.get(1).deleteGroup(G)).isInstanceOf(IOException.class);
 

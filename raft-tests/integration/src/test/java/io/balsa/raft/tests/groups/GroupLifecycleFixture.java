@@ -133,12 +133,11 @@ abstract class GroupLifecycleFixture {
       return new ForwardingRunner(super.runner(name, periodNanos)) {
         @Override
         public void start(Runnable poll) {
-          super.start(
-              () -> {
-                scheduler.runUntil(
-                    () -> !name.equals("balsa-h2-log") || scheduler.nanoTime() >= diskHangsUntil);
-                poll.run();
-              });
+          super.start(() -> {
+            scheduler.runUntil(
+                () -> !name.equals("balsa-h2-log") || scheduler.nanoTime() >= diskHangsUntil);
+            poll.run();
+          });
         }
       };
     }
@@ -179,12 +178,11 @@ abstract class GroupLifecycleFixture {
               .storage(SharedDirectoryStorage.open(directory(id), scheduler))
               .transport(new LossyTransport(id))
               .environment(new HangingDisk())
-              .onDelete(
-                  group -> {
-                    deletions.add(group + " on h" + id);
-                    withExistingData.remove(id);
-                    afterOnDelete.run();
-                  })
+              .onDelete(group -> {
+                deletions.add(group + " on h" + id);
+                withExistingData.remove(id);
+                afterOnDelete.run();
+              })
               .start());
     }
   }

@@ -234,18 +234,17 @@ class IdleGroupsTest {
   @Test
   void manyDueTimersDoNotWaitForTicks() throws IOException {
     int[] fired = new int[1];
-    createSpecial(
-        id ->
-            new Counter() {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                for (int i = 0; i < command.length; i++) {
-                  context.timers().schedule("t" + i, context.logTime(), new byte[0]);
-                }
-                fired[0] += command.length == 0 ? 1 : 0;
-                return null;
-              }
-            });
+    createSpecial(id ->
+        new Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            for (int i = 0; i < command.length; i++) {
+              context.timers().schedule("t" + i, context.logTime(), new byte[0]);
+            }
+            fired[0] += command.length == 0 ? 1 : 0;
+            return null;
+          }
+        });
     scheduler.runUntil(node("h1", SPECIAL).propose(new byte[10_000])::isDone);
     runFor(0.8);
     assertThat(fired[0]).isEqualTo(3 * 10_000);
@@ -254,21 +253,20 @@ class IdleGroupsTest {
   /** A timer entry follows at each tick, and checkpoints must not wait for a pause in them. */
   @Test
   void frequentTimersDoNotHideADivergence() throws IOException {
-    createSpecial(
-        id ->
-            new Counter() {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                context.timers().schedule("again", context.logTime().plusMillis(1), new byte[0]);
-                boolean isWrong = id.equals("h3") && command.length == 2;
-                return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
-              }
+    createSpecial(id ->
+        new Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            context.timers().schedule("again", context.logTime().plusMillis(1), new byte[0]);
+            boolean isWrong = id.equals("h3") && command.length == 2;
+            return super.apply(context, TestCluster.bytes(isWrong ? 2 : 1));
+          }
 
-              @Override
-              public long digest() {
-                return value();
-              }
-            });
+          @Override
+          public long digest() {
+            return value();
+          }
+        });
     scheduler.runUntil(node("h1", SPECIAL).propose(new byte[1])::isDone);
     runFor(3);
     node("h1", SPECIAL).propose(new byte[2]);
@@ -296,14 +294,13 @@ class IdleGroupsTest {
 
   @Test
   void groupQuiescesAlthoughAllReplicasDiffer() throws IOException {
-    createSpecial(
-        id ->
-            new Counter() {
-              @Override
-              public long digest() {
-                return value() * id.hashCode() + 1;
-              }
-            });
+    createSpecial(id ->
+        new Counter() {
+          @Override
+          public long digest() {
+            return value() * id.hashCode() + 1;
+          }
+        });
     runFor(3);
     node("h1", SPECIAL).propose(TestCluster.bytes(1));
     runFor(3);
@@ -374,15 +371,14 @@ class IdleGroupsTest {
   @Test
   void groupKeepsEntriesInMemoryOnlyUntilItsFollowersHaveThem() throws IOException {
     List<WeakReference<byte[]>> commands = new ArrayList<>();
-    createSpecial(
-        id ->
-            new Counter() {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                commands.add(new WeakReference<>(command));
-                return super.apply(context, command);
-              }
-            });
+    createSpecial(id ->
+        new Counter() {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            commands.add(new WeakReference<>(command));
+            return super.apply(context, command);
+          }
+        });
     runFor(1);
     List<Operation> reads = new ArrayList<>();
     disks.values().forEach(disk -> disk.intercept(reads::add));
@@ -477,10 +473,9 @@ class IdleGroupsTest {
   void groupsFindOtherLeadersAfterADiskHasFailed() {
     disks
         .get("h1")
-        .intercept(
-            operation -> {
-              throw new IOException("simulated disk failure");
-            });
+        .intercept(operation -> {
+          throw new IOException("simulated disk failure");
+        });
     node("h1", "g0").propose(TestCluster.bytes(1));
     runFor(5);
     isLost = packet -> packet instanceof Packet.Raft;

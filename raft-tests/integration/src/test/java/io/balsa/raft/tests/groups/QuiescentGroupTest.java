@@ -221,11 +221,10 @@ class QuiescentGroupTest {
   /** No single sync is slow enough to be a problem. */
   @Test
   void namesADiskWhoseSyncsStaySlow() {
-    disk.beforeForce(
-        () -> {
-          long end = scheduler.nanoTime() + Duration.ofMillis(300).toNanos();
-          scheduler.runUntil(() -> scheduler.nanoTime() >= end);
-        });
+    disk.beforeForce(() -> {
+      long end = scheduler.nanoTime() + Duration.ofMillis(300).toNanos();
+      scheduler.runUntil(() -> scheduler.nanoTime() >= end);
+    });
     Runnable write = () -> scheduler.runUntil(node.propose(new byte[0])::isDone);
     Collections.nCopies(5, write).forEach(Runnable::run);
     assertThat(node.status().health().problem()).isEmpty();
@@ -240,12 +239,11 @@ class QuiescentGroupTest {
   /** A slow write precedes the failure, and is forgotten after ten election timeouts. */
   @Test
   void reportsNoRecoveryOfTheDiskWhileTheStorageFails() {
-    disk.beforeForce(
-        () -> {
-          disk.beforeForce(() -> {});
-          runFor(1);
-          disk.setReadOnly(true);
-        });
+    disk.beforeForce(() -> {
+      disk.beforeForce(() -> {});
+      runFor(1);
+      disk.setReadOnly(true);
+    });
     node.propose(new byte[0]);
     runFor(20);
     assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.STORAGE_FAILED);

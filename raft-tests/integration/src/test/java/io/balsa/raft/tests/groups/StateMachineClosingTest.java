@@ -252,17 +252,16 @@ class StateMachineClosingTest {
   void interruptedCallerWaitsForTheLastCall(boolean deletes) throws Exception {
     RaftHost<?> host = startBlocked("apply");
     FutureTask<List<String>> closing =
-        new FutureTask<>(
-            () -> {
-              Thread.currentThread().interrupt();
-              if (deletes) {
-                host.deleteGroup(G);
-              } else {
-                host.close();
-              }
-              assertThat(Thread.interrupted()).isTrue();
-              return List.copyOf(history);
-            });
+        new FutureTask<>(() -> {
+          Thread.currentThread().interrupt();
+          if (deletes) {
+            host.deleteGroup(G);
+          } else {
+            host.close();
+          }
+          assertThat(Thread.interrupted()).isTrue();
+          return List.copyOf(history);
+        });
     Thread caller = new Thread(closing);
     caller.start();
     Await.until("the caller waits", () -> closing.isDone() || waitsForApply(caller));

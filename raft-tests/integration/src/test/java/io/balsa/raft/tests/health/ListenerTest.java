@@ -258,12 +258,11 @@ class ListenerTest {
       for (String id : List.of("n1", "n2", "n3")) {
         RaftNode<?> node = cluster.node(id);
         node.addListener(
-            new LeaderTask(
-                term -> {
-                  node.propose(TestCluster.bytes(1)).get();
-                  events.add(id);
-                  new CountDownLatch(1).await();
-                }));
+            new LeaderTask(term -> {
+              node.propose(TestCluster.bytes(1)).get();
+              events.add(id);
+              new CountDownLatch(1).await();
+            }));
       }
       assertThat(events.poll(2, TimeUnit.MINUTES)).isEqualTo(first);
       cluster.stop(first);

@@ -84,12 +84,11 @@ class MissingResultsTest {
           return new ForwardingRunner(real) {
             @Override
             public void start(Runnable poll) {
-              super.start(
-                  () -> {
-                    if (!hangs.test(name)) {
-                      poll.run();
-                    }
-                  });
+              super.start(() -> {
+                if (!hangs.test(name)) {
+                  poll.run();
+                }
+              });
             }
           };
         }
@@ -262,11 +261,10 @@ class MissingResultsTest {
     CompletableFuture<Thread> begun = new CompletableFuture<>();
     CompletableFuture<Void> released = new CompletableFuture<>();
     LeaderTask task =
-        new LeaderTask(
-            term -> {
-              begun.complete(Thread.currentThread());
-              released.join();
-            });
+        new LeaderTask(term -> {
+          begun.complete(Thread.currentThread());
+          released.join();
+        });
     leader.addListener(task);
     runFor(100);
     begun.join();
@@ -290,13 +288,12 @@ class MissingResultsTest {
   void stateThatLagsBehindManyQueriesIsAProblem() {
     List<String> problems = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      leader.read(
-          state -> {
-            hangs = name -> name.endsWith("-apply"); // this thread is busy
-            leader.propose(TestCluster.bytes(1));
-            runFor(1000);
-            return problems.add(leader.status().health().problem());
-          });
+      leader.read(state -> {
+        hangs = name -> name.endsWith("-apply"); // this thread is busy
+        leader.propose(TestCluster.bytes(1));
+        runFor(1000);
+        return problems.add(leader.status().health().problem());
+      });
     }
     scheduler.runUntil(() -> problems.size() == 8);
     assertThat(problems.get(4)).isEmpty();

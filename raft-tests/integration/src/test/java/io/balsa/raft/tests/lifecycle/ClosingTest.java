@@ -72,11 +72,10 @@ class ClosingTest {
    */
   private static CountDownLatch stall(SimulatedDisk disk, CountDownLatch responses) {
     CountDownLatch hangs = new CountDownLatch(1);
-    disk.beforeForce(
-        () -> {
-          hangs.countDown();
-          await(responses);
-        });
+    disk.beforeForce(() -> {
+      hangs.countDown();
+      await(responses);
+    });
     return hangs;
   }
 
@@ -85,11 +84,10 @@ class ClosingTest {
       throws IOException {
     List<String> threads = new CopyOnWriteArrayList<>();
     Environment environment =
-        ForwardingEnvironment.withRunners(
-            (name, real) -> {
-              threads.add(name);
-              return name.endsWith(role) ? notWaitedFor(real) : real;
-            });
+        ForwardingEnvironment.withRunners((name, real) -> {
+          threads.add(name);
+          return name.endsWith(role) ? notWaitedFor(real) : real;
+        });
     RaftNode<?> node = started(builder.environment(environment));
     assertThat(threads).anyMatch(name -> name.endsWith(role));
     return node;
@@ -275,24 +273,22 @@ class ClosingTest {
             "-apply", node(blocked, TestStorage.inMemory(), new MemoryNetwork().transport()));
     Object service = new Object();
     Thread other =
-        new Thread(
-            () -> {
-              synchronized (service) {
-                node.close();
-              }
-            });
+        new Thread(() -> {
+          synchronized (service) {
+            node.close();
+          }
+        });
     node.propose(TestCluster.bytes(1));
     await(applying);
     CompletableFuture<Void> failed =
         node.propose(TestCluster.bytes(2))
-            .handle(
-                (response, failure) -> {
-                  other.start();
-                  Await.until("it waits", () -> hasSettled(other));
-                  synchronized (service) {
-                    return null;
-                  }
-                });
+            .handle((response, failure) -> {
+              other.start();
+              Await.until("it waits", () -> hasSettled(other));
+              synchronized (service) {
+                return null;
+              }
+            });
     Await.result(CompletableFuture.runAsync(node::close));
     Await.result(failed);
     go.countDown();

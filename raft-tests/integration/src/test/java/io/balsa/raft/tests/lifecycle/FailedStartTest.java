@@ -85,17 +85,16 @@ class FailedStartTest {
   /** Uses up the threads of the machine. */
   private static Environment withThreads(int number) {
     AtomicInteger left = new AtomicInteger(number);
-    return ForwardingEnvironment.withRunners(
-        (name, real) ->
-            new ForwardingRunner(real) {
-              @Override
-              public void start(Runnable poll) {
-                if (left.getAndDecrement() <= 0) {
-                  throw new OutOfMemoryError("unable to create native thread");
-                }
-                super.start(poll);
-              }
-            });
+    return ForwardingEnvironment.withRunners((name, real) ->
+        new ForwardingRunner(real) {
+          @Override
+          public void start(Runnable poll) {
+            if (left.getAndDecrement() <= 0) {
+              throw new OutOfMemoryError("unable to create native thread");
+            }
+            super.start(poll);
+          }
+        });
   }
 
   @Test
@@ -121,12 +120,11 @@ class FailedStartTest {
     AtomicInteger polls = new AtomicInteger();
     Runner runner =
         PacketTransport.of(transport).runner(Environment.system(), "test", Duration.ofDays(1));
-    runner.start(
-        () -> {
-          if (polls.incrementAndGet() == 1) {
-            throw new NoClassDefFoundError("test");
-          }
-        });
+    runner.start(() -> {
+      if (polls.incrementAndGet() == 1) {
+        throw new NoClassDefFoundError("test");
+      }
+    });
     Await.until("the event loop has ended", () -> polls.get() > 2);
     runner.stop();
     RaftNode.Builder<?> builder =

@@ -71,15 +71,14 @@ class FullHeapTest {
       Semaphore ends = new Semaphore(0);
       Coordination.connect(client)
           .election("e")
-          .whenElected(
-              grant -> {
-                starts.release();
-                try {
-                  new CountDownLatch(1).await();
-                } finally {
-                  ends.release();
-                }
-              });
+          .whenElected(grant -> {
+            starts.release();
+            try {
+              new CountDownLatch(1).await();
+            } finally {
+              ends.release();
+            }
+          });
       starts.acquire();
       fillHeap(Duration.ofSeconds(9).toNanos());
       boolean works =

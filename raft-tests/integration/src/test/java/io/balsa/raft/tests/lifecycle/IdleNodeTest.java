@@ -24,11 +24,10 @@ class IdleNodeTest {
             .members("n1=memory:1")
             .storage(TestStorage.inMemory())
             .transport(new MemoryNetwork().transport())
-            .callbackExecutor(
-                task -> {
-                  tasks.incrementAndGet();
-                  task.run();
-                })
+            .callbackExecutor(task -> {
+              tasks.incrementAndGet();
+              task.run();
+            })
             .environment(environment)
             .start()) {
       environment.runUntil(() -> node.ready().isDone());

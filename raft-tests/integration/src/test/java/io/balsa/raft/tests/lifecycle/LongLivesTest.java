@@ -244,10 +244,8 @@ class LongLivesTest {
   void mb37_abandonsUnreachableNewVoterWithReason() throws Exception {
     try (TestCluster cluster = TestCluster.started(dir, 3)) {
       cluster.leader();
-      assertThatThrownBy(
-              () ->
-                  Await.result(
-                      cluster.node("n1").changeConfiguration(c -> c.withVoter("n9=memory:9"))))
+      assertThatThrownBy(() ->
+              Await.result(cluster.node("n1").changeConfiguration(c -> c.withVoter("n9=memory:9"))))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(NotExecutedException.class)
           .hasMessageContaining("n9 made no progress");

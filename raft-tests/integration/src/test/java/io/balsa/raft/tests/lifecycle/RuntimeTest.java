@@ -302,23 +302,20 @@ class RuntimeTest {
       List<CompletableFuture<byte[]>> futures = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
         CompletableFuture<byte[]> future = node.propose(TestCluster.bytes(1));
-        future.whenComplete(
-            (r, e) -> {
-              throw new IllegalStateException("a callback of the user");
-            });
+        future.whenComplete((r, e) -> {
+          throw new IllegalStateException("a callback of the user");
+        });
         futures.add(future);
       }
       for (CompletableFuture<byte[]> future : futures) {
         Await.result(future);
       }
       assertThat(cluster.add("n1", 1)).isEqualTo(51);
-      assertThatThrownBy(
-              () ->
-                  Await.result(
-                      node.read(
-                          machine -> {
-                            throw new IllegalStateException("a query of the user");
-                          })))
+      assertThatThrownBy(() ->
+              Await.result(
+                  node.read(machine -> {
+                    throw new IllegalStateException("a query of the user");
+                  })))
           .hasCauseInstanceOf(IllegalStateException.class);
       assertThat(cluster.read("n2")).isEqualTo(51);
     }

@@ -87,10 +87,9 @@ class CommandContextTest {
   private static List<CommandContext> contexts(TestCluster cluster, String id) {
     return ((Recorder) cluster.counters.get(id))
         .contexts.stream()
-            .<CommandContext>map(
-                c ->
-                    new CommandContextRecord(
-                        c.index(), c.logTime(), c.session(), c.version(), null, null, null))
+            .<CommandContext>map(c ->
+                new CommandContextRecord(
+                    c.index(), c.logTime(), c.session(), c.version(), null, null, null))
             .toList();
   }
 }

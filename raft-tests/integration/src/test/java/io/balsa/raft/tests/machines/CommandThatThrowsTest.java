@@ -113,14 +113,13 @@ class CommandThatThrowsTest {
 
   @Test
   void exceptionThatQuotesALargeCommandLeavesRoomForTheAdvice() {
-    deploy(
-        () ->
-            new Bank(false) {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                throw new AssertionError("x".repeat(5_000));
-              }
-            });
+    deploy(() ->
+        new Bank(false) {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            throw new AssertionError("x".repeat(5_000));
+          }
+        });
     var unused = node("n1").propose(BAD);
     cluster.runUntil(() -> cluster.health("n1").state() == NodeStatus.State.FAILED);
     assertThat(cluster.health("n1").problem()).contains("-Dbalsa.skip=").hasSizeLessThan(1_000);
@@ -129,27 +128,26 @@ class CommandThatThrowsTest {
   @Test
   void rollbackTakesASnapshotOfWhichTheEventLoopDoesNotKnowYet() {
     Queue<Runnable> whenPublished = new ArrayDeque<>();
-    deploy(
-        () ->
-            new Bank(false) {
+    deploy(() ->
+        new Bank(false) {
+          @Override
+          public SnapshotWriter snapshot() {
+            SnapshotWriter image = super.snapshot();
+            return new SnapshotWriter() {
               @Override
-              public SnapshotWriter snapshot() {
-                SnapshotWriter image = super.snapshot();
-                return new SnapshotWriter() {
-                  @Override
-                  public void writeTo(OutputStream out) throws IOException {
-                    image.writeTo(out);
-                  }
-
-                  @Override
-                  public void close() {
-                    if (!whenPublished.isEmpty()) {
-                      whenPublished.remove().run();
-                    }
-                  }
-                };
+              public void writeTo(OutputStream out) throws IOException {
+                image.writeTo(out);
               }
-            });
+
+              @Override
+              public void close() {
+                if (!whenPublished.isEmpty()) {
+                  whenPublished.remove().run();
+                }
+              }
+            };
+          }
+        });
     cluster.result(node("n1").propose(PLAIN));
     cluster.settle();
     whenPublished.add(() -> assertUndone(node("n1").propose(BAD)));
@@ -197,20 +195,19 @@ class CommandThatThrowsTest {
   void badCommandsThatDifferTakeAThirdOfTheTime() {
     Duration restore = Duration.ofMillis(200);
     List<Long> rollbacks = new ArrayList<>();
-    THREE.forEach(
-        id ->
-            cluster.start(
-                id,
-                new Bank(false) {
-                  @Override
-                  public void restore(InputStream snapshot) throws IOException {
-                    super.restore(snapshot);
-                    if (id.equals("n1")) {
-                      rollbacks.add(to);
-                      cluster.pause(restore);
-                    }
-                  }
-                }));
+    THREE.forEach(id ->
+        cluster.start(
+            id,
+            new Bank(false) {
+              @Override
+              public void restore(InputStream snapshot) throws IOException {
+                super.restore(snapshot);
+                if (id.equals("n1")) {
+                  rollbacks.add(to);
+                  cluster.pause(restore);
+                }
+              }
+            }));
     cluster.makeLeader("n1");
     cluster.result(node("n3").propose(PLAIN));
     for (int i = 0; i < 1000; i++) {
@@ -278,33 +275,31 @@ class CommandThatThrowsTest {
 
   @Test
   void restoreThatLeavesAnotherDigestFailsTheNode() {
-    assertOnlyARestartHelps(
-        () ->
-            new Bank(false) {
-              @Override
-              public void restore(InputStream snapshot) throws IOException {
-                long before = from;
-                super.restore(snapshot);
-                from += before;
-              }
-            });
+    assertOnlyARestartHelps(() ->
+        new Bank(false) {
+          @Override
+          public void restore(InputStream snapshot) throws IOException {
+            long before = from;
+            super.restore(snapshot);
+            from += before;
+          }
+        });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replayThatDiffersFailsTheNode(boolean throwsAgain) {
-    assertOnlyARestartHelps(
-        () ->
-            new Bank(false) {
-              private int calls; // not in the snapshot
+    assertOnlyARestartHelps(() ->
+        new Bank(false) {
+          private int calls; // not in the snapshot
 
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                boolean isReplay = calls++ > 1;
-                to += isReplay ? 1 : 0;
-                return super.apply(context, isReplay && throwsAgain ? BAD : command);
-              }
-            });
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            boolean isReplay = calls++ > 1;
+            to += isReplay ? 1 : 0;
+            return super.apply(context, isReplay && throwsAgain ? BAD : command);
+          }
+        });
   }
 
   // ---- everything else stops the node
@@ -342,20 +337,19 @@ class CommandThatThrowsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void errorOrTimerFails(boolean isTimer) {
-    deploy(
-        () ->
-            new Bank(false) {
-              @Override
-              public byte[] apply(CommandContext context, byte[] command) {
-                if (!isTimer) {
-                  throw new AssertionError("no exception");
-                } else if (context.session() == 0) {
-                  return super.apply(context, command);
-                }
-                context.timers().schedule("later", context.logTime().plusSeconds(1), command);
-                return null;
-              }
-            });
+    deploy(() ->
+        new Bank(false) {
+          @Override
+          public byte[] apply(CommandContext context, byte[] command) {
+            if (!isTimer) {
+              throw new AssertionError("no exception");
+            } else if (context.session() == 0) {
+              return super.apply(context, command);
+            }
+            context.timers().schedule("later", context.logTime().plusSeconds(1), command);
+            return null;
+          }
+        });
     assertAllFail();
   }
 

@@ -192,11 +192,10 @@ class ErrorsOfUsersTest {
             .environment(environment)
             .start()) {
       lost =
-          node.read(
-              machine -> {
-                isMemoryExhausted.set(true); // after the query, before its result
-                return 1;
-              });
+          node.read(machine -> {
+            isMemoryExhausted.set(true); // after the query, before its result
+            return 1;
+          });
       awaitFailure(node, "test");
       assertThat(lost).isNotDone();
     }
@@ -321,10 +320,9 @@ class ErrorsOfUsersTest {
   void rt01_checkedExceptionOfQueryFailsQuery() throws Exception {
     try (RaftNode<?> node = alone(new Counter())) {
       CompletableFuture<Integer> read =
-          node.read(
-              machine -> {
-                throw checked();
-              });
+          node.read(machine -> {
+            throw checked();
+          });
       assertThatThrownBy(() -> Await.result(read)).hasCauseInstanceOf(IOException.class);
       assertThat(Await.result(node.proposeAtMostOnce(TestCluster.bytes(1)))).isNotNull();
       Await.until("all bytes are released", () -> node.status().pendingRequestBytes() == 0);
@@ -545,11 +543,10 @@ class ErrorsOfUsersTest {
           "it is reported", () -> node.status().health().has(NodeStatus.Condition.TASK_FAILED));
       CountDownLatch runs = new CountDownLatch(2);
       node.addListener(
-          new LeaderTask(
-              term -> {
-                runs.countDown();
-                throw new ExceptionInInitializerError();
-              }));
+          new LeaderTask(term -> {
+            runs.countDown();
+            throw new ExceptionInInitializerError();
+          }));
       await(runs);
       assertThat(node.propose(TestCluster.bytes(1))).succeedsWithin(Duration.ofMinutes(2));
     }

@@ -237,10 +237,8 @@ class UnknownCommandTest {
 
   @Test
   void locksPassTheCheckOnToTheApplication() {
-    THREE.forEach(
-        id ->
-            cluster.start(
-                id, new Canvas(), n -> n.decorate(new CoordinationState()::combinedWith)));
+    THREE.forEach(id ->
+        cluster.start(id, new Canvas(), n -> n.decorate(new CoordinationState()::combinedWith)));
     cluster.makeLeader("n1");
     assertRefused(() -> cluster.result(send("n2", new New.Erase(1))), "Erase");
     assertThat(cluster.result(send("n2", paint(1)))).isEqualTo("painted");
@@ -248,16 +246,15 @@ class UnknownCommandTest {
 
   @Test
   void otherFailureOfTheCheckRefusesOnlyItsCommand() {
-    deploy(
-        () ->
-            new Rows() {
-              @Override
-              public void checkKnown(byte[] command) {
-                if (command.length == 0) {
-                  throw new StackOverflowError();
-                }
-              }
-            });
+    deploy(() ->
+        new Rows() {
+          @Override
+          public void checkKnown(byte[] command) {
+            if (command.length == 0) {
+              throw new StackOverflowError();
+            }
+          }
+        });
     assertRefused(() -> cluster.result(cluster.node("n2").propose(new byte[0])), "StackOverflow");
     cluster.result(cluster.node("n2").propose(command("row")));
     assertThat(cluster.states()).containsOnly(OK);
@@ -297,15 +294,14 @@ class UnknownCommandTest {
   @Test
   void oneBatchChecksABoundedAmount() {
     Map<Long, Integer> bytesByLastIndex = new HashMap<>();
-    deploy(
-        () ->
-            new Rows() {
-              @Override
-              public void checkKnown(byte[] command) {
-                bytesByLastIndex.merge(
-                    cluster.node("n1").status().lastIndex(), command.length, Integer::sum);
-              }
-            });
+    deploy(() ->
+        new Rows() {
+          @Override
+          public void checkKnown(byte[] command) {
+            bytesByLastIndex.merge(
+                cluster.node("n1").status().lastIndex(), command.length, Integer::sum);
+          }
+        });
     cluster.settle();
     List<CompletableFuture<byte[]>> results =
         IntStream.range(0, 16)

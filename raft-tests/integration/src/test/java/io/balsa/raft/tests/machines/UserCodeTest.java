@@ -127,11 +127,10 @@ class UserCodeTest {
       get(node.ready());
       CompletableFuture<Void> blocked =
           node.propose(TestCluster.bytes(1))
-              .handle(
-                  (response, failure) -> {
-                    begun.countDown();
-                    return await(released);
-                  });
+              .handle((response, failure) -> {
+                begun.countDown();
+                return await(released);
+              });
       attached.countDown();
       awaitUninterrupted(begun);
       Await.until(
@@ -244,11 +243,10 @@ class UserCodeTest {
                   return 0;
                 }));
         get(
-            node.read(
-                machine -> {
-                  leave();
-                  return 1;
-                }));
+            node.read(machine -> {
+              leave();
+              return 1;
+            }));
         assertThat(get(node.snapshot())).isPositive();
       }
       assertThat(node.status().health().state()).isEqualTo(NodeStatus.State.OK);

@@ -111,20 +111,17 @@ class ArchitectureTest {
   void packagesReferToEachOtherInOneDirection() {
     LAYERS
         .values()
-        .forEach(
-            layers -> {
-              for (int i = 0; i < layers.size(); i++) {
-                noClasses()
-                    .that(
-                        inPackages(layers.subList(i, i + 1))
-                            .and(DescribedPredicate.not(ENTRY_POINT)))
-                    .should()
-                    .dependOnClassesThat(
-                        inPackages(layers.subList(i + 1, layers.size()))
-                            .or(ENTRY_POINT.and(resideOutsideOfPackage(BASE + layers.get(i)))))
-                    .check(LIBRARY);
-              }
-            });
+        .forEach(layers -> {
+          for (int i = 0; i < layers.size(); i++) {
+            noClasses()
+                .that(inPackages(layers.subList(i, i + 1)).and(DescribedPredicate.not(ENTRY_POINT)))
+                .should()
+                .dependOnClassesThat(
+                    inPackages(layers.subList(i + 1, layers.size()))
+                        .or(ENTRY_POINT.and(resideOutsideOfPackage(BASE + layers.get(i)))))
+                .check(LIBRARY);
+          }
+        });
     Set<String> packages = new TreeSet<>();
     LIBRARY.forEach(c -> packages.add(c.getPackageName().substring(BASE.length())));
     assertThat(packages)

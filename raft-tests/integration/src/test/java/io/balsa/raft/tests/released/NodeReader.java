@@ -101,12 +101,11 @@ final class NodeReader implements InvocationHandler {
     } else {
       return;
     }
-    queries.forEach(
-        (name, query) -> {
-          String value = show(machine.query(query));
-          if (!value.equals(state.put(name, value))) {
-            out.add("  %s: %s", name, value);
-          }
-        });
+    queries.forEach((name, query) -> {
+      String value = show(machine.query(query));
+      if (!value.equals(state.put(name, value))) {
+        out.add("  %s: %s", name, value);
+      }
+    });
   }
 }

@@ -115,15 +115,14 @@ final class StoreReader {
 
   private static List<String> of(Configuration c, List<Member> members) {
     return members.stream()
-        .map(
-            m ->
-                "%s=%s %s %s %s"
-                    .formatted(
-                        m.id().value(),
-                        m.address(),
-                        m.incarnation(),
-                        m.priority(),
-                        c.roles().get(m.id())))
+        .map(m ->
+            "%s=%s %s %s %s"
+                .formatted(
+                    m.id().value(),
+                    m.address(),
+                    m.incarnation(),
+                    m.priority(),
+                    c.roles().get(m.id())))
         .toList();
   }
 }

@@ -51,15 +51,14 @@ class CutOffFollowerTest {
       environment.runUntil(ready::isDone);
       assertThat(node.status().ready().ok()).isTrue();
     }
-    nodes.forEach(
-        (id, node) -> {
-          if (node.status().role() == Role.LEADER) {
-            leader = id;
-          } else {
-            other = follower;
-            follower = id;
-          }
-        });
+    nodes.forEach((id, node) -> {
+      if (node.status().role() == Role.LEADER) {
+        leader = id;
+      } else {
+        other = follower;
+        follower = id;
+      }
+    });
   }
 
   @AfterEach

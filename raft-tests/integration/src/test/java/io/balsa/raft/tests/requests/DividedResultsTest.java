@@ -73,11 +73,10 @@ class DividedResultsTest {
         i -> RaftNode.builder("n" + i, i % 2 == 0 ? new Wrong() : new TestCluster.Counter()));
     CompletableFuture<byte[]> response = nodes.get(0).propose(TestCluster.bytes(1));
     environment.runUntil(response::isDone);
-    environment.runUntil(
-        () ->
-            nodes.stream()
-                .flatMap(node -> node.events().stream())
-                .anyMatch(event -> event.text().contains("RESULTS_DIFFER")));
+    environment.runUntil(() ->
+        nodes.stream()
+            .flatMap(node -> node.events().stream())
+            .anyMatch(event -> event.text().contains("RESULTS_DIFFER")));
     CompletableFuture<byte[]> next = nodes.get(0).propose(TestCluster.bytes(1));
     environment.runUntil(next::isDone);
     assertThat(nodes)

@@ -332,11 +332,10 @@ class FutureOutcomesTest {
         case "RaftNode.requireVersion(int)" -> node.requireVersion(2);
         case "RaftNode.snapshot()" -> node.snapshot();
         case "RaftNode.changeConfiguration(UnaryOperator)" ->
-            node.changeConfiguration(
-                c -> {
-                  query.apply(null);
-                  return isInvalid ? c.without("unknown") : c.withLearner("n9=memory:9");
-                });
+            node.changeConfiguration(c -> {
+              query.apply(null);
+              return isInvalid ? c.without("unknown") : c.withLearner("n9=memory:9");
+            });
         case "RaftNode.transferLeadership()" -> node.transferLeadership();
         case "RaftNode.activateVersion(int)" -> node.activateVersion(isInvalid ? 0 : 1);
         case "RaftNode.holdVersion()" -> node.holdVersion();
@@ -437,12 +436,11 @@ class FutureOutcomesTest {
     Map<String, Future<String>> outcomes = new LinkedHashMap<>();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
-      TABLE.forEach(
-          (method, row) -> {
-            if (!row.get(failure.ordinal()).equals("-")) {
-              outcomes.put(method, threads.submit(() -> outcome(method, failure)));
-            }
-          });
+      TABLE.forEach((method, row) -> {
+        if (!row.get(failure.ordinal()).equals("-")) {
+          outcomes.put(method, threads.submit(() -> outcome(method, failure)));
+        }
+      });
       List<String> wrong = new ArrayList<>();
       for (Map.Entry<String, Future<String>> entry : outcomes.entrySet()) {
         String expected = TABLE.get(entry.getKey()).get(failure.ordinal());

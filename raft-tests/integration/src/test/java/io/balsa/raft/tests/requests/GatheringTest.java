@@ -88,13 +88,12 @@ class GatheringTest {
   private void assertCallersShareOneFsync() {
     disks
         .get(nodes.indexOf(leader))
-        .beforeForce(
-            () -> {
-              environment.pause(Duration.ofMillis(1));
-              if (syncs++ == 0) {
-                startHalfOfTheCallers();
-              }
-            });
+        .beforeForce(() -> {
+          environment.pause(Duration.ofMillis(1));
+          if (syncs++ == 0) {
+            startHalfOfTheCallers();
+          }
+        });
     startHalfOfTheCallers();
     environment.runUntil(() -> results >= CALLERS * ROUNDS);
     assertThat(syncs).isBetween(ROUNDS, ROUNDS + 2);
@@ -110,12 +109,11 @@ class GatheringTest {
     var unused =
         leader
             .propose(new byte[Long.BYTES])
-            .thenRun(
-                () -> {
-                  if (++results < CALLERS * ROUNDS) {
-                    call();
-                  }
-                });
+            .thenRun(() -> {
+              if (++results < CALLERS * ROUNDS) {
+                call();
+              }
+            });
   }
 
   @Test

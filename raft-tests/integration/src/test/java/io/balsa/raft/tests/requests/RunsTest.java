@@ -55,11 +55,10 @@ class RunsTest {
         id,
         new Indexes().rejecting("invalid"),
         builder ->
-            builder.callbackExecutor(
-                task -> {
-                  callbackTasks++;
-                  task.run();
-                }));
+            builder.callbackExecutor(task -> {
+              callbackTasks++;
+              task.run();
+            }));
   }
 
   private RaftNode<?> startAlone() {

@@ -94,16 +94,15 @@ public final class FastEnvironment implements Environment {
     @Override
     public void start(Runnable poll) {
       workers.add(this);
-      runner.start(
-          () -> {
-            thread = Thread.currentThread();
-            woken = false;
-            try {
-              poll.run();
-            } finally {
-              thread = null;
-            }
-          });
+      runner.start(() -> {
+        thread = Thread.currentThread();
+        woken = false;
+        try {
+          poll.run();
+        } finally {
+          thread = null;
+        }
+      });
     }
 
     @Override

@@ -39,11 +39,8 @@ class LearnerConnectionsTest {
       cluster.result(
           cluster
               .node("n1")
-              .changeConfiguration(
-                  c ->
-                      c.withLearner(member("a"))
-                          .withLearner(member("b"))
-                          .withLearner(member("c"))));
+              .changeConfiguration(c ->
+                  c.withLearner(member("a")).withLearner(member("b")).withLearner(member("c"))));
       cluster.settle();
       assertThat(peers.get("a")).containsExactly("n1");
       assertThat(peers.get("n1")).containsExactlyInAnyOrder("a", "b", "c");

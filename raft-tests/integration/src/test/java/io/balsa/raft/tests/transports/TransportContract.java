@@ -199,14 +199,13 @@ abstract class TransportContract<T extends Transport> {
     try {
       Packet large = proposal(1 << 20);
       FutureTask<Boolean> sending =
-          inThread(
-              () -> {
-                int taken = 0;
-                while (taken < TOO_MANY && a.send(b, large)) {
-                  taken++;
-                }
-                return taken < TOO_MANY;
-              });
+          inThread(() -> {
+            int taken = 0;
+            while (taken < TOO_MANY && a.send(b, large)) {
+              taken++;
+            }
+            return taken < TOO_MANY;
+          });
       assertThat(sending.get(Await.LONG.toSeconds(), TimeUnit.SECONDS)).as("bounded").isTrue();
       assertClosesInTime(a.transport);
       assertClosesInTime(b.transport);
@@ -228,14 +227,13 @@ abstract class TransportContract<T extends Transport> {
 
     Flood(TransportEnd from, TransportEnd to) {
       sending =
-          inThread(
-              () -> {
-                while (!stopped.get()) {
-                  from.send(to, heartbeat());
-                  from.send(to, proposal(1000));
-                }
-                return null;
-              });
+          inThread(() -> {
+            while (!stopped.get()) {
+              from.send(to, heartbeat());
+              from.send(to, proposal(1000));
+            }
+            return null;
+          });
     }
 
     void stop() throws Exception {

@@ -41,11 +41,10 @@ final class ClientAdmission {
       return full;
     }
     count.incrementAndGet();
-    stream.whenClosed(
-        () -> {
-          places.release(client, 1);
-          count.decrementAndGet();
-        });
+    stream.whenClosed(() -> {
+      places.release(client, 1);
+      count.decrementAndGet();
+    });
     return null;
   }
 

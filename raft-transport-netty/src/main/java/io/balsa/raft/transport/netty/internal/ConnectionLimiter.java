@@ -96,12 +96,11 @@ public final class ConnectionLimiter {
     connections.add(stream);
     unauthenticated.put(stream, address);
     connectionsPerAddress.merge(address, 1, Integer::sum);
-    stream.whenClosed(
-        () -> {
-          connections.remove(stream);
-          unauthenticated.remove(stream);
-          connectionsPerAddress.computeIfPresent(address, (a, n) -> n == 1 ? null : n - 1);
-        });
+    stream.whenClosed(() -> {
+      connections.remove(stream);
+      unauthenticated.remove(stream);
+      connectionsPerAddress.computeIfPresent(address, (a, n) -> n == 1 ? null : n - 1);
+    });
   }
 
   /** Closes all connections after their queued messages, and accepts no further ones. */

@@ -145,10 +145,9 @@ public final class Peers {
   public Map<NodeId, Long> queuedBytes() {
     Map<NodeId, Long> queued = new TreeMap<>();
     dialers.keySet().forEach(peer -> queued.put(peer.id(), 0L));
-    routes.forEach(
-        (peer, route) ->
-            queued.merge(
-                peer.node(), route.consensus.queuedBytes() + route.bulk.queuedBytes(), Long::sum));
+    routes.forEach((peer, route) ->
+        queued.merge(
+            peer.node(), route.consensus.queuedBytes() + route.bulk.queuedBytes(), Long::sum));
     return queued;
   }
 }

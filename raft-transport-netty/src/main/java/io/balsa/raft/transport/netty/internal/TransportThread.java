@@ -185,11 +185,10 @@ public class TransportThread {
     }
     Promise<Void> done = loop.newPromise();
     boolean isAccepted =
-        executor.test(
-            () -> {
-              run(task);
-              done.setSuccess(null);
-            });
+        executor.test(() -> {
+          run(task);
+          done.setSuccess(null);
+        });
     return !isAccepted || done.awaitUninterruptibly(timeout.toMillis());
   }
 

@@ -57,14 +57,13 @@ class CodecTest {
     Message.Builder b = message.toBuilder().setUnknownFields(unknown());
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (value instanceof Message nested) {
-                b.setField(field, withUnknownFields(nested));
-              } else if (value instanceof List<?> items && items.get(0) instanceof Message) {
-                b.setField(field, items.stream().map(i -> withUnknownFields((Message) i)).toList());
-              }
-            });
+        .forEach((field, value) -> {
+          if (value instanceof Message nested) {
+            b.setField(field, withUnknownFields(nested));
+          } else if (value instanceof List<?> items && items.get(0) instanceof Message) {
+            b.setField(field, items.stream().map(i -> withUnknownFields((Message) i)).toList());
+          }
+        });
     return b.build();
   }
 
@@ -234,15 +233,12 @@ class CodecTest {
             "a field occurs twice",
             "127f" + "1001",
             "the input ended unexpectedly in the middle of a field")
-        .forEach(
-            (hex, reason) ->
-                assertThatThrownBy(
-                        () ->
-                            new ClientCodec()
-                                .decodeRequest(
-                                    Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
-                    .isInstanceOf(MalformedDataException.class)
-                    .hasMessageContaining(reason));
+        .forEach((hex, reason) ->
+            assertThatThrownBy(() ->
+                    new ClientCodec()
+                        .decodeRequest(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex))))
+                .isInstanceOf(MalformedDataException.class)
+                .hasMessageContaining(reason));
   }
 
   /** Returns nested fields with the given numbers, the outermost first. */

@@ -94,15 +94,14 @@ final class MessageSamples {
     List<String> setFlags = new ArrayList<>();
     List<String> clearFlags = new ArrayList<>();
     MessageFields.of(message)
-        .forEach(
-            (path, value) -> {
-              String field = path.replaceAll("\\[\\d+]", "");
-              boolean isMissing = String.valueOf(value).matches("|0|false|null|PT0S");
-              features.add(field + (value instanceof Enum ? value : isMissing));
-              if (value instanceof Boolean flag) {
-                (flag ? setFlags : clearFlags).add(field);
-              }
-            });
+        .forEach((path, value) -> {
+          String field = path.replaceAll("\\[\\d+]", "");
+          boolean isMissing = String.valueOf(value).matches("|0|false|null|PT0S");
+          features.add(field + (value instanceof Enum ? value : isMissing));
+          if (value instanceof Boolean flag) {
+            (flag ? setFlags : clearFlags).add(field);
+          }
+        });
     // A swap of two flags shows only in a message in which they differ.
     setFlags.forEach(set -> clearFlags.forEach(clear -> features.add(set + clear)));
     return features;

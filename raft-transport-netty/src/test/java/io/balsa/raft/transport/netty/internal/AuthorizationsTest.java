@@ -45,11 +45,10 @@ class AuthorizationsTest {
   private static CompletableFuture<Boolean> ask(
       Authorizations authorizations, Reactor reactor, String client) {
     CompletableFuture<Boolean> decision = new CompletableFuture<>();
-    reactor.execute(
-        () ->
-            authorizations
-                .permits(new Principal.Client("cluster", client), Authorizer.Action.ADMIN, "group")
-                .thenAccept(decision::complete));
+    reactor.execute(() ->
+        authorizations
+            .permits(new Principal.Client("cluster", client), Authorizer.Action.ADMIN, "group")
+            .thenAccept(decision::complete));
     return decision;
   }
 
@@ -168,11 +167,10 @@ class AuthorizationsTest {
     }
     Authorizations authorizations =
         with(Duration.ofMillis(50), (who, action, group) -> new File().read());
-    reactor.execute(
-        () -> {
-          authorizations.permits(new Principal.Client("c", "bob"), Authorizer.Action.ADMIN, "g");
-          reading.join(); // so the time limit finds the call in its read
-        });
+    reactor.execute(() -> {
+      authorizations.permits(new Principal.Client("c", "bob"), Authorizer.Action.ADMIN, "g");
+      reading.join(); // so the time limit finds the call in its read
+    });
     interrupted.join();
     assertThat(reactor.call(() -> {}, Duration.ofMinutes(2))).isTrue();
     assertThat(reactor.close(Duration.ofMinutes(2))).isTrue();
@@ -184,11 +182,9 @@ class AuthorizationsTest {
     Authorizations authorizations = withBlockedFirstCall(Duration.ofHours(1));
     ask(authorizations, reactor, "ann");
     CompletableFuture<List<Problem>> warning = new CompletableFuture<>();
-    reactor.execute(
-        () ->
-            reactor.schedule(
-                () -> warning.complete(reactor.problems.current()),
-                Authorizations.SLOW.plusMillis(1)));
+    reactor.execute(() ->
+        reactor.schedule(
+            () -> warning.complete(reactor.problems.current()), Authorizations.SLOW.plusMillis(1)));
     warning.join();
     reactor.close(Duration.ofSeconds(10));
     assertThat(warning.join()).extracting(Problem::condition).containsExactly(Condition.AUTHORIZER);

@@ -281,13 +281,12 @@ class ClientMemoryBudgetTest {
       client.send(reads(20));
 
       assertThatIOException()
-          .isThrownBy(
-              () -> {
-                for (int i = 0; i < 1200; i++) {
-                  client.send(new byte[0]);
-                  LockSupport.parkNanos(50_000_000); // the interval of its keep-alives
-                }
-              });
+          .isThrownBy(() -> {
+            for (int i = 0; i < 1200; i++) {
+              client.send(new byte[0]);
+              LockSupport.parkNanos(50_000_000); // the interval of its keep-alives
+            }
+          });
     }
   }
 

@@ -269,15 +269,14 @@ class ConnectionLimiterTest {
       for (int i = 0; i < 8; i++) {
         connections.add(connected(host, i));
       }
-      TestNode.until(
-          () -> {
-            try (RawConnection one = RawConnection.with(host)) {
-              assertThat(one.bytesUntilTheEnd()).isZero();
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            return host.conditions().contains(Condition.CONNECTIONS);
-          });
+      TestNode.until(() -> {
+        try (RawConnection one = RawConnection.with(host)) {
+          assertThat(one.bytesUntilTheEnd()).isZero();
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+        return host.conditions().contains(Condition.CONNECTIONS);
+      });
       connections.get(0).say(BadInput.length(0)).bytesUntilTheEnd();
       connections.add(connected(host, 9));
     } finally {

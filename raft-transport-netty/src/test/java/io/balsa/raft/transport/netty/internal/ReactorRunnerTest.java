@@ -89,16 +89,14 @@ class ReactorRunnerTest {
     network.listen(connection -> null);
     CompletableFuture<Boolean> isOpen = new CompletableFuture<>();
     Thread closer =
-        new Thread(
-            () -> {
-              network.close();
-              isOpen.complete(network.server().isOpen());
-            });
-    reactor.execute(
-        () -> {
-          closer.start();
-          TestNode.until(() -> isOpen.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+        new Thread(() -> {
+          network.close();
+          isOpen.complete(network.server().isOpen());
         });
+    reactor.execute(() -> {
+      closer.start();
+      TestNode.until(() -> isOpen.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+    });
     assertThat(isOpen.join()).isFalse();
   }
 
@@ -145,14 +143,13 @@ class ReactorRunnerTest {
   void stopWithinPollReturnsAtOnceAndLastPollFollows() throws InterruptedException {
     ReactorRunner runner = runner(NEVER);
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
-    runner.start(
-        () -> {
-          events.add("begin");
-          if (polls.incrementAndGet() == 1) {
-            runner.stop();
-          }
-          events.add("end");
-        });
+    runner.start(() -> {
+      events.add("begin");
+      if (polls.incrementAndGet() == 1) {
+        runner.stop();
+      }
+      events.add("end");
+    });
     for (String event : new String[] {"begin", "end", "begin", "end"}) {
       assertThat(events.take()).isEqualTo(event);
     }
@@ -186,11 +183,10 @@ class ReactorRunnerTest {
   @Test
   void periodicPollsContinueAfterErrors() {
     ReactorRunner runner = runner(Duration.ofMillis(1));
-    runner.start(
-        () -> {
-          poll();
-          throw new OutOfMemoryError("test");
-        });
+    runner.start(() -> {
+      poll();
+      throw new OutOfMemoryError("test");
+    });
     TestNode.until(() -> polls.get() >= 10);
     assertThat(threads).hasSize(1);
     runner.stop();
@@ -199,13 +195,12 @@ class ReactorRunnerTest {
   @Test
   void wakeDuringPollCausesAnother() {
     ReactorRunner runner = runner(NEVER);
-    runner.start(
-        () -> {
-          poll();
-          if (polls.get() < 3) {
-            runner.wake();
-          }
-        });
+    runner.start(() -> {
+      poll();
+      if (polls.get() < 3) {
+        runner.wake();
+      }
+    });
     TestNode.until(() -> polls.get() >= 3);
     runner.stop();
   }
@@ -216,19 +211,17 @@ class ReactorRunnerTest {
     ReactorRunner runner = runner(Duration.ofMillis(1));
     AtomicInteger attempts = new AtomicInteger();
     AtomicInteger ends = new AtomicInteger();
-    reactor.whenEnded(
-        () -> {
-          if (attempts.incrementAndGet() < 3) {
-            throw new OutOfMemoryError("unable to create native thread");
-          }
-          ends.incrementAndGet();
-        });
+    reactor.whenEnded(() -> {
+      if (attempts.incrementAndGet() < 3) {
+        throw new OutOfMemoryError("unable to create native thread");
+      }
+      ends.incrementAndGet();
+    });
     runner.start(this::poll);
     awaitPollAfter(0);
-    reactor.execute(
-        () -> {
-          throw new NoClassDefFoundError("test");
-        });
+    reactor.execute(() -> {
+      throw new NoClassDefFoundError("test");
+    });
     TestNode.until(() -> ends.get() > 0);
     awaitPollAfter(polls.get());
     runner.stop();

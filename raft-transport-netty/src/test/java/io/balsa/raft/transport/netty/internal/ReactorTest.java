@@ -70,17 +70,16 @@ class ReactorTest {
   @Test
   void taskThatRepeatsItselfAfterTheEndDoesNotDelayOthers() {
     CompletableFuture<Void> repeated = new CompletableFuture<>();
-    reactor.whenEnded(
-        () ->
-            reactor.execute(
-                new Runnable() {
-                  @Override
-                  public void run() {
-                    if (!repeated.isDone()) {
-                      reactor.execute(this);
-                    }
-                  }
-                }));
+    reactor.whenEnded(() ->
+        reactor.execute(
+            new Runnable() {
+              @Override
+              public void run() {
+                if (!repeated.isDone()) {
+                  reactor.execute(this);
+                }
+              }
+            }));
     reactor.whenEnded(() -> reactor.whenEnded(() -> repeated.complete(null)));
     reactor.group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     assertThat(repeated).succeedsWithin(Duration.ofMinutes(2));

@@ -72,10 +72,9 @@ class SendQueueTest {
     SendQueue queue = new SendQueue(100_000, 10_000, all, 1 << 20);
     List<CompletableFuture<Void>> offers =
         IntStream.range(0, 4)
-            .mapToObj(
-                t ->
-                    TestNode.inThread(
-                        () -> IntStream.range(0, 10_000).forEach(i -> queue.offer(frameOf(1000)))))
+            .mapToObj(t ->
+                TestNode.inThread(
+                    () -> IntStream.range(0, 10_000).forEach(i -> queue.offer(frameOf(1000)))))
             .toList();
     while (!offers.stream().allMatch(CompletableFuture::isDone)) {
       assertThat(Thread.interrupted()).as("the test has timed out").isFalse();

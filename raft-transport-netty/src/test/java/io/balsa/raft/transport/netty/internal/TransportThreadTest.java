@@ -15,13 +15,12 @@ class TransportThreadTest {
     CompletableFuture<String> failure = new CompletableFuture<>();
     thread.whenEnded(() -> failure.complete(thread.failure()));
 
-    thread.execute(
-        () -> {
-          if (isError) {
-            throw new OutOfMemoryError("injected");
-          }
-          throw new IllegalStateException("injected");
-        });
+    thread.execute(() -> {
+      if (isError) {
+        throw new OutOfMemoryError("injected");
+      }
+      throw new IllegalStateException("injected");
+    });
 
     assertThat(failure.join()).endsWith("injected");
     assertThat(thread.isRunning()).isFalse();

@@ -31,12 +31,11 @@ public final class BuiltPage {
     Files.writeString(
         FILE,
         PART.matcher(read("index.html"))
-            .replaceAll(
-                m ->
-                    Matcher.quoteReplacement(
-                        m.group(1) == null
-                            ? "<script>\n" + read(m.group(2)) + "</script>"
-                            : "<style>\n" + read(m.group(1)) + "</style>")));
+            .replaceAll(m ->
+                Matcher.quoteReplacement(
+                    m.group(1) == null
+                        ? "<script>\n" + read(m.group(2)) + "</script>"
+                        : "<style>\n" + read(m.group(1)) + "</style>")));
   }
 
   private static String read(String part) {

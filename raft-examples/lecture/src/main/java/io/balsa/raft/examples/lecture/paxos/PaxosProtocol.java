@@ -170,14 +170,13 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
   /** A server handles its own messages at once. */
   final void perform(Node node, Step<S> step) {
     node.server = step.state();
-    node.undecided.removeIf(
-        command -> {
-          String decided = decision(node.server, command);
-          if (decided != null) {
-            respond(node, decided.equals(command) ? Tone.YES : Tone.NO, decided + " is decided");
-          }
-          return decided != null;
-        });
+    node.undecided.removeIf(command -> {
+      String decided = decision(node.server, command);
+      if (decided != null) {
+        respond(node, decided.equals(command) ? Tone.YES : Tone.NO, decided + " is decided");
+      }
+      return decided != null;
+    });
     for (PaxosMessage message : step.messages()) {
       Label label = narrator.explain(node.toString(), message);
       for (Node to : nodes) {
@@ -250,12 +249,11 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
       TreeMap<Integer, Proposal> latest = new TreeMap<>();
       for (Node node : nodes) {
         accepted(node.server)
-            .forEach(
-                (slot, proposal) -> {
-                  if (proposal.number().equals(highest)) {
-                    latest.put(slot, proposal);
-                  }
-                });
+            .forEach((slot, proposal) -> {
+              if (proposal.number().equals(highest)) {
+                latest.put(slot, proposal);
+              }
+            });
       }
       if (!latest.isEmpty()) {
         Proposal last = latest.lastEntry().getValue();
@@ -304,14 +302,12 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
   private List<LogCell> log(S server) {
     List<LogCell> cells = new ArrayList<>();
     accepted(server)
-        .forEach(
-            (slot, proposal) -> {
-              boolean isDecided =
-                  slot <= server.log().size()
-                      && server.log().get(slot - 1).equals(proposal.value());
-              long number = display(proposal.number());
-              cells.add(new LogCell(slot, number, proposal.value(), isDecided));
-            });
+        .forEach((slot, proposal) -> {
+          boolean isDecided =
+              slot <= server.log().size() && server.log().get(slot - 1).equals(proposal.value());
+          long number = display(proposal.number());
+          cells.add(new LogCell(slot, number, proposal.value(), isDecided));
+        });
     return cells;
   }
 
@@ -323,19 +319,17 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
     Map<Integer, Proposal> latest = new TreeMap<>();
     for (Node node : nodes) {
       accepted(node.server)
-          .forEach(
-              (slot, p) ->
-                  latest.merge(slot, p, (a, b) -> a.number().compareTo(b.number()) < 0 ? b : a));
+          .forEach((slot, p) ->
+              latest.merge(slot, p, (a, b) -> a.number().compareTo(b.number()) < 0 ? b : a));
     }
-    latest.forEach(
-        (slot, proposal) -> {
-          long copies = count(slot, accepted -> accepted.value().equals(proposal.value()));
-          view.startObject()
-              .field("index", slot)
-              .field("copies", copies + "/" + nodes.size())
-              .field("isCommitted", count(slot, proposal::equals) > nodes.size() / 2)
-              .endObject();
-        });
+    latest.forEach((slot, proposal) -> {
+      long copies = count(slot, accepted -> accepted.value().equals(proposal.value()));
+      view.startObject()
+          .field("index", slot)
+          .field("copies", copies + "/" + nodes.size())
+          .field("isCommitted", count(slot, proposal::equals) > nodes.size() / 2)
+          .endObject();
+    });
   }
 
   private long count(int slot, Predicate<Proposal> condition) {

@@ -70,14 +70,13 @@ final class Load {
     Load load = new Load(request, threads);
     for (int i = 0; i < threads; i++) {
       SplittableRandom random = new SplittableRandom(i);
-      load.repeat(
-          () -> {
-            long start = System.nanoTime();
-            load.record(start, await(request.get()));
-            if (thinkMicros > 0) {
-              pauseUntil(System.nanoTime() + (long) (random.nextExponential() * thinkMicros * 1e3));
-            }
-          });
+      load.repeat(() -> {
+        long start = System.nanoTime();
+        load.record(start, await(request.get()));
+        if (thinkMicros > 0) {
+          pauseUntil(System.nanoTime() + (long) (random.nextExponential() * thinkMicros * 1e3));
+        }
+      });
     }
     return load;
   }
@@ -90,11 +89,10 @@ final class Load {
     Load load = new Load(request, MAX_OUTSTANDING_ARRIVALS);
     SplittableRandom random = new SplittableRandom(1);
     AtomicLong planned = new AtomicLong(System.nanoTime());
-    load.repeat(
-        () -> {
-          pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
-          load.send(planned::get);
-        });
+    load.repeat(() -> {
+      pauseUntil(planned.addAndGet((long) (random.nextExponential() * 1e9 / perSecond)));
+      load.send(planned::get);
+    });
     return load;
   }
 
@@ -173,11 +171,10 @@ final class Load {
     long start = startTime.getAsLong();
     request
         .get()
-        .whenComplete(
-            (response, problem) -> {
-              record(start, problem);
-              free.release();
-            });
+        .whenComplete((response, problem) -> {
+          record(start, problem);
+          free.release();
+        });
   }
 
   private static Throwable await(CompletableFuture<?> result) {

@@ -211,12 +211,8 @@ final class Report {
 
   private static String ratio(List<Sample> row, String metric, boolean highest) {
     return best(row, metric, highest)
-        .map(
-            best ->
-                format(medianOf(row, BALSA, metric) / medianOf(row, best, metric))
-                    + " ("
-                    + best
-                    + ")")
+        .map(best ->
+            format(medianOf(row, BALSA, metric) / medianOf(row, best, metric)) + " (" + best + ")")
         .orElse("");
   }
 

@@ -20,11 +20,10 @@ record Sample(String load, int outstanding, String subject, String metric, doubl
       Path file, String load, int outstanding, String subject, Map<String, Double> values)
       throws IOException {
     StringBuilder lines = new StringBuilder();
-    values.forEach(
-        (metric, value) ->
-            lines.append(
-                String.join(
-                    "\t", load, "" + outstanding, subject, metric, String.valueOf(value) + "\n")));
+    values.forEach((metric, value) ->
+        lines.append(
+            String.join(
+                "\t", load, "" + outstanding, subject, metric, String.valueOf(value) + "\n")));
     Files.writeString(file, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 

@@ -43,16 +43,15 @@ final class MicroRaftTransport implements Transport, Closeable {
 
   private void start(Task task) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                task.run();
-              } catch (IOException | InterruptedException e) {
-                if (!closed) {
-                  System.err.println("a connection ended: " + e);
-                }
-              }
-            });
+        new Thread(() -> {
+          try {
+            task.run();
+          } catch (IOException | InterruptedException e) {
+            if (!closed) {
+              System.err.println("a connection ended: " + e);
+            }
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }
@@ -65,13 +64,12 @@ final class MicroRaftTransport implements Transport, Closeable {
 
   /** Accepts connections, and passes their messages to the receiver. */
   void accept(Consumer<RaftMessage> receiver) {
-    start(
-        () -> {
-          while (!closed) {
-            Socket socket = open(server.accept());
-            start(() -> receive(socket, receiver));
-          }
-        });
+    start(() -> {
+      while (!closed) {
+        Socket socket = open(server.accept());
+        start(() -> receive(socket, receiver));
+      }
+    });
   }
 
   private void receive(Socket socket, Consumer<RaftMessage> receiver) throws IOException {
@@ -92,17 +90,16 @@ final class MicroRaftTransport implements Transport, Closeable {
   private LinkedBlockingQueue<RaftMessage> connect(RaftEndpoint target) {
     LinkedBlockingQueue<RaftMessage> queue = new LinkedBlockingQueue<>();
     int port = ports.get(MicroRaftCodec.id(target));
-    start(
-        () -> {
-          while (!closed) {
-            try (Socket socket = open(new Socket(Setup.HOST, port))) {
-              writeMessages(queue, socket);
-            } catch (IOException e) {
-              queue.clear();
-              TimeUnit.MILLISECONDS.sleep(50);
-            }
-          }
-        });
+    start(() -> {
+      while (!closed) {
+        try (Socket socket = open(new Socket(Setup.HOST, port))) {
+          writeMessages(queue, socket);
+        } catch (IOException e) {
+          queue.clear();
+          TimeUnit.MILLISECONDS.sleep(50);
+        }
+      }
+    });
     return queue;
   }
 

@@ -153,12 +153,11 @@ public final class RatisLibrary implements RaftLibrary {
   public List<Member> startGroups(Setup setup, int index) throws IOException {
     List<RaftPeer> peers =
         IntStream.range(0, setup.ports().size())
-            .mapToObj(
-                i ->
-                    RaftPeer.newBuilder()
-                        .setId("n" + i)
-                        .setAddress(Setup.HOST + ":" + setup.ports().get(i))
-                        .build())
+            .mapToObj(i ->
+                RaftPeer.newBuilder()
+                    .setId("n" + i)
+                    .setAddress(Setup.HOST + ":" + setup.ports().get(i))
+                    .build())
             .toList();
     RaftProperties properties = new RaftProperties();
     properties.set("raft.rpc.type", "NETTY");
