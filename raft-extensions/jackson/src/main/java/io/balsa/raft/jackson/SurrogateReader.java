@@ -8,7 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Replaces the Unicode escapes of surrogates in JSON by their characters. Jackson 3 writes half a
+ * Replaces the Unicode escapes of surrogates in JSON by their characters. Jackson writes half a
  * surrogate pair as an escape, but refuses to read that in a key. So a key that {@code substring}
  * has cut within an emoji would make a snapshot unreadable.
  */

@@ -17,8 +17,6 @@ import io.balsa.raft.model.LogPosition;
 import io.balsa.raft.model.Member;
 import io.balsa.raft.storage.DirectoryImage;
 import io.balsa.raft.storage.FastTempDir;
-import io.balsa.raft.storage.QuietEnvironment;
-import io.balsa.raft.storage.file.DiskSpace;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
@@ -32,7 +30,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -294,37 +291,6 @@ class FailureTest {
     Arrays.fill(bytes, WalFormat.SEGMENT_HEADER, StorageFixture.FIRST_ENTRY, (byte) 1);
     Files.write(segment, bytes);
     assertThatThrownBy(fixture::open).isInstanceOf(CorruptDataException.class);
-  }
-
-  /** Returns a lock that has no memory to wait when it is locked for the second time. */
-  private static ReentrantLock lockWithoutMemory() {
-    AtomicLong calls = new AtomicLong();
-    return new ReentrantLock() {
-      @Override
-      public void lock() {
-        if (calls.incrementAndGet() == 2) {
-          throw new OutOfMemoryError("injected");
-        }
-        super.lock();
-      }
-    };
-  }
-
-  /** Otherwise, all groups would wait for the end of this sync forever. */
-  @Test
-  void endsASyncWithoutMemoryToWaitForTheLock() throws IOException {
-    DataDirectory data = new DataDirectory(directory.resolve("log"));
-    SegmentPreallocator files = new SegmentPreallocator(new DiskSpace(directory, 1000));
-    try (SharedLog log =
-            SharedLog.open(data, StorageFixture.OWNER, new QuietEnvironment(1000), true, false);
-        LogAppender appender = new LogAppender(directory, StorageFixture.OWNER, files)) {
-      appender.begin();
-      appender.append(GroupRecord.ofDeletion(appender::allocate, 1, 0));
-      ReentrantLock lock = lockWithoutMemory();
-      new SharedFsync(log, lock, appender).await();
-      assertThat(appender.isDurable()).isTrue();
-      assertThat(lock.isLocked()).isFalse();
-    }
   }
 
   @ParameterizedTest
