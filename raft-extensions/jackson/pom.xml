@@ -19,6 +19,17 @@
     <jackson2.version>2.23.1</jackson2.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The tests need the version of Jackson 2. Users get that of Jackson 3. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>2.23</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
