@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -334,13 +333,7 @@ class GrantTest {
             full -> true,
             1,
             TimeUnit.MINUTES);
-    CompletableFuture<Grant> request =
-        new CompletableFuture<>() {
-          @Override
-          public Executor defaultExecutor() {
-            return pool; // takes the place of the common pool
-          }
-        };
+    CompletableFuture<Grant> request = new CompletableFuture<>();
     CompletableFuture<Thread> caller = new CompletableFuture<>();
     Future<Boolean> hasRunOther =
         pool.submit(() -> {

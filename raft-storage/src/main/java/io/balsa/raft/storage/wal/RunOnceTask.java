@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.wal;
 
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -12,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RunOnceTask {
   private final SharedLog.Write action;
   private final AtomicBoolean started = new AtomicBoolean();
-  private final CompletableFuture<Void> done = new CompletableFuture<>();
+  private final CompletableFuture<Void> done = new IsolatedFuture<>();
 
   RunOnceTask(SharedLog.Write action) {
     this.action = action;

@@ -1,7 +1,7 @@
 package io.balsa.raft.transport.netty.concurrent;
 
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
@@ -24,6 +24,8 @@ public final class DaemonThreads {
   /** Returns a thread for Netty, without inherited thread-locals. */
   public static Thread ofEventLoop(String name, Runnable task) {
     Executor clean = create -> named(name).newThread(create).start();
-    return CompletableFuture.supplyAsync(() -> new FastThreadLocalThread(task, name), clean).join();
+    return new IsolatedFuture<Thread>()
+        .completeAsync(() -> new FastThreadLocalThread(task, name), clean)
+        .join();
   }
 }
