@@ -32,7 +32,7 @@
     <aeron-cluster.version>1.51.0</aeron-cluster.version>
     <jgroups-raft.version>1.1.6.Final</jgroups-raft.version>
     <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
     <sofajraft.version>1.4.1</sofajraft.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jspecify.version>1.0.1</jspecify.version>
