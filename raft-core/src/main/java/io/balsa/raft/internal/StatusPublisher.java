@@ -3,6 +3,7 @@ package io.balsa.raft.internal;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.internal.event.LoopEvent;
 import io.balsa.raft.internal.event.Mailbox;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.balsa.raft.model.Role;
 import io.balsa.raft.status.NodeEvent.Kind;
 import io.balsa.raft.status.NodeStatus;
@@ -50,7 +51,7 @@ public final class StatusPublisher {
           + " blocked. Restart the process if this continues";
 
   /** Completes when the node can serve requests for the first time. */
-  public volatile CompletableFuture<Void> ready = new CompletableFuture<>();
+  public volatile CompletableFuture<Void> ready = new IsolatedFuture<>();
 
   private final NodeContext context;
   private final ListenerNotifier listeners;
@@ -110,7 +111,7 @@ public final class StatusPublisher {
       ready.completeExceptionally(new NotExecutedException(published.health().problem()));
     } else if (published.health().state() == State.HALTED) {
       CompletableFuture<Void> waiting = ready;
-      ready = new CompletableFuture<>(); // a halt can end
+      ready = new IsolatedFuture<>(); // a halt can end
       waiting.completeExceptionally(new NotExecutedException(published.health().problem()));
     }
   }

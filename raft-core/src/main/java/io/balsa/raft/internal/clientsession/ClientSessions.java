@@ -8,6 +8,7 @@ import io.balsa.raft.internal.protocol.ClientRequest;
 import io.balsa.raft.internal.protocol.ClientResponse;
 import io.balsa.raft.internal.support.ApplicationFuture;
 import io.balsa.raft.internal.support.Deadlines;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -199,7 +200,7 @@ public final class ClientSessions {
       copy = limits.copy(bytes);
     } catch (NotExecutedException overload) {
       access.onFailed(overload);
-      return CompletableFuture.failedFuture(overload);
+      return IsolatedFuture.failedFuture(overload);
     }
     var command =
         new PendingCommand(copy, clock.now(), deadline, new ApplicationFuture<>(callbacks));
@@ -208,7 +209,7 @@ public final class ClientSessions {
       next = session == null ? addToImplicit(command) : session.add(command);
     } catch (RaftException closed) {
       limits.release(copy);
-      return CompletableFuture.failedFuture(closed);
+      return IsolatedFuture.failedFuture(closed);
     }
     access.onAccepted();
     next.run();

@@ -1,5 +1,6 @@
 package io.balsa.raft.internal.environment;
 
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -73,7 +74,7 @@ public interface Runner {
    * @return by default, a future that never completes
    */
   default CompletableFuture<Void> ended() {
-    return new CompletableFuture<>();
+    return new IsolatedFuture<>();
   }
 
   /**

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +15,30 @@ import org.jspecify.annotations.Nullable;
  * A future whose {@code get} and {@code join} never run another task on the waiting thread. Nor do
  * those of its dependent stages.
  *
- * <p>A thread of a {@link ForkJoinPool} that waits for a plain {@link CompletableFuture} runs other
- * asynchronous stages meanwhile, inside all locks that it holds. So such a thread waits for a latch
- * here, and only then asks the superclass for the outcome.
+ * <p>A thread that waits for a plain {@link CompletableFuture} helps to run its callbacks, and in a
+ * {@link ForkJoinPool} also other asynchronous stages, inside all locks that it holds. So a thread
+ * waits for a latch here, and only then asks the superclass for the outcome.
  *
  * @param <T> the type of the result
  */
 public class IsolatedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
   /** Creates an incomplete future. */
   public IsolatedFuture() {}
+
+  /** Returns a future that has this result. */
+  public static <T extends @Nullable Object> CompletableFuture<T> completedFuture(
+      @Nullable T result) {
+    CompletableFuture<T> future = new IsolatedFuture<>();
+    future.complete(result);
+    return future;
+  }
+
+  /** Returns a future that has failed with this exception. */
+  public static <T extends @Nullable Object> CompletableFuture<T> failedFuture(Throwable failure) {
+    CompletableFuture<T> future = new IsolatedFuture<>();
+    future.completeExceptionally(failure);
+    return future;
+  }
 
   @Override
   public <U> CompletableFuture<U> newIncompleteFuture() {
@@ -32,66 +47,81 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    while (wouldWaitInPool()) {
-      awaitInPool(Long.MAX_VALUE);
-    }
+    await(this, Long.MAX_VALUE);
     return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (timeout <= 0 || !wouldWaitInPool()) {
-      return super.get(timeout, unit);
+    if (!await(this, unit.toNanos(timeout))) {
+      throw new TimeoutException();
     }
-    awaitInPool(unit.toNanos(timeout));
-    return super.get(0, unit);
+    return super.get();
   }
 
   @Override
   public T join() {
+    awaitUninterruptibly(this, Long.MAX_VALUE);
+    return super.join();
+  }
+
+  /**
+   * Waits for any future, and runs no other task meanwhile. In a {@link ForkJoinPool}, another
+   * thread takes the place of this one, because the future may depend on a task of the pool.
+   *
+   * @return whether the future is complete
+   * @throws InterruptedException if the thread is interrupted before that
+   */
+  public static boolean await(CompletableFuture<?> future, long timeoutNanos)
+      throws InterruptedException {
+    if (future.isDone()) {
+      return true;
+    }
+    Blocker blocker = new Blocker(new CountDownLatch(1), timeoutNanos);
+    CompletableFuture<@Nullable Void> waitEnds = new CompletableFuture<>();
+    anyOf(future, waitEnds).whenComplete((_, _) -> blocker.done.countDown());
+    try {
+      ForkJoinPool.managedBlock(blocker);
+    } catch (RejectedExecutionException _) {
+      blocker.block(); // the pool may start no more threads
+    } finally {
+      waitEnds.complete(null); // removes the dependent, so that repeated waits do not pile up
+    }
+    return future.isDone();
+  }
+
+  /** Like {@link #await}, but preserves the interrupt status instead of throwing. */
+  public static boolean awaitUninterruptibly(CompletableFuture<?> future, long timeoutNanos) {
+    if (future.isDone()) {
+      return true;
+    }
+    long start = System.nanoTime();
     boolean wasInterrupted = false;
     try {
-      while (wouldWaitInPool()) {
+      for (long left = timeoutNanos; ; left = timeoutNanos - (System.nanoTime() - start)) {
         try {
-          awaitInPool(Long.MAX_VALUE);
+          return await(future, left);
         } catch (InterruptedException _) {
           wasInterrupted = true;
         }
       }
     } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
+      Interrupts.restore(wasInterrupted);
     }
-    return super.join();
   }
 
-  private boolean wouldWaitInPool() {
-    return !isDone() && Thread.currentThread() instanceof ForkJoinWorkerThread;
-  }
+  private record Blocker(CountDownLatch done, long timeoutNanos)
+      implements ForkJoinPool.ManagedBlocker {
+    @Override
+    public boolean block() throws InterruptedException {
+      done.await(timeoutNanos, NANOSECONDS);
+      return true;
+    }
 
-  /** Tells the pool of the wait, so that another thread runs its tasks. */
-  private void awaitInPool(long timeoutNanos) throws InterruptedException {
-    CountDownLatch done = new CountDownLatch(1);
-    CompletableFuture<@Nullable Void> waitEnds = new CompletableFuture<>();
-    anyOf(this, waitEnds).whenComplete((_, _) -> done.countDown());
-    try {
-      ForkJoinPool.managedBlock(
-          new ForkJoinPool.ManagedBlocker() {
-            @Override
-            public boolean block() throws InterruptedException {
-              done.await(timeoutNanos, NANOSECONDS);
-              return true;
-            }
-
-            @Override
-            public boolean isReleasable() {
-              return isDone();
-            }
-          });
-    } finally {
-      waitEnds.complete(null); // removes the dependent, so that repeated waits do not pile up
+    @Override
+    public boolean isReleasable() {
+      return done.getCount() == 0;
     }
   }
 }

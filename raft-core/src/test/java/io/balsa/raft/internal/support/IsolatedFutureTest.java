@@ -5,9 +5,11 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.internal.fakes.Spin;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -66,5 +68,43 @@ class IsolatedFutureTest {
       assertThat(future.join()).isNotSameAs(Thread.currentThread());
       return assertThat(Thread.interrupted()).isTrue();
     });
+  }
+
+  @Test
+  void waitsAlsoIfThePoolMayStartNoMoreThreads() throws Exception {
+    try (ForkJoinPool full =
+        new ForkJoinPool(
+            1,
+            ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+            null,
+            false,
+            1,
+            1,
+            1,
+            null,
+            1,
+            MINUTES)) {
+      assertThat(full.submit(() -> IsolatedFuture.await(future, 1_000_000)))
+          .succeedsWithin(1, MINUTES)
+          .isEqualTo(false);
+    }
+  }
+
+  @Test
+  void leavesCallbacksToTheThreadThatCompletes() throws InterruptedException {
+    Semaphore joined = new Semaphore(0);
+    CompletableFuture<Thread> second = future.thenApply(_ -> Thread.currentThread());
+    CompletableFuture<Void> first = future.thenRun(joined::acquireUninterruptibly);
+    Thread waiter =
+        Thread.ofPlatform()
+            .start(() -> {
+              future.join();
+              joined.release();
+            });
+    Spin.until("the thread waits", () -> future.getNumberOfDependents() == 3);
+    future.complete(waiter);
+    waiter.join();
+    assertThat(first).isDone();
+    assertThat(second.join()).isSameAs(Thread.currentThread());
   }
 }

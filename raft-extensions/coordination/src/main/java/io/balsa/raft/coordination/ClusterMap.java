@@ -5,6 +5,7 @@ import static io.balsa.raft.coordination.DependentFuture.map;
 import io.balsa.raft.NotExecutedException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ public final class ClusterMap {
     return sender
         .read(copy.query())
         .thenApply(copy::add)
-        .thenCompose(all -> all == null ? readPages(copy) : CompletableFuture.completedFuture(all));
+        .thenCompose(all -> all == null ? readPages(copy) : IsolatedFuture.completedFuture(all));
   }
 
   /**

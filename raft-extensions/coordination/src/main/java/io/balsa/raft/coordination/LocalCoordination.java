@@ -5,6 +5,7 @@ import io.balsa.raft.CommandContext;
 import io.balsa.raft.CommandRejectedException;
 import io.balsa.raft.Session;
 import io.balsa.raft.Timers;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.balsa.raft.internal.support.LogFormat;
 import io.balsa.raft.internal.value.CommandContextRecord;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class LocalCoordination {
   private static final class Waiting<R> {
     final String topic;
     final CoordinationQuery<R> query;
-    final CompletableFuture<R> future = new CompletableFuture<>();
+    final CompletableFuture<R> future = new IsolatedFuture<>();
 
     Waiting(String topic, CoordinationQuery<R> query) {
       this.topic = topic;
@@ -180,7 +181,7 @@ public final class LocalCoordination {
   private synchronized <R> CompletableFuture<R> await(String topic, CoordinationQuery<R> query) {
     R result = query.execute(state);
     if (result != null) {
-      return CompletableFuture.completedFuture(result);
+      return IsolatedFuture.completedFuture(result);
     }
     Waiting<R> added = new Waiting<>(topic, query);
     waiting.add(added);
@@ -215,21 +216,21 @@ public final class LocalCoordination {
     public CompletableFuture<Session> openSession(Duration timeout) {
       LocalSession opened = change(0, context -> new LocalSession(context.index()));
       session = opened;
-      return CompletableFuture.completedFuture(opened);
+      return IsolatedFuture.completedFuture(opened);
     }
 
     @Override
     public CompletableFuture<byte[]> propose(byte[] command) {
       try {
-        return CompletableFuture.completedFuture(execute(0, command));
+        return IsolatedFuture.completedFuture(execute(0, command));
       } catch (CommandRejectedException e) {
-        return CompletableFuture.failedFuture(e);
+        return IsolatedFuture.failedFuture(e);
       }
     }
 
     @Override
     public <R> CompletableFuture<@Nullable R> read(CoordinationQuery<R> query) {
-      return CompletableFuture.completedFuture(LocalCoordination.this.read(query));
+      return IsolatedFuture.completedFuture(LocalCoordination.this.read(query));
     }
 
     @Override
@@ -262,7 +263,7 @@ public final class LocalCoordination {
 
     @Override
     public CompletableFuture<?> schedule(Duration delay, Runnable task) {
-      CompletableFuture<@Nullable Void> timer = new CompletableFuture<>();
+      CompletableFuture<@Nullable Void> timer = new IsolatedFuture<>();
       new CallbackGuard(this).then(timer, due -> task.run());
       addTimer(time().plus(delay), () -> timer.complete(null));
       return timer;
@@ -284,7 +285,7 @@ public final class LocalCoordination {
 
   private final class LocalSession implements Session {
     private final long id;
-    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<@Nullable Void> ended = new IsolatedFuture<>();
 
     /** Whether the state has ended the claims of the session. Guarded by the cluster. */
     private boolean isRemoved;
@@ -302,8 +303,8 @@ public final class LocalCoordination {
     public CompletableFuture<byte[]> propose(byte[] command) {
       byte[] result = change(id, context -> isRemoved ? null : state.apply(context, command));
       return result == null
-          ? CompletableFuture.failedFuture(new ClosedException("the session has ended", null))
-          : CompletableFuture.completedFuture(result);
+          ? IsolatedFuture.failedFuture(new ClosedException("the session has ended", null))
+          : IsolatedFuture.completedFuture(result);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.balsa.raft.coordination.CoordinationCommand.Write;
 import io.balsa.raft.coordination.CoordinationQuery.GetEntry;
 import io.balsa.raft.coordination.CoordinationResult.Status;
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,7 +83,7 @@ final class ProcessEntries {
    * overlap.
    */
   private final List<CompletableFuture<@Nullable Void>> stripes =
-      new ArrayList<>(Collections.nCopies(STRIPES, CompletableFuture.completedFuture(null)));
+      new ArrayList<>(Collections.nCopies(STRIPES, IsolatedFuture.completedFuture(null)));
 
   ProcessEntries(RequestSender sender, Duration sessionTimeout) {
     this.sender = sender;
@@ -174,7 +175,7 @@ final class ProcessEntries {
       return;
     }
     int stripe = Math.floorMod(31 * key.map.hashCode() + key.key.hashCode(), STRIPES);
-    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    CompletableFuture<@Nullable Void> done = new IsolatedFuture<>();
     CompletableFuture<@Nullable Void> before = stripes.set(stripe, done);
     // On one thread, a series of restorations that end at once would overflow the stack.
     sender.guard().then(before, over -> sender.access().offload(() -> restoreNow(key, done)));
@@ -205,7 +206,7 @@ final class ProcessEntries {
 
   private CompletableFuture<@Nullable Void> restore(Key key, long expected) {
     if (!entries.containsKey(key)) {
-      return CompletableFuture.completedFuture(null);
+      return IsolatedFuture.completedFuture(null);
     }
     return sender
         .retry(() -> map(sender.session(), this::checkOnlyWriter), RequestSender::isTransient)
@@ -231,9 +232,9 @@ final class ProcessEntries {
             key.key,
             key.map);
       }
-      return CompletableFuture.completedFuture(null);
+      return IsolatedFuture.completedFuture(null);
     } else if (latest == null) {
-      return CompletableFuture.completedFuture(null);
+      return IsolatedFuture.completedFuture(null);
     }
     addWriter(open);
     Change change = new Change(key.key, latest.value, expected, Lifetime.ofProcess());
@@ -250,7 +251,7 @@ final class ProcessEntries {
                   latest.value, latest.cluster, latest.version, latest.isRestorable, restored))) {
             undo(key, restored);
           }
-          return CompletableFuture.completedFuture(null);
+          return IsolatedFuture.completedFuture(null);
         });
   }
 
@@ -268,7 +269,7 @@ final class ProcessEntries {
           } else if (found.session() != open.id() && open.isOpen()) { // else it may be a later one
             return restore(key, found.version());
           }
-          return CompletableFuture.completedFuture(null);
+          return IsolatedFuture.completedFuture(null);
         });
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tasks of the common pool increment a map entry under a lock, and join Balsa's futures inside it.
- * They run in a JVM of their own, because asynchronous stages avoid that pool on few cores.
+ * They run in a JVM of their own, in which that pool has a known size.
  */
 class CoordinationInPoolTest {
   private static final int TASKS = 40;
@@ -53,7 +53,8 @@ class CoordinationInPoolTest {
               lock.lock();
               try {
                 int count = map.get("count").thenApply(e -> Integer.parseInt(e.value())).join();
-                node.read(CoordinationState::lockCount).join();
+                // Needs a thread of the pool, while all others wait for the lock.
+                node.read(CoordinationState::lockCount).thenApplyAsync(locks -> locks).join();
                 map.put("count", String.valueOf(count + 1)).join();
               } finally {
                 lock.unlock();

@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import io.balsa.raft.internal.NodeLoop;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Disabled;
@@ -215,6 +217,29 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("java.lang.reflect..")
         .check(LIBRARY);
+  }
+
+  /**
+   * The caller of a plain future's {@code join} runs other tasks, inside the locks that it holds.
+   */
+  @Test
+  void librariesCreateIsolatedFutures() {
+    noClasses()
+        .that()
+        .doNotBelongToAnyOf(IsolatedFuture.class)
+        .should()
+        .callConstructor(CompletableFuture.class)
+        .orShould()
+        .callMethod(CompletableFuture.class, "completedFuture", Object.class)
+        .orShould()
+        .callMethod(CompletableFuture.class, "failedFuture", Throwable.class)
+        .check(
+            compiled(
+                "classes",
+                "raft-core",
+                "raft-storage",
+                "raft-transport-netty",
+                "raft-extensions/coordination"));
   }
 
   /** A logger runs the user's code, so only the thread for log lines may call it. */

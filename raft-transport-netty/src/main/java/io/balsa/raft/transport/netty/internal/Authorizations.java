@@ -2,6 +2,7 @@ package io.balsa.raft.transport.netty.internal;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
 import io.balsa.raft.internal.support.Interrupts;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Condition;
 import io.balsa.raft.transport.netty.Authorizer.Action;
@@ -44,13 +45,13 @@ final class Authorizations {
   /** Limits the waiting questions of a principal, and all decisions: clients choose the groups. */
   static final int MAX_QUESTIONS = 1 << 14;
 
-  private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
+  private static final CompletableFuture<Boolean> YES = IsolatedFuture.completedFuture(true);
   private static final BackgroundLogger LOG = new BackgroundLogger(Authorizations.class);
 
   private record Question(Principal principal, Action action, String group) {}
 
   /** The result of a call. */
-  private static final class Permission extends CompletableFuture<Boolean> {
+  private static final class Permission extends IsolatedFuture<Boolean> {
     private long decidedAt;
     private volatile Thread caller;
     private Future<?> timer;
@@ -122,7 +123,7 @@ final class Authorizations {
             null);
     if (!calls.computeIfAbsent(q.principal, principal -> new Calls()).add(call)) {
       onLate();
-      return CompletableFuture.completedFuture(false);
+      return IsolatedFuture.completedFuture(false);
     }
     decisions.put(q, decision);
     watch(q, decision, call, limit);

@@ -1,5 +1,6 @@
 package io.balsa.raft.transport.netty.internal;
 
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.balsa.raft.transport.netty.concurrent.BlockingCalls;
 import io.balsa.raft.transport.netty.concurrent.DaemonThreads;
 import io.netty.util.NetUtil;
@@ -48,7 +49,7 @@ public final class NameLookup {
     if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
       return literal(host);
     }
-    CompletableFuture<InetAddress[]> created = new CompletableFuture<>();
+    CompletableFuture<InetAddress[]> created = new IsolatedFuture<>();
     CompletableFuture<InetAddress[]> earlier = running.putIfAbsent(host, created);
     if (earlier != null) {
       return earlier;
@@ -68,9 +69,9 @@ public final class NameLookup {
    */
   private static CompletableFuture<InetAddress[]> literal(String address) {
     try {
-      return CompletableFuture.completedFuture(InetAddress.getAllByName(address));
+      return IsolatedFuture.completedFuture(InetAddress.getAllByName(address));
     } catch (UnknownHostException e) {
-      return CompletableFuture.failedFuture(e);
+      return IsolatedFuture.failedFuture(e);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.netty.tls;
 
 import io.balsa.raft.internal.support.BackgroundLogger;
+import io.balsa.raft.internal.support.IsolatedFuture;
 import io.balsa.raft.model.NodeId;
 import io.balsa.raft.spi.Principal;
 import io.balsa.raft.status.NodeStatus.Problem;
@@ -48,7 +49,7 @@ final class TlsSecurity implements Security {
   private volatile Credentials checked;
 
   /** The latest check of the keys. Only the loop's thread uses it. */
-  private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> check = IsolatedFuture.completedFuture(null);
 
   TlsSecurity(ReloadingCredentials keys, Tls tls, BackgroundLogger log) {
     this.keys = keys;
