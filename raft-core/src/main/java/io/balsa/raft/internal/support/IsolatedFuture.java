@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -68,7 +69,8 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
 
   /**
    * Waits for any future, and runs no other task meanwhile. In a {@link ForkJoinPool}, another
-   * thread takes the place of this one, because the future may depend on a task of the pool.
+   * thread takes the place of this one, up to the limit of the pool, because the future may depend
+   * on a task of the pool.
    *
    * @return whether the future is complete
    * @throws InterruptedException if the thread is interrupted before that
@@ -77,12 +79,22 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
       throws InterruptedException {
     if (future.isDone()) {
       return true;
+    } else if (timeoutNanos <= 0) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      return false; // without a dependent, which would count as a callback
     }
     Blocker blocker = new Blocker(new CountDownLatch(1), timeoutNanos);
     CompletableFuture<@Nullable Void> waitEnds = new CompletableFuture<>();
     anyOf(future, waitEnds).whenComplete((_, _) -> blocker.done.countDown());
     try {
-      ForkJoinPool.managedBlock(blocker);
+      if (Thread.currentThread() instanceof ForkJoinWorkerThread worker
+          && worker.getPool().isTerminating()) {
+        blocker.block(); // this pool would report an interrupt again and again
+      } else {
+        ForkJoinPool.managedBlock(blocker);
+      }
     } catch (RejectedExecutionException _) {
       blocker.block(); // the pool may start no more threads
     } finally {
@@ -93,8 +105,8 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
 
   /** Like {@link #await}, but preserves the interrupt status instead of throwing. */
   public static boolean awaitUninterruptibly(CompletableFuture<?> future, long timeoutNanos) {
-    if (future.isDone()) {
-      return true;
+    if (future.isDone() || timeoutNanos <= 0) {
+      return future.isDone();
     }
     long start = System.nanoTime();
     boolean wasInterrupted = false;

@@ -91,6 +91,25 @@ class IsolatedFutureTest {
   }
 
   @Test
+  void keepsItsLimitInAPoolThatStops() throws Exception {
+    try {
+      inPool(() -> {
+        pool.shutdownNow();
+        return assertThat(IsolatedFuture.awaitUninterruptibly(future, 1_000_000)).isFalse();
+      });
+    } finally {
+      future.cancel(false);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, -1, Long.MIN_VALUE})
+  void doesNotWaitWithoutTime(long timeout) {
+    CompletableFuture<Void> request = new ApplicationFuture<>(Runnable::run);
+    assertThatThrownBy(() -> request.get(timeout, MINUTES)).isInstanceOf(TimeoutException.class);
+  }
+
+  @Test
   void leavesCallbacksToTheThreadThatCompletes() throws InterruptedException {
     Semaphore joined = new Semaphore(0);
     CompletableFuture<Thread> second = future.thenApply(_ -> Thread.currentThread());
