@@ -127,7 +127,11 @@ public class IsolatedFuture<T extends @Nullable Object> extends CompletableFutur
       implements ForkJoinPool.ManagedBlocker {
     @Override
     public boolean block() throws InterruptedException {
-      done.await(timeoutNanos, NANOSECONDS);
+      if (timeoutNanos == Long.MAX_VALUE) {
+        done.await();
+      } else {
+        done.await(timeoutNanos, NANOSECONDS);
+      }
       return true;
     }
 

@@ -346,7 +346,7 @@ class GrantTest {
           }
           return other.isDone();
         });
-    while (caller.join().getState() != Thread.State.TIMED_WAITING) {
+    while (caller.join().getState() != Thread.State.WAITING) {
       assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       Thread.yield();
     }
