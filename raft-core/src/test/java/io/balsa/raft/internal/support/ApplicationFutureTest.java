@@ -193,6 +193,39 @@ class ApplicationFutureTest {
     });
   }
 
+  /** The caller would run them inside its locks. */
+  @Test
+  void callerThatBeginsToWaitLeavesCallbacksToExecutor() {
+    Race.run(() -> {
+      ApplicationFuture<Integer> raced = new ApplicationFuture<>(callbacks::add);
+      Queue<Thread> calledBy = new ConcurrentLinkedQueue<>();
+      for (int i = 0; i < 2; i++) {
+        var _ = raced.thenRun(() -> calledBy.add(Thread.currentThread()));
+      }
+      raced.succeed(1);
+      Runnable completion = callbacks.remove();
+      boolean[] wasDone = {false};
+      return new Race.Round() {
+        @Override
+        public void first() {
+          completion.run();
+        }
+
+        @Override
+        public void second() {
+          wasDone[0] = raced.isDone();
+          raced.join();
+        }
+
+        @Override
+        public boolean verify() {
+          assertThat(calledBy).containsExactly(Thread.currentThread(), Thread.currentThread());
+          return wasDone[0];
+        }
+      };
+    });
+  }
+
   /** The caller is interrupted, so it stops waiting at once. */
   @Test
   void resultArrivesWhileCallerStopsWaiting() {
