@@ -47,7 +47,7 @@ final class ChangeLog {
   void add(long index, String key, @Nullable Entry before, @Nullable Entry after) {
     if (before != null) {
       changes.remove(new Position(before.version(), key));
-      bytes -= MapTable.memory(key, before.value());
+      bytes -= MapTable.memory(key, before);
     }
     Position position = new Position(index, key);
     changes.put(position, after);
@@ -55,7 +55,7 @@ final class ChangeLog {
       removals.add(position);
       removedCharacters += key.length();
     } else {
-      bytes += MapTable.memory(key, after.value());
+      bytes += MapTable.memory(key, after);
     }
     while (removals.size() > bytes / BYTES_PER_REMOVAL
         || removedCharacters > bytes / BYTES_PER_REMOVED_CHARACTER) {
@@ -84,7 +84,7 @@ final class ChangeLog {
       }
       Entry entry = change.getValue();
       page.put(position.key, MapEntry.of(entry));
-      size += MapTable.memory(position.key, entry == null ? "" : entry.value());
+      size += MapTable.memory(position.key, entry);
     }
     return new MapChanges(isReset, page, Cursor.after(changedAt));
   }

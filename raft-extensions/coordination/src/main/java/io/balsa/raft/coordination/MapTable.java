@@ -40,8 +40,13 @@ final class MapTable {
    * @param version the log index of the command that wrote the entry
    * @param session the session with which the entry ends, or 0
    * @param expiry the log time in milliseconds at which the entry ends, or 0
+   * @param utfBytes the encoded size of the value, which is slow to count for each use
    */
-  record Entry(String value, long version, long session, long expiry) {
+  record Entry(String value, long version, long session, long expiry, long utfBytes) {
+    Entry(String value, long version, long session, long expiry) {
+      this(value, version, session, expiry, CoordinationCommand.bytesOf(value));
+    }
+
     private boolean expires() {
       return session != 0 || expiry != 0;
     }
@@ -134,15 +139,16 @@ final class MapTable {
     if (entry == null) {
       return 0;
     } else if (!countsHeap) {
-      return map.length() + memory(key, entry.value);
+      return map.length() + memory(key, entry);
     }
-    long ofValue = Math.max(CoordinationCommand.bytesOf(entry.value), heapBytesOf(entry.value));
+    boolean isAscii = entry.utfBytes == entry.value.length();
+    long ofValue = isAscii ? entry.utfBytes : Math.max(entry.utfBytes, heapBytesOf(entry.value));
     long ofObjects = OVERHEAD + (entry.expires() ? LIFETIME_OVERHEAD : 0);
     return ofObjects + heapBytesOf(map) + heapBytesOf(key) + ofValue;
   }
 
-  static long memory(String key, String value) {
-    return OVERHEAD + key.length() + CoordinationCommand.bytesOf(value);
+  static long memory(String key, @Nullable Entry entry) {
+    return OVERHEAD + key.length() + (entry == null ? 0 : entry.utfBytes);
   }
 
   /** Returns the entry that a change writes, or null for a removal. */
