@@ -4,9 +4,8 @@
 [[ ${1-} == -Dbalsa.skip=?* ]] || fail "usage: $0 -Dbalsa.skip=GROUP:INDEX"
 
 nodes=$(status)
-if grep -E '^jobs-[0-9]+ +[^ ]+ +[0-9]+ +OK ' <<< "$nodes"; then
-  fail "a node is OK, so it may have executed the command. Nothing was skipped"
-fi
+executed=$(awk -v last="${1##*:}" '$1 ~ /^jobs-/ && $4 == "OK" && $6 >= int(last)' <<< "$nodes") # $6 is APPLIED
+[[ -z $executed ]] || fail "a node is OK, and has executed the command. Nothing was skipped"$'\n'"$executed"
 ready=$(statefulset .status.readyReplicas) # the tool sees no OK either if it cannot connect
 [[ ${ready:-0} == 0 ]] || fail "a pod is ready, so it may have executed the command. If it is only a client, scale it away"
 logs=$(kubectl logs -l app=jobs --tail=-1)

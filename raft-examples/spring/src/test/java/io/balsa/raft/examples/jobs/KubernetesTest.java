@@ -34,7 +34,7 @@ class KubernetesTest {
   private static final String REMOVE_PERMISSION =
       "delete configmap jobs-bootstrap --ignore-not-found";
   private static final String TOOL = "exec deploy/jobs-tool -- balsa ";
-  private static final String WORKING = "jobs-0 leader 2 OK 9\njobs-2 follower 2 OK 9";
+  private static final String WORKING = "jobs-0 leader 2 OK 90 90\njobs-2 follower 2 OK 90 90";
 
   /** The calls that can stop a pod or change its data. */
   private static final Pattern HARMFUL =
@@ -215,6 +215,21 @@ class KubernetesTest {
     run("./skip.sh -Dbalsa.skip=default:17").assertRefused("a node is OK");
     assertThat(succeed("./rejoin.sh").harmful()).isEmpty();
     assertThat(succeed("./bootstrap.sh").calls()).noneMatch(c -> c.matches("create.*|delete p.*"));
+  }
+
+  /** The others may fail before a node learns that the command is committed. */
+  @Test
+  void nodeThatIsOkPreventsASkipOnlyIfItHasAppliedTheCommand() throws Exception {
+    for (String applied : List.of("34", "100")) {
+      cluster.put("STATUS", "jobs-1 pre-candidate 2 OK 100 " + applied);
+      for (String list : List.of("default:34", "default:34.2", "default:5,default:34")) {
+        run("./skip.sh -Dbalsa.skip=" + list).assertRefused("a node is OK");
+      }
+    }
+    for (String applied : List.of("9", "33")) {
+      cluster.put("STATUS", "jobs-1 pre-candidate 2 OK %1$s %1$s".formatted(applied));
+      assertThat(succeed("./skip.sh -Dbalsa.skip=default:34").harmful()).isNotEmpty();
+    }
   }
 
   @Test
