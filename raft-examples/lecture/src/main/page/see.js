@@ -16,7 +16,6 @@ const TRANSCRIPT = {id: 'transcript', title: 'Transcript', numberName: 'term', s
 let state;
 let runs = [];
 let time = 0;
-let commands = 0;
 let selected = '';
 let remembering;
 const chapterCopy = Object.assign(make('option'), {hidden: true});
@@ -167,7 +166,11 @@ function actOnAll(actionOf) {
   if (!still.matches) play();
 }
 
-const command = () => `${'xyz'[commands % 3]}=${++commands}`;
+/** Returns a command that the runs have not seen yet, because Paxos tells commands apart by their text. */
+function command() {
+  const last = Math.max(0, ...(core.link() + core.view()).match(/(?<=[a-z]=)\d+/g) ?? []);
+  return `${'xyz'[last % 3]}=${last + 1}`;
+}
 
 function select(number, id) {
   selected = selected === `${number} ${id}` ? '' : `${number} ${id}`;
@@ -265,11 +268,12 @@ let until = Infinity;
 /** A scenario that plays without a stop waits at the end of each step, until its text was shown for this time. */
 let readUntil = 0;
 
-function pace() {
+function traffic() {
   const flying = state.runs.flatMap(run => run.messages);
-  const kind = flying.some(m => m.tone !== 'quiet') ? 'message' : flying.length ? 'heartbeat' : 'nothing';
-  return (isTranscript() ? .6 : PACE[kind]) * 2 ** $('speed').value;
+  return flying.some(m => m.tone !== 'quiet') ? 'message' : flying.length ? 'heartbeat' : 'nothing';
 }
+
+const pace = () => (isTranscript() ? .6 : PACE[traffic()]) * 2 ** $('speed').value;
 
 function tick(now) {
   const passed = Math.min(Math.max(0, now - last), 100); // the first frame may have begun before "play"
@@ -282,6 +286,7 @@ function tick(now) {
     const events = core.events();
     core.seek(Math.floor(time));
     if (core.events() !== events || currentMark() !== mark) {
+      if (traffic() === 'message') rememberPlace(); // heartbeats alone would fill the browser's history
       state = JSON.parse(core.view());
       if (currentMark() !== mark) startReading(now);
       draw();
@@ -380,7 +385,6 @@ function open(link) {
   stopClock();
   core.open(link);
   time = -1;
-  commands = 0;
   showRuns();
 }
 
@@ -486,6 +490,8 @@ addEventListener('keydown', event => {
     action();
   }
 });
+// After a click with a mouse or a finger, Space pauses instead of pressing the button again.
+addEventListener('click', event => event.detail > 0 && event.target.closest('button')?.blur(), true);
 addEventListener('dragover', event => event.preventDefault());
 addEventListener('drop', event => {
   event.preventDefault();

@@ -23,6 +23,16 @@ for (const link of ['raft/story', 'raft/repair', 'multi-paxos/new-leader+raft/ne
     [...controls, '#next'].forEach(part => check(document.querySelector(part) && isReachable(part), `${part} is out of reach`));
   }
 }
+for (const link of ['paxos/7.1/600', 'multi-paxos/7.1/600', 'raft/7.1/600', 'multi-paxos/5.1/600+raft/5.1/600']) {
+  open(link);
+  setMode('free');
+  actOnAll(() => 'write x=1');
+  seek(state.now + 100);
+  const circles = [...document.querySelectorAll('.node')].map(node => node.getBoundingClientRect());
+  const depth = Math.max(...circles.flatMap((a, i) => circles.slice(0, i).map(b => a.width - Math.hypot(a.x - b.x, a.y - b.y))));
+  if (depth > 1) faults.add(`${link}: nodes overlap by ${Math.round(depth)} px`);
+}
+setMode('lecture');
 $('leave')?.click();
 if (body.dataset.mode !== 'free') faults.add('the lecture mode does not end');
 parent.postMessage(`${innerWidth}x${innerHeight}: ${[...faults].join(', ') || 'usable'}`, '*');

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses the built page in Chromium. */
 class PageIT {
@@ -136,6 +138,79 @@ class PageIT {
         .containsExactly(
             "acceptor,acceptor,acceptor,acceptor,leader",
             "x=1 y=2,x=1 y=2,x=1 y=2,x=1 y=2,x=1 y=2");
+  }
+
+  @Test
+  void catchUpKeepsTheMajorityOfADecidedValue() throws Exception {
+    String link =
+        "#multi-paxos/5.1/600.stop.n5/1200.write.x=1/1800.stop.n4"
+            + "/2400.mendall/2400.start.n4/2400.start.n5";
+    String script =
+        """
+        let unmarked = 0;
+        for (let to = 2400; to <= 3000; to += 5) {
+          seek(to);
+          if (!state.runs[0].slots[0].isCommitted) unmarked++;
+        }
+        document.body.textContent = [unmarked, $('quorums').textContent].join('\\n');
+        """;
+
+    List<String> report = Chromium.report(profile, pageWith(script) + link + "/2400");
+
+    assertThat(report.getFirst()).as("moments without the mark of a decision").isEqualTo("0");
+    assertThat(report.getLast()).contains("5 of 5 accepted x=1");
+  }
+
+  /** A leader would take a repeated command for decided, even if it is cut off. */
+  @ParameterizedTest
+  @ValueSource(strings = {"multi-paxos/5.1/600.write.x=1/1200", "multi-paxos/stable-leader"})
+  void writeRepeatsNoEarlierCommand(String link) throws Exception {
+    String script =
+        """
+        seek(state.end);
+        const earlier = state.runs[0].nodes[0].log.map(entry => entry.text);
+        [...$('actions').children].find(e => e.textContent === 'Write').click();
+        document.body.textContent = [...earlier, core.link().match(/.=\\d+/g).at(-1)].join('\\n');
+        """;
+
+    assertThat(Chromium.report(profile, pageWith(script) + "#" + link))
+        .hasSizeGreaterThan(1)
+        .doesNotHaveDuplicates();
+  }
+
+  /** Space would press a button with the focus again, instead of pausing. */
+  @Test
+  void mouseLeavesNoFocusOnAButton() throws Exception {
+    String script =
+        """
+        document.body.textContent = ['Write', 'Stop the leader', 'Play'].map(label => {
+          const button = [...document.querySelectorAll('button')].find(e => e.textContent === label);
+          button.focus();
+          button.dispatchEvent(new MouseEvent('click', {bubbles: true, detail: 1}));
+          stopClock();
+          return document.activeElement.tagName;
+        }).join('\\n');
+        """;
+
+    assertThat(Chromium.report(profile, pageWith(script) + "#raft/5.1/600"))
+        .containsExactly("BODY", "BODY", "BODY");
+  }
+
+  @Test
+  void reloadDuringFreePlayKeepsTheElectedLeader() throws Exception {
+    String script =
+        """
+        requestAnimationFrame = frame => setTimeout(() => frame(performance.now()), 100);
+        cancelAnimationFrame = clearTimeout;
+        play();
+        setTimeout(() => {
+          open(decodeURIComponent(location.hash.slice(1)));
+          document.body.textContent = runs[0].leader()?.id;
+        }, 30000);
+        """;
+
+    assertThat(Chromium.report(profile, pageWith(script) + "#multi-paxos/5.1/600.stop.n5/600"))
+        .containsExactly("n4");
   }
 
   @Test

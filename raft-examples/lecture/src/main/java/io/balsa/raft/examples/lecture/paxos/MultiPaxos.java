@@ -117,13 +117,16 @@ public final class MultiPaxos extends PaxosProtocol<MultiPaxosServer> {
     return slot;
   }
 
-  /** Repeats phase 2 and the decision for one server. A decided value is safe with any number. */
+  /**
+   * Repeats phase 2, and tells one server the decision. A decided value is safe with any number.
+   */
   private void onCatchUp(Node leader, Node node, int firstSlot) {
     if (leader.server.proposer().isLeader()) {
       List<String> log = leader.server.log();
       for (int slot = firstSlot; slot <= log.size(); slot++) {
         String command = log.get(slot - 1);
-        send(leader, node, new InSlot(slot, new Accept(new Proposal(number(leader), command))));
+        PaxosMessage accept = new InSlot(slot, new Accept(new Proposal(number(leader), command)));
+        perform(leader, new Step<>(leader.server, List.of(accept)));
         send(leader, node, new InSlot(slot, new Decided(command)));
       }
     }

@@ -313,7 +313,7 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
 
   /**
    * Counts the acceptors with the latest value of each slot. The value is decided if a majority
-   * accepted it with the same number.
+   * accepted it with the same number, or if a server has learned that of an earlier number.
    */
   private void writeSlots(Json view) {
     Map<Integer, Proposal> latest = new TreeMap<>();
@@ -324,10 +324,11 @@ abstract class PaxosProtocol<S extends Server<S>> implements Protocol {
     }
     latest.forEach((slot, proposal) -> {
       long copies = count(slot, accepted -> accepted.value().equals(proposal.value()));
+      boolean isLearned = nodes.stream().anyMatch(node -> node.server.log().size() >= slot);
       view.startObject()
           .field("index", slot)
           .field("copies", copies + "/" + nodes.size())
-          .field("isCommitted", count(slot, proposal::equals) > nodes.size() / 2)
+          .field("isCommitted", isLearned || count(slot, proposal::equals) > nodes.size() / 2)
           .endObject();
     });
   }
