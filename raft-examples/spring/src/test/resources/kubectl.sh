@@ -14,7 +14,7 @@ kubectl() (
     *'{.status.updateRevision}') echo new ;;
     *'controller-revision-hash}') if [[ $2 == "pod/$UPDATED" ]]; then echo new; else echo old; fi ;;
     'get pvc -o name') printf 'persistentvolumeclaim/%s\n' data-jobs-{0,1,2} data-jobs-archive uploads ;;
-    logs*) echo 'start each node with -Dbalsa.skip=default:34 (see' ;;
+    logs*) printf 'start each node with -Dbalsa.skip=%s (see\n' default:34 default:5,default:34 ;;
     'get secret'*) echo "$SECRET" ;;
     get* | *--dry-run*) echo something ;;
   esac

@@ -228,7 +228,9 @@ class KubernetesTest {
     }
     for (String applied : List.of("9", "33")) {
       cluster.put("STATUS", "jobs-1 pre-candidate 2 OK %1$s %1$s".formatted(applied));
-      assertThat(succeed("./skip.sh -Dbalsa.skip=default:34").harmful()).isNotEmpty();
+      for (String list : List.of("default:34", "default:5,default:34")) {
+        assertThat(succeed("./skip.sh -Dbalsa.skip=" + list).harmful()).isNotEmpty();
+      }
     }
   }
 
