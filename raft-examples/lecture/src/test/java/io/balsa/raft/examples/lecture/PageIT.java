@@ -78,9 +78,12 @@ class PageIT {
     return story.link().substring("raft/story/".length());
   }
 
-  @Test
-  void isUsableInSmallAndShortWindows() throws Exception {
-    String address = pageWith(Files.readString(Path.of("src/test/resources/check-layout.js")));
+  /** Space between the letters stands for a wider font than this machine has. */
+  @ParameterizedTest
+  @ValueSource(strings = {"normal", "1.5px"})
+  void isUsableInSmallAndShortWindows(String spacing) throws Exception {
+    String script = Files.readString(Path.of("src/test/resources/check-layout.js"));
+    String address = pageWith("body.style.letterSpacing = '" + spacing + "';" + script);
     List<String> sizes =
         List.of("320x568", "360x560", "375x553", "667x375", "844x390", "1280x550", "1366x650");
     StringBuilder frames =

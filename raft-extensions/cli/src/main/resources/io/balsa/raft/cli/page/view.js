@@ -122,8 +122,7 @@ class Picture {
     const {nodes, client} = this.frame;
     const count = nodes.length;
     const r = Math.max(30, Math.min(Math.min(width, height * 1.1) * (count > 5 ? .09 : count > 3 ? .112 : .14), 110));
-    this.radius = r;
-    this.root.style.setProperty('--r', `${r}px`);
+    this.setRadius(r);
     const label = this.isStory() ? r * .35 : Math.max(24, r * .5);
     // Where the client does not fit beside the top node, it gets a strip above the ellipse.
     const strip = client && width / 2 - r - 16 < this.client.offsetWidth ? this.client.offsetHeight + 8 : 0;
@@ -136,9 +135,18 @@ class Picture {
       const angle = i / count * 2 * Math.PI;
       return [id, {x: width / 2 + wide * Math.sin(angle), y: top + high - high * Math.cos(angle)}];
     }));
+    // The reader's font decides how much room the client leaves. Nodes shrink to fit, but a finger must still hit them.
+    const centres = Object.values(this.place);
+    const distances = centres.flatMap((a, i) => centres.slice(0, i).map(b => Math.hypot(a.x - b.x, a.y - b.y)));
+    this.setRadius(Math.max(22, Math.min(r, Math.min(...distances) / 2)));
     const x = Math.max(0, Math.min(width / 2 - wide * 1.5 - r, width / 2 - r - 24 - this.client.offsetWidth));
     this.clientPlace = {x: strip ? 0 : x, y: strip ? 0 : Math.max(0, top - r)};
     this.client.style.transform = `translate(${this.clientPlace.x}px, ${this.clientPlace.y}px)`;
+  }
+
+  setRadius(r) {
+    this.radius = r;
+    this.root.style.setProperty('--r', `${r}px`);
   }
 
   createNode({id}) {
